@@ -19,7 +19,7 @@ function topObjects(journal) {
             requests,
             expires_ms: i % 5 === 4 ? null : (journal.at(-1)?.t ?? 0) + 30_000 * (i + 2),
             edges: i % 3 === 0 ? [1, 2, 3] : [1 + (i % 3)],
-            sha256: (i + 1).toString(16).padStart(64, "5fe310ab"),
+            hash: (i + 1).toString(16).padStart(8, "5fe310ab"),
         }));
 }
 

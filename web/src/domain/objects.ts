@@ -1,7 +1,7 @@
 import { isObject } from "../api/wire";
 import { bytes, count } from "./format";
 
-/** An object in the cluster's catalog (GET /admin/top and /admin/object). */
+/** A cached object (GET /admin/top and /admin/object). */
 export interface CachedObject {
     key: string;
     size: number | null;
@@ -9,7 +9,7 @@ export interface CachedObject {
     /** When it becomes stale, in ms; null for never or unknown. */
     expiresAt: number | null;
     edges: readonly number[];
-    sha256: string;
+    hash: string;
 }
 
 /** Converts a key to the form in purge events: URLs have no scheme, as a purge covers http and https. */
@@ -39,7 +39,7 @@ export function readObject(value: unknown): CachedObject | null {
         requests: numberOrNull(value.requests),
         expiresAt: numberOrNull(value.expires_ms),
         edges: edges.filter((edge) => typeof edge === "number"),
-        sha256: typeof value.sha256 === "string" ? value.sha256 : "",
+        hash: typeof value.hash === "string" ? value.hash : "",
     };
 }
 
@@ -84,11 +84,13 @@ export function describeRemoval(value: unknown): string {
         return "The number of affected objects is unknown: the node did not respond in time.";
     }
     const edges = Array.isArray(value.edges) ? value.edges.length : 0;
-    if (objects === 0) return "No edge has reported a matching object.";
+    const nodes = Array.isArray(value.missing_nodes) ? value.missing_nodes : [];
+    const missing = nodes.length === 0 ? "" : ` No reply in time from n${nodes.join(", n")}.`;
+    if (objects === 0) return `No matching object was found.${missing}`;
     const about = value.complete === true ? "about" : "at least";
     const what = `${count(objects)} ${objects === 1 ? "object" : "objects"}`;
     const where = `${edges} ${edges === 1 ? "node" : "nodes"}`;
-    return `Removes ${about} ${what}, ${bytes(numberOrNull(value.bytes))}, on ${where}.`;
+    return `Removes ${about} ${what}, ${bytes(numberOrNull(value.bytes))}, on ${where}.${missing}`;
 }
 
 /** A route with the origins of its requests (GET /admin/origins). */

@@ -125,7 +125,9 @@ test("the effect of a purge includes the size and the nodes", () => {
 test("an incomplete count is a minimum, and a missing one is unknown", () => {
     const response = { objects: 100_000, bytes: 2 ** 20, edges: [1], complete: false };
     expect(describeRemoval(response)).toMatch(/^Removes at least 100,000 objects/);
-    expect(describeRemoval({ ...response, objects: 0 })).toMatch(/No edge has reported/);
+    expect(describeRemoval({ ...response, objects: 0, missing_nodes: [2, 4] })).toBe(
+        "No matching object was found. No reply in time from n2, n4.",
+    );
     for (const nothing of [null, {}, { objects: "3" }]) {
         expect(describeRemoval(nothing)).toMatch(/is unknown/);
     }

@@ -171,7 +171,7 @@ function Facts({ object, localCopy, history }: FactsProps) {
                 name="Prefetch reason"
                 value={prefetched === undefined ? NO_DATA : prefetchReason(prefetched)}
             />
-            <Fact name="SHA-256" value={object?.sha256 || NO_DATA} isCode />
+            <Fact name="CRC-32C" value={object?.hash || NO_DATA} isCode />
         </dl>
     );
 }

@@ -50,7 +50,7 @@ class UnusedMethodsTest {
                     "Slab.abandon",
                     "Slab.store",
                     // Limits on memory, which have no other visible effect.
-                    "CatalogReporter.waiting",
+
                     "LogTail.capacity",
                     "PendingHandshakes.size",
                     "PendingWrites.waiting",

@@ -65,7 +65,7 @@ public final class Edge extends EdgeCore {
      *     object
      * @param cluster coordinates purges with the other edges. The caller passes its purges to
      *     {@link #apply} and closes it before the edge
-     * @param objectCatalog which edge of the cluster has which object
+     * @param objectCatalog which edges hold the uploads
      * @throws IOException when the slab cannot be opened
      */
     public static Edge open(

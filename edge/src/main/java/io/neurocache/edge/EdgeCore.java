@@ -24,6 +24,7 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
 import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.environment.Worker;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.CacheInspector;
@@ -33,7 +34,6 @@ import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.edge.insight.TrafficRecorder;
 import io.neurocache.edge.insight.UrlReport;
-import io.neurocache.edge.reporting.CatalogReporter;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StagedPutResolver;
 import io.neurocache.edge.store.StoredObjects;
@@ -51,7 +51,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An edge without its sockets: the slab, the cache, the handlers of requests and the background
@@ -59,8 +58,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final EdgeEnvironment environment;
-    private final Cluster cluster;
-    private final ObjectCatalog objectCatalog;
+
     private final EdgeCounters counters = new EdgeCounters();
     private final ResponseStore store;
     private final StoredObjects objects;
@@ -76,6 +74,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final StagedPutResolver resolver;
     private final Cache cache;
     private final StoredObjectInspector inspector;
+    private final Worker inspections;
     private final Refresher refresher;
     private final Prefetcher prefetcher;
     private final UrlExplainer explainer;
@@ -84,7 +83,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private volatile List<Integer> sitePorts = List.of();
     private volatile List<Integer> ownPort = List.of();
     private volatile boolean isServing;
-    private volatile @Nullable CatalogReporter catalogReporter;
 
     /**
      * Where an edge keeps its objects.
@@ -110,7 +108,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      *
      * @param cluster coordinates purges with the other edges. The caller passes its purges to
      *     {@link #apply} and closes it before the edge
-     * @param objectCatalog which edge of the cluster has which object
+     * @param objectCatalog which edges hold the uploads
      * @throws IOException when the slab cannot be opened
      */
     public EdgeCore(
@@ -122,8 +120,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
             EdgeObservers observers)
             throws IOException {
         this.environment = outside.environment();
-        this.cluster = cluster;
-        this.objectCatalog = objectCatalog;
+
         Limits limits = config.limits();
         EdgeClock clock = environment.clock();
         EdgeContext context =
@@ -159,6 +156,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         counters.bytesToPeers);
         explainer = new UrlExplainer(cache, this::names);
         inspector = new StoredObjectInspector(cache);
+        inspections = environment.worker("edge-catalog");
         refresher = new Refresher(cache, outside.loops());
         prefetcher = new Prefetcher(cache, refresher);
         objectApi = new ObjectApi(context, objects, resolver, upstreams, this::names, responses);
@@ -182,28 +180,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
     EdgeHandler handler(AccessControl accessControl, ExchangeHandler operations) {
         return new EdgeHandler(routes::get, gate, cache, objectApi, accessControl, operations);
-    }
-
-    /**
-     * Starts to report cached objects and their use to the catalog, in the background. The edge
-     * must be serving.
-     */
-    public void startReporting() {
-        Check.state(catalogReporter == null, "the edge is already reporting");
-        CatalogReporter reporter =
-                new CatalogReporter(
-                        store, objects.stagedPuts(), cluster, objectCatalog, counters, environment);
-        catalogReporter = reporter;
-        reporter.start();
-    }
-
-    /** Does nothing before {@link #startReporting}, which starts with a comparison anyway. */
-    @Override
-    public void requestComparison() {
-        CatalogReporter reporter = catalogReporter;
-        if (reporter != null) {
-            reporter.requestComparison();
-        }
     }
 
     @Override
@@ -259,6 +235,13 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** Returns a read-only view of the stored objects. */
     public CacheInspector inspector() {
         return inspector;
+    }
+
+    /**
+     * Returns the worker on which to use the {@link #inspector}. It ends before the slab closes.
+     */
+    public Worker inspections() {
+        return inspections;
     }
 
     /**
@@ -372,10 +355,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         compressor.close();
         resolver.close();
 
-        CatalogReporter reporter = catalogReporter;
-        if (reporter != null) {
-            reporter.close();
-        }
+        inspections.close();
         objects.close();
         store.close();
     }

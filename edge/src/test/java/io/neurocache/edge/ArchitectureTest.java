@@ -60,7 +60,6 @@ class ArchitectureTest {
                            upstream compression fill
                     write: environment http glob rules coherence config insight exchange store upstream \
                            client cache
-                    reporting: environment http rules coherence insight store
                     server.limits: http exchange
                     server.codec: http server.limits
                     server: http address config tls exchange server.limits server.codec

@@ -6,16 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.neurocache.cluster.client.FakeServer;
-import io.neurocache.cluster.protocol.CacheEntry;
-import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.Content;
-import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.neuroctl.command.Io;
-import io.neurocache.neuroctl.command.Output;
 import io.neurocache.neuroctl.status.HealthTest;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
@@ -372,27 +368,9 @@ class NeuroctlIT {
     }
 
     @Test
-    void cachedObjectsAreListed() throws IOException {
-        CacheObject object = new CacheObject(1234, ByteString.wrap(new byte[32]), 60);
-        CacheEntry entry =
-                new CacheEntry(ByteString.utf8("img/a"), object, 7, 9, 8, 0, 0, new int[] {1, 3});
-        Function<Request, Reply> replies =
-                r ->
-                        r instanceof EdgeRequest.Entries wanted
-                                        && wanted.prefix().equals(entry.key())
-                                ? new Reply.Entries(List.of(entry), false)
-                                : new Reply.Entries(List.of(), false);
+    void printsTheHelpWithoutArguments() {
         assertEquals(0, run(out), "without arguments it prints the help");
         assertTrue(out.toString(UTF_8).startsWith("Command-line client"), out.toString(UTF_8));
-        out.reset();
-        assertEquals(0, against(replies, "cache", "ls", "img/a"));
-        assertEquals("img/a\t1234\tn1,n3\t7\t000000000000\n", out.toString(UTF_8));
-        out.reset();
-        assertEquals(0, against(replies, "cache", "stat", "img/a", "--json"));
-        assertEquals(
-                "{\"key\":\"img/a\",\"size\":1234,\"hash\":\"%s\",\"expires\":60,\"access_count\":7,\"edges\":[1,3]}\n"
-                        .formatted("00".repeat(32)),
-                out.toString(UTF_8));
     }
 
     @Test
@@ -407,39 +385,6 @@ class NeuroctlIT {
         assertEquals(0, against(replies, "put", "a", "@" + file));
         KvRequest.Put put = (KvRequest.Put) requests.getFirst();
         assertEquals(ByteString.utf8("two words\n--and more\n"), put.value());
-    }
-
-    @Test
-    void theMostRequestedObjectsAreListedFirst() throws IOException {
-        CacheObject object = new CacheObject(10, ByteString.wrap(new byte[32]), 60);
-        List<CacheEntry> all = new ArrayList<>();
-        for (int i = 0; i < 25_000; i++) {
-            ByteString key = ByteString.utf8("k%05d".formatted(i));
-            all.add(new CacheEntry(key, object, i * 7919L % 25_000, 9, 8, 0, 0, new int[] {2}));
-        }
-        Function<Request, Reply> replies =
-                r -> {
-                    EdgeRequest.Entries wanted = (EdgeRequest.Entries) r;
-                    String after = new String(wanted.after().array(), UTF_8);
-                    List<CacheEntry> page =
-                            all.stream()
-                                    .filter(entry ->
-                                            Output.printable(entry.key()).compareTo(after) > 0)
-                                    .limit(wanted.limit())
-                                    .toList();
-                    boolean more = !page.isEmpty() && !page.getLast().equals(all.getLast());
-                    return new Reply.Entries(page, more);
-                };
-        assertEquals(0, against(replies, "cache", "top", "-n", "2"));
-        List<String> lines = out.toString(UTF_8).lines().toList();
-        assertEquals("REQUESTS  SIZE  EDGES  KEY", lines.getFirst());
-        assertEquals(3, lines.size());
-        assertTrue(lines.get(1).startsWith("24999     10    n2     k"), lines.get(1));
-        assertTrue(lines.get(2).startsWith("24998     10    n2     k"), lines.get(2));
-        out.reset();
-        assertEquals(0, against(replies, "cache", "top", "-n", "1", "--json"));
-        assertTrue(out.toString(UTF_8).contains("\"access_count\":24999"));
-        assertEquals(2, run(out, "cache", "top", "-n", "0"));
     }
 
     @Test

@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpServer;
 import io.neurocache.base.Sha256;
 import io.neurocache.cluster.client.FakeServer;
-import io.neurocache.cluster.protocol.CacheEntry;
-import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.LeaseRequest;
@@ -49,16 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands that read what a node reports over HTTP, against a node with fixed pages. */
 class NodeCommandsIT {
-    private static final CacheEntry PAGE =
-            new CacheEntry(
-                    ByteString.utf8("https://example.com/a"),
-                    new CacheObject(10, ByteString.wrap(new byte[32]), 60),
-                    7,
-                    9,
-                    8,
-                    0,
-                    0,
-                    new int[] {1});
+    private static final String OBJECT =
+            "{\"key\":\"a\",\"size\":10,\"hash\":\"0f0f0f0f\",\"expires_ms\":60000,\"requests\":7,\"edges\":[1,3]}";
 
     @TempDir Path folder;
 
@@ -126,9 +116,7 @@ class NodeCommandsIT {
             case ServerRequest.Status _ -> new Reply.Status(HealthTest.status(1, "leader"));
             case KvRequest.Get _ -> new Reply.Found(ByteString.utf8("3 it needs a restart"), 1);
             case EdgeRequest.Prefetch _, KvRequest.Put _ -> new Reply.Written(1);
-            case EdgeRequest.Entries wanted ->
-                    new Reply.Entries(
-                            wanted.prefix().equals(PAGE.key()) ? List.of(PAGE) : List.of(), false);
+
             default -> new Reply.Done();
         };
     }
@@ -251,19 +239,35 @@ class NodeCommandsIT {
     }
 
     @Test
-    void anEdgeCompletesNamesThatTheCatalogDoesNotHave() {
-        assertEquals(0, run("cache", "stat", "https://example.com/a"));
-        assertEquals(List.of(), targets);
-
+    void listsObjectsAndNamesTheNodesThatDidNotReply() {
         pages.put(
-                "/admin/names", "{\"names\":[\"http://example.com/a\",\"https://example.com/a\"]}");
-        assertEquals(0, run("cache", "stat", "/a"));
-        assertEquals(0, run("cache", "ls", "/a*"));
-        assertTrue(out.toString(UTF_8).endsWith("n1\t7\t000000000000\n"), out::toString);
-        assertEquals(List.of("/admin/names?key=%2Fa", "/admin/names?prefix=%2Fa*"), targets);
+                "/admin/objects",
+                "{\"objects\":[" + OBJECT + "],\"more\":true,\"missing_nodes\":[2,4]}");
+        assertEquals(0, run("cache", "ls", "/a*", "--after", "0", "--limit", "1"));
+        assertEquals(List.of("/admin/objects?prefix=%2Fa*&after=0&limit=1&timeout=20000"), targets);
+        assertEquals("a\t10\tn1,n3\t7\t0f0f0f0f\n", out.toString(UTF_8));
+        assertTrue(err.toString(UTF_8).contains("n2,n4 did not reply"), err::toString);
+        assertTrue(err.toString(UTF_8).contains("continue with --after \"a\""), err::toString);
+    }
 
-        pages.put("/admin/names", "{\"names\":[\"https://example.com/b\"]}");
-        assertEquals(3, run("cache", "stat", "/b"));
+    @Test
+    void anObjectIsOnlyNotFoundIfAllNodesHaveReplied() {
+        assertEquals(3, run("cache", "stat", "a"));
+        pages.put("/admin/object", OBJECT.replace("}", ",\"missing_nodes\":[2]}"));
+        assertEquals(0, run("cache", "stat", "a", "--json"));
+        assertEquals(OBJECT + "\n", out.toString(UTF_8));
+        assertTrue(err.toString(UTF_8).contains("n2 did not reply"), err::toString);
+        statuses.put("/admin/object", 504);
+        assertEquals(4, run("cache", "stat", "a"));
+    }
+
+    @Test
+    void aNodeRanksTheMostRequestedObjects() {
+        pages.put("/admin/top", "{\"objects\":[" + OBJECT + "],\"complete\":true}");
+        assertEquals(0, run("cache", "top", "-n", "2", "--by", "bytes", "--prefix", "a"));
+        assertEquals(List.of("/admin/top?prefix=a&by=bytes&limit=2"), targets);
+        assertEquals("REQUESTS  SIZE  EDGES  KEY\n7         10    n1,n3  a\n", out.toString(UTF_8));
+        assertEquals(2, run("cache", "top", "-n", "0"));
     }
 
     @Test
@@ -283,11 +287,13 @@ class NodeCommandsIT {
 
         assertEquals(0, run("cache", "purge", "--prefix", "img/", "--soft"));
         assertEquals("{\"soft\":true,\"prefix\":\"img/\"}", bodies.getLast());
+        pages.put("/admin/purge", "{\"objects\":0,\"complete\":false,\"missing_nodes\":[2]}");
+        assertEquals(2, run("cache", "purge", "--all"), "n2 may have objects");
         pages.put("/admin/purge", "{\"objects\":100000,\"complete\":false}");
         assertEquals(0, run("cache", "purge", "--all", "--yes"));
         assertEquals("{\"soft\":false,\"all\":true}", bodies.getLast());
         assertTrue(
-                err.toString(UTF_8).endsWith("purged on all edges: more than 100000 objects\n"),
+                err.toString(UTF_8).endsWith("purged on all edges: at least 100000 objects\n"),
                 err::toString);
     }
 

@@ -20,6 +20,7 @@ import io.neurocache.neurod.accesslog.AccessLog;
 import io.neurocache.neurod.acme.CertificateManager;
 import io.neurocache.neurod.admin.OperatorHandler;
 import io.neurocache.neurod.cluster.CacheUpdates;
+import io.neurocache.neurod.cluster.CatalogReporter;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ClusterTokens;
 import io.neurocache.neurod.cluster.EdgeMembership;
@@ -217,10 +218,13 @@ final class Node implements AutoCloseable {
             String localToken = TokenFile.generate(new SecureRandom());
             edge.accessControl().tokens().replaceLocal(AccessToken.of(localToken));
             data.writeAddress(edge.address(), localToken);
-            edge.startReporting();
+            var reporter =
+                    new CatalogReporter(
+                            raft, cluster, settings.id(), () -> membership.members().size(), edge);
+            reporter.start();
             prediction.followCluster();
 
-            events.start(edge, metrics::sample);
+            events.start(edge, metrics::sample, reporter::addHits);
             open.add("metrics", metrics::close);
             open.add("events", events.bus()::stop);
             settings.snapshots().ifPresent(directory -> startBackups(directory, open));

@@ -23,13 +23,16 @@ import org.slf4j.LoggerFactory;
  * Removes the objects that requests with unsafe methods made invalid (RFC 9111 §4.4): here at once,
  * on the other edges soon. The client does not wait for them.
  *
- * <p>Anyone may send such requests, and a purge is an entry in the cluster's log. So there is at
- * most one purge per second, and only for objects that are known to be cached. Keys wait until a
- * purge of them is committed, and are not fetched from peers until then.
+ * <p>Anyone may send such requests, and a purge is an entry in the cluster's log. So each edge
+ * sends at most one purge per second, and a large cluster ten in all. No edge knows what the others
+ * hold, so it also purges what it does not have. Keys wait until a purge of them is committed, and
+ * are not fetched from peers until then.
  */
 final class Invalidator {
     private static final Logger LOG = LoggerFactory.getLogger(Invalidator.class);
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private static final int EDGES_PER_PAUSE = 10;
 
     /** Limits the keys of one purge if they are long. */
     private static final int MAX_CHARS = 512 << 10;
@@ -62,35 +65,33 @@ final class Invalidator {
     void responded(EventLoop loop, RequestHead request, ResponseHead response) {
         for (String target : Invalidation.targets(request, response)) {
             for (String name : cache.routes.get().keysOf("//" + request.authority() + target)) {
-                CacheKey.keysCoveredBy(name).forEach(key -> remove(loop, key));
+                remove(loop, name);
             }
         }
     }
 
     /** Returns whether peers may still have a response for a key that is invalid here. */
     boolean isUnsettled(String key) {
-        return unsettled.containsKey(CacheKey.unconditional(key));
+        return !unsettled.isEmpty()
+                && unsettled.containsKey(CacheKey.withoutScheme(CacheKey.unconditional(key)));
     }
 
     private void settle(String key) {
         unsettled.computeIfPresent(key, (_, count) -> count == 1 ? null : count - 1);
     }
 
-    private void remove(EventLoop loop, String key) {
-        unsettled.merge(key, 1, Integer::sum);
-        if (cache.variants.remove(key)) {
-            purgeSoon(loop, key);
-            return;
+    private void remove(EventLoop loop, String name) {
+        unsettled.merge(name, 1, Integer::sum);
+        boolean isFound = false;
+        for (String key : CacheKey.keysCoveredBy(name)) {
+            isFound |= cache.variants.remove(key);
         }
-        cache.catalog.locate(
-                List.of(key),
-                known -> {
-                    if (known.isEmpty()) {
-                        settle(key);
-                    } else {
-                        purgeSoon(loop, key);
-                    }
-                });
+        // Drained edges have copies, too.
+        if (isFound || !cache.upstreams.peerPorts().isEmpty()) {
+            purgeSoon(loop, name);
+        } else {
+            settle(name);
+        }
     }
 
     private synchronized void purgeSoon(EventLoop loop, String key) {
@@ -114,7 +115,8 @@ final class Invalidator {
             return;
         }
         isBusy = true;
-        long wait = Math.max(0, lastNanos + PAUSE_NANOS - cache.clock.nanoTime());
+        long pause = PAUSE_NANOS * (1 + cache.upstreams.peerCount() / EDGES_PER_PAUSE);
+        long wait = Math.max(0, lastNanos + pause - cache.clock.nanoTime());
         try {
             var _ = loop.schedule(() -> purgeWaiting(loop), wait, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopped) {

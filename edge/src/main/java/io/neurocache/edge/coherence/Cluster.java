@@ -1,6 +1,5 @@
 package io.neurocache.edge.coherence;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -10,8 +9,6 @@ import java.util.function.Consumer;
  * <p>Safe from any thread; no method blocks.
  */
 public interface Cluster {
-    /** Twice the interval between two renewals of the lease. */
-    Duration MAX_LAG = Duration.ofSeconds(2);
 
     /**
      * Returns whether a stored response may be served. Reads the clock, so call it after the lookup
@@ -28,9 +25,6 @@ public interface Cluster {
     default boolean isLeased(long seenIndex) {
         return mayServe(seenIndex, 0);
     }
-
-    /** Returns whether this node has applied all that was committed {@link #MAX_LAG} ago. */
-    boolean isUpToDate();
 
     /**
      * Returns for how many nanoseconds there has been no lease: 0 if there is one, {@link

@@ -41,10 +41,4 @@ public interface LocalCache {
      * @param names each a key under /cache/ or {@code https://host/path?query}
      */
     void prefetch(List<String> names);
-
-    /**
-     * Schedules a comparison of the catalog with the stored objects, because the catalog was
-     * replaced, for example by another node's snapshot.
-     */
-    void requestComparison();
 }

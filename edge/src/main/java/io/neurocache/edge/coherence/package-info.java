@@ -1,6 +1,6 @@
 /**
  * Keeps the edges of a cluster from serving purged objects: purges, the table of the active ones,
- * the lease that an edge needs to serve from its cache, and the catalog of who holds what.
+ * the lease that an edge needs to serve from its cache, and the catalog of uploads.
  *
  * <p>Only decisions, without clocks, threads or sockets, so that a simulator can run them.
  *

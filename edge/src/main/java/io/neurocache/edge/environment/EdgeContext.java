@@ -10,7 +10,7 @@ import io.neurocache.edge.insight.EdgeCounters;
  * What the parts of an edge get from the node around it, and where they report to.
  *
  * @param cluster provides purges and the lease
- * @param catalog knows which edge has which object
+ * @param catalog knows which edges hold the uploads
  */
 public record EdgeContext(
         EdgeEnvironment environment,

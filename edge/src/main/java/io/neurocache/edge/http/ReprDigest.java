@@ -43,11 +43,6 @@ public record ReprDigest(String base64) {
         return hash == null ? null : ofSha256(hash);
     }
 
-    /** Returns the hash, 32 bytes. */
-    public byte[] sha256() {
-        return Base64.getDecoder().decode(base64);
-    }
-
     /** Decodes the 32 bytes; returns null if the text is not valid. */
     private static byte @Nullable [] decoded(String text) {
         try {

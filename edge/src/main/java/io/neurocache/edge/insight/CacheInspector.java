@@ -1,12 +1,14 @@
 package io.neurocache.edge.insight;
 
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A read-only view of the stored objects: nothing is counted, fetched or validated.
  *
  * <p>An object is named by its key under /cache/, or as {@code https://host/path?query} if it
- * belongs to a site. If it has variants, the name means the one for a request without fields.
+ * belongs to a site. If it has variants, any of them represents it. Purged objects are left out.
  */
 public interface CacheInspector {
 
@@ -14,13 +16,37 @@ public interface CacheInspector {
     @Nullable StoredObject find(String name);
 
     /**
-     * How an object is stored.
+     * Visits some objects in no particular order, one with variants more than once. Starting with 1
+     * and repeating until the result is 0 visits every object that is stored all the time.
      *
-     * @param isFresh whether it may be served without validation
-     * @param storedAtMillis when it was stored, in milliseconds since 1970
-     * @param bytes of its body
+     * @param count the maximum number of objects to examine
+     * @param wanted selects them by key
+     * @return where to continue, or 0 at the end
      */
-    record StoredObject(boolean isFresh, long storedAtMillis, long bytes) {}
+    int visit(int from, int count, Predicate<String> wanted, Consumer<StoredObject> visitor);
+
+    /** Returns whether the catalog may list an upload of a key that is staged here. */
+    boolean isStaged(String key);
+
+    /** Passes the key of each upload that is stored or removed from now on, on any thread. */
+    void watchUploads(Consumer<String> listener);
+
+    /**
+     * How an object is stored. Times are in milliseconds since 1970.
+     *
+     * @param bytes of its body
+     * @param checksum the CRC-32C of its body
+     * @param isUpload whether a client has stored it with a PUT
+     * @param isFresh whether it may be served without validation
+     */
+    record StoredObject(
+            String key,
+            long bytes,
+            int checksum,
+            boolean isUpload,
+            boolean isFresh,
+            long storedAtMillis,
+            long expiresMillis) {}
 
     /** Returns what requests use now. Without requests anything else than nothing is a leak. */
     InUse inUse();

@@ -54,19 +54,8 @@ public final class EdgeCounters extends Counters {
     public final LongAdder peerRequests = cache("peer_requests", "Requests received from peers.");
     public final LongAdder bytesToPeers = cache("bytes_to_peers", "Body bytes sent to peers.");
 
-    public final LongAdder placementsReported =
-            cache("placements_reported", "Stored objects reported to the catalog.");
-    public final LongAdder removalsReported =
-            cache("removals_reported", "Removed objects reported to the catalog.");
-    public final LongAdder hitsReported = cache("hits_reported", "Hits reported to the catalog.");
-    public final LongAdder reportsFailed =
-            cache(
-                    "placements_refused",
-                    "Failed reports. A long rise means that there is no leader.");
-    public final LongAdder reconciliations =
-            cache("reconciliations", "Comparisons of the slab with the catalog.");
-    public final LongAdder reconciled =
-            cache("reconciled", "Catalog entries that a comparison corrected.");
+    public final LongAdder catalogReports =
+            cache("catalog_reports", "Objects and evictions reported to the catalog.");
 
     public final LongAdder evictions = storage("evictions", "Objects evicted to free space.");
     public final LongAdder corrupted =

@@ -42,7 +42,6 @@ public final class ResponseStore implements AutoCloseable {
     private final Slab slab;
     private final Pins pins;
     private final Evictor evictor;
-    private final UsageBuffer uses = new UsageBuffer();
 
     private ResponseStore(Slab slab, Evictor evictor) {
         this.slab = slab;
@@ -152,12 +151,10 @@ public final class ResponseStore implements AutoCloseable {
         return true;
     }
 
-    /** Records a hit, for the eviction policy and in {@link #uses}. */
+    /** Records a hit, for the slab and the eviction policy. */
     public void served(long handle) {
         slab.touch(handle);
-        int id = slab.id(handle);
-        evictor.policy.hit(id);
-        uses.record(id);
+        touched(handle);
     }
 
     /** Records a hit for the eviction policy only. */
@@ -179,11 +176,6 @@ public final class ResponseStore implements AutoCloseable {
             evictor.makeRoom(slab, bytes);
         }
         return isAdmitted;
-    }
-
-    /** Returns the recent hits. */
-    public UsageBuffer uses() {
-        return uses;
     }
 
     /** Returns the head of a referenced object; null if it is a list of variants or not valid. */

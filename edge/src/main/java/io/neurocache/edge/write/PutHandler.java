@@ -6,7 +6,6 @@ import io.neurocache.edge.coherence.Cluster.Outcome;
 import io.neurocache.edge.coherence.ObjectCatalog.Content;
 import io.neurocache.edge.coherence.ObjectCatalog.Held;
 import io.neurocache.edge.exchange.Exchange;
-import io.neurocache.edge.http.BodyDigest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.HttpDate;
@@ -25,10 +24,12 @@ import io.neurocache.edge.store.StagedPuts.Staged;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.upstream.PeerSet.Peer;
 import io.neurocache.edge.write.UploadCopies.Result;
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +71,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     private final WritePreconditions condition;
     private final Fields storedFields;
     private final ObjectWriter writer;
-    private final BodyDigest digest = new BodyDigest();
+    private final CRC32C checksum = new CRC32C();
     private final long startNanos;
     private final long version;
     private final UploadCopies copies;
@@ -151,7 +152,9 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
             tooLarge(api, exchange);
             return;
         }
-        digest.update(data.nioBuffers());
+        for (ByteBuffer each : data.nioBuffers()) {
+            checksum.update(each);
+        }
         switch (writer.write(data)) {
             case OK -> {}
             case FULL -> noSpace();
@@ -210,7 +213,8 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         }
         staged.setAttended(true);
         long expires = Math.max(0, now / 1000 + freshness.ttlSeconds(now));
-        Held held = new Held(key, new Content(writer.written(), digest.finish(), expires));
+        Held held =
+                new Held(key, new Content(writer.written(), (int) checksum.getValue(), expires));
         copies.copy(result -> {
             switch (result) {
                 case Result.Copied(Peer peer) -> commit(staged, held, peer);

@@ -11,7 +11,6 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.edge.coherence.Cluster.PendingNode;
 import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.http.BodyDigest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.EdgeCounters;
@@ -253,7 +252,7 @@ class StagedPutsTest {
     }
 
     private void commit(long version) {
-        var content = new ObjectCatalog.Content(3, new BodyDigest().finish(), 1000);
+        var content = new ObjectCatalog.Content(3, 0, 1000);
         catalog.supersede(new ObjectCatalog.Held(KEY, content), version, List.of(), _ -> {});
     }
 

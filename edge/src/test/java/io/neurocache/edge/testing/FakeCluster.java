@@ -146,11 +146,6 @@ public final class FakeCluster implements Cluster {
     }
 
     @Override
-    public boolean isUpToDate() {
-        return leased;
-    }
-
-    @Override
     public long lostForNanos() {
         return leased ? 0 : lostForNanos;
     }

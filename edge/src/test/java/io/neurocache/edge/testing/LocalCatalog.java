@@ -33,28 +33,11 @@ public final class LocalCatalog implements ObjectCatalog {
     }
 
     @Override
-    public void list(String after, int limit, Consumer<List<Known>> callback) {
-        callback.accept(List.of());
-    }
-
-    @Override
-    public void place(
-            long seenIndex, List<Held> placed, List<String> removed, Consumer<Boolean> callback) {
-        callback.accept(true);
-    }
-
-    @Override
-    public void touch(List<Use> uses, Consumer<Boolean> callback) {
-        callback.accept(true);
-    }
-
-    @Override
     public void supersede(
             Held held, long version, List<Integer> others, Consumer<Cluster.Outcome> callback) {
         Purge purge = Purges.key(held.key());
         uploads.put(
-                purge,
-                index -> new Known(held.key(), held.content(), List.of(1), true, index, version));
+                purge, index -> new Known(held.key(), held.content(), List.of(1), index, version));
         cluster.purge(purge, callback);
     }
 }

@@ -10,31 +10,13 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
-/**
- * A catalog that the edges of a test share. The test adds entries, and each PUT adds one. Safe from
- * any thread.
- */
+/** A catalog that the edges of a test share. Each PUT adds an entry. Safe from any thread. */
 public final class SharedCatalog {
     private record Entry(
             ObjectCatalog.Content content, Set<Integer> holders, long putIndex, long version) {}
 
     private final Map<String, Entry> entries = new ConcurrentSkipListMap<>();
     private final List<Cluster> clusters = new ArrayList<>();
-
-    /** Adds an object of an edge. */
-    public void holds(int member, String key, ObjectCatalog.Content content) {
-        entries.merge(
-                key,
-                new Entry(content, new TreeSet<>(Set.of(member)), 0, 0),
-                (old, entry) -> {
-                    if (!old.content().equals(content)) {
-                        return entry;
-                    }
-                    Set<Integer> holders = new TreeSet<>(old.holders());
-                    holders.add(member);
-                    return new Entry(content, holders, old.putIndex(), old.version());
-                });
-    }
 
     /** Returns the catalog as one member sees it. */
     public ObjectCatalog of(int member, Cluster cluster) {
@@ -49,39 +31,17 @@ public final class SharedCatalog {
                     Entry entry = entries.get(key);
                     if (entry != null) {
                         List<Integer> holders = List.copyOf(entry.holders());
-                        boolean isHere = holders.contains(member);
+
                         found.add(
                                 new Known(
                                         key,
                                         entry.content(),
                                         holders,
-                                        isHere,
                                         entry.putIndex(),
                                         entry.version()));
                     }
                 }
                 answer.accept(found);
-            }
-
-            @Override
-            public void list(String after, int limit, Consumer<List<Known>> answer) {
-                answer.accept(List.of());
-            }
-
-            @Override
-            public void place(
-                    long seenIndex,
-                    List<Held> placed,
-                    List<String> removed,
-                    Consumer<Boolean> answer) {
-                placed.forEach(held -> holds(member, held.key(), held.content()));
-                removed.forEach(entries::remove);
-                answer.accept(true);
-            }
-
-            @Override
-            public void touch(List<Use> uses, Consumer<Boolean> answer) {
-                answer.accept(true);
             }
 
             @Override

@@ -36,11 +36,6 @@ public final class StandaloneCluster implements Cluster {
     }
 
     @Override
-    public boolean isUpToDate() {
-        return true;
-    }
-
-    @Override
     public long lostForNanos() {
         return 0;
     }

@@ -3,6 +3,7 @@ package io.neurocache.edge.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.Purge.Target;
@@ -20,10 +21,13 @@ import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.TaggedOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.edge.tls.KeyFingerprint;
+import io.neurocache.edge.upstream.PeerSet;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -545,7 +549,7 @@ class PurgeHandlerTest {
             rig.get("/page");
             rig.send("POST", "/page", "x");
 
-            String key = "http://127.0.0.1:" + rig.port() + "/page";
+            String key = "//127.0.0.1:" + rig.port() + "/page";
             List<Purge> soon = rig.cluster().submitted();
             rig.passUntil(() -> !soon.isEmpty(), () -> "nothing is purged elsewhere");
             assertEquals(List.of(Purges.key(key)), soon);
@@ -554,7 +558,23 @@ class PurgeHandlerTest {
     }
 
     @Test
-    void unsafeRequestsPurgeOnlyCachedObjectsOncePerSecond() throws Exception {
+    void anUnsafeRequestAlsoInvalidatesWhatOnlyOtherEdgesMayHold() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
+            var address =
+                    new PeerAddress(
+                            "n2.example.com", 8080, Set.of(KeyFingerprint.ofBytes(new byte[32])));
+            List<PeerSet.Peer> drained = List.of(new PeerSet.Peer(2, address));
+            rig.edge().replacePeers(new PeerSet(1, List.of(), Set.of(), 0, drained));
+            rig.send("POST", "/page", "x");
+            List<Purge> soon = rig.cluster().submitted();
+            rig.passUntil(() -> !soon.isEmpty(), () -> "nothing is purged elsewhere");
+            assertEquals(List.of(Purges.key("//127.0.0.1:" + rig.port() + "/page")), soon);
+        }
+    }
+
+    @Test
+    void anEdgeWithoutPeersPurgesOnlyCachedObjectsOncePerSecond() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.inMemory();
                 VirtualEdge rig = rig(origin)) {
             for (int i = 0; i < 50; i++) {

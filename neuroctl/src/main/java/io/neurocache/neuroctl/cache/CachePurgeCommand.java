@@ -69,11 +69,11 @@ public final class CachePurgeCommand implements Action {
             @Nullable String prefix,
             @Nullable Boolean all) {}
 
-    /** The number of objects that edges have reported, and whether there are no more. */
+    /** The number of objects that edges hold, and whether there are no more. */
     private record Count(long objects, boolean isComplete) {
         @Override
         public String toString() {
-            return (isComplete ? "" : "more than ")
+            return (isComplete ? "" : "at least ")
                     + (objects == 1 ? "1 object" : objects + " objects");
         }
     }
@@ -92,7 +92,7 @@ public final class CachePurgeCommand implements Action {
         String detail = tags.isEmpty() ? "" : "; objects with a tag are not counted";
         if (isAll || !prefixes.isEmpty()) {
             Count count = count(io);
-            if (count.objects() > 0 && !isSoft) {
+            if ((count.objects() > 0 || !count.isComplete()) && !isSoft) {
                 io.confirm(count + " would be purged on all edges");
             }
             detail = ": " + count;
@@ -130,6 +130,7 @@ public final class CachePurgeCommand implements Action {
         for (String value : isAll ? List.of("true") : keys.isEmpty() ? prefixes : keys) {
             String path = EdgeClient.query("/admin/purge", parameter, value);
             AdminReply.PurgeCount count = client.json(path, AdminReply.PurgeCount.class);
+            CachedObjects.warnOfMissing(count.missingNodes(), io);
             sum = new Count(sum.objects() + count.objects(), sum.isComplete() && count.complete());
         }
         return sum;

@@ -1,11 +1,13 @@
 package io.neurocache.neuroctl.cache;
 
-import io.neurocache.cluster.protocol.CacheEntry;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.neurocache.cluster.admin.AdminReply.CachedObject;
 import io.neurocache.neuroctl.command.Action;
-import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
-import java.util.Optional;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -21,16 +23,16 @@ public final class CacheStatCommand implements Action {
     @Parameters(paramLabel = "KEY", description = "URL or path of a page, or key as in /cache/KEY.")
     String key = "";
 
-    @Mixin final Catalog catalog = new Catalog();
+    @Mixin final EdgeOption edge = new EdgeOption();
+
+    private record Found(@JsonUnwrapped CachedObject object, List<Integer> missingNodes) {}
 
     @Override
     public void run(Io io) throws IOException {
-        Optional<CacheEntry> found = catalog.find(key, io);
-        if (found.isEmpty()) {
-            throw CommandException.notFound(
-                    "no edge has reported the object",
-                    "neuroctl explain says why a URL is not cached");
-        }
-        io.object(Catalog.Item.of(found.get()));
+        String path =
+                EdgeClient.query("/admin/object", "key", key, "timeout", CachedObjects.timeout(io));
+        Found found = edge.client(io).json(path, Found.class);
+        io.object(found.object());
+        CachedObjects.warnOfMissing(found.missingNodes(), io);
     }
 }

@@ -12,13 +12,10 @@ public final class ObjectStream {
     /** The maximum of {@code --limit}. */
     public static final int MAX_ITEMS = 1_000_000_000;
 
-    private final String name;
     private final Io io;
     private @Nullable String lastKey;
 
-    /** Creates a stream whose list has this name. */
-    public ObjectStream(String name, Io io) {
-        this.name = name;
+    public ObjectStream(Io io) {
         this.io = io;
     }
 
@@ -41,7 +38,7 @@ public final class ObjectStream {
     }
 
     private String start() {
-        return io.format() == Format.YAML ? name + ":\n" : "{\"" + name + "\":[";
+        return io.format() == Format.YAML ? "items:\n" : "{\"items\":[";
     }
 
     /** Ends the list, and says whether it has more items than the limit allowed. */

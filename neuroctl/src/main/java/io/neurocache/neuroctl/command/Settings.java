@@ -278,7 +278,7 @@ public final class Settings {
         }
     }
 
-    Duration timeout() throws CommandException {
+    public Duration timeout() throws CommandException {
         String text = value(Key.TIMEOUT).text();
         Matcher time = TIME.matcher(text);
         if (!time.matches()) {

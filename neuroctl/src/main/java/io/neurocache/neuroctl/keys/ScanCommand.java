@@ -56,7 +56,7 @@ public final class ScanCommand implements Action {
                         ByteString.utf8(after),
                         isKeysOnly || io.format() == Format.NAME,
                         read.consistency);
-        ObjectStream items = new ObjectStream("items", io);
+        ObjectStream items = new ObjectStream(io);
         items.end(pager.forEach(io.client(), limit, item -> print(item, items, io)));
     }
 

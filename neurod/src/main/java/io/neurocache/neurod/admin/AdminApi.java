@@ -30,14 +30,12 @@ import io.neurocache.neurod.join.JoinApi;
 import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.predict.warm.Forecast;
-import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
 import io.neurocache.raft.wire.WireException;
 import io.neurocache.slab.SlabMap;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,8 +50,7 @@ import java.util.stream.Stream;
  * {@link #replaceOrigins} is safe from any thread.
  */
 final class AdminApi {
-    private static final int MAX_TOP = 200;
-    private static final int DEFAULT_TOP = 50;
+
     private static final int DEFAULT_SECONDS = 10;
 
     private static final int MAX_BODY_BYTES = 64 << 10;
@@ -89,10 +86,10 @@ final class AdminApi {
         this.events = parts.events();
         this.prediction = parts.prediction();
 
-        this.catalogApi = new CatalogApi(cluster);
         this.configApi = configApi;
         this.joinApi = joinApi;
         this.relayApi = new RelayApi(cluster, members);
+        this.catalogApi = new CatalogApi(edge, cluster, relayApi);
         this.diagnosticsApi = new DiagnosticsApi(data);
     }
 
@@ -110,15 +107,15 @@ final class AdminApi {
                             exchange,
                             _ -> json(exchange, OriginsJson.sites(origins, edge.certificates())));
             case "/admin/slab" -> read(exchange, _ -> json(exchange, slab()));
-            case "/admin/top" -> read(exchange, query -> top(exchange, query));
-            case "/admin/object" -> read(exchange, query -> object(exchange, query));
+            case "/admin/top" -> read(exchange, query -> catalogApi.top(exchange, query));
+            case "/admin/object" -> read(exchange, query -> catalogApi.object(exchange, query));
             case "/admin/explain" -> read(exchange, query -> explain(exchange, query));
-            case "/admin/purge" -> read(exchange, query -> purge(exchange, query));
+            case "/admin/purge" -> read(exchange, query -> catalogApi.count(exchange, query));
             case "/admin/host" -> read(exchange, _ -> json(exchange, diagnosticsApi.host()));
-            case "/admin/names" ->
-                    read(
-                            exchange,
-                            query -> json(exchange, new AdminReply.Names(storedNames(query))));
+            case "/admin/objects" ->
+                    readSecrets(exchange, query -> catalogApi.list(exchange, query));
+            case "/admin/stored" ->
+                    readSecrets(exchange, query -> catalogApi.stored(exchange, query));
             case "/admin/logs" -> read(exchange, query -> json(exchange, logs(query)));
             case "/admin/threads" ->
                     read(
@@ -149,6 +146,11 @@ final class AdminApi {
         requireRead(exchange);
         require(Scope.READ, exchange);
         reader.respond(Query.of(exchange.request().target()));
+    }
+
+    private void readSecrets(Exchange exchange, Reader reader) throws RequestException {
+        require(Scope.ADMIN, exchange);
+        read(exchange, reader);
     }
 
     static void requireRead(Exchange exchange) throws RequestException {
@@ -187,33 +189,9 @@ final class AdminApi {
         return new AdminReply.Slab(map.pageBytes(), map.pages(), classes);
     }
 
-    private void top(Exchange exchange, Query query) throws RequestException {
-        catalogApi.top(query.count("limit", DEFAULT_TOP, MAX_TOP), top -> json(exchange, top));
-    }
-
     private void profile(Exchange exchange, Query query) throws RequestException {
         profileApi.profile(
                 exchange, query.count("seconds", DEFAULT_SECONDS, ProfileApi.MAX_SECONDS));
-    }
-
-    /** Returns the stored keys or prefixes for the parameter "key" or "prefix". */
-    private List<String> storedNames(Query query) throws RequestException {
-        String prefix = query.text("prefix");
-        try {
-            return prefix.isEmpty()
-                    ? edge.names().storedKeys(query.text("key"))
-                    : edge.names().storedPrefixes(prefix);
-        } catch (IllegalArgumentException e) {
-            throw new RequestException("Invalid name: " + e.getMessage() + ".");
-        }
-    }
-
-    private void object(Exchange exchange, Query query) throws RequestException {
-        catalogApi.object(
-                storedNames(query),
-                edge.inspector(),
-                found -> json(exchange, found),
-                () -> Responses.text(exchange, 404, "This object is not cached on any edge."));
     }
 
     /** Says why a URL is cached or not. */
@@ -228,11 +206,11 @@ final class AdminApi {
         } catch (IllegalArgumentException e) {
             throw new RequestException("Invalid name: " + e.getMessage() + ".");
         }
-        cluster.findCacheEntries(
-                List.of(ByteString.utf8(report.key())),
-                found -> {
-                    Set<Integer> holders = new TreeSet<>();
-                    found.forEach(entry -> Arrays.stream(entry.edges()).forEach(holders::add));
+        catalogApi.findKey(
+                exchange,
+                query,
+                report.key(),
+                copies -> {
                     var _ =
                             prediction
                                     .forecast(report.key())
@@ -241,16 +219,20 @@ final class AdminApi {
                                                     explain(
                                                             exchange,
                                                             query,
-                                                            explanation(report, holders, forecast)),
+                                                            explanation(report, copies, forecast)),
                                             exchange.eventLoop());
                 });
     }
 
     private Explanation explanation(
-            UrlReport report, Set<Integer> holders, Optional<Forecast> forecast) {
+            UrlReport report, AdminReply.Listing copies, Optional<Forecast> forecast) {
+        Set<Integer> holders = new TreeSet<>();
+        copies.objects().forEach(object -> holders.addAll(object.edges()));
+        Set<Integer> edges = members.members();
+        edges.removeAll(copies.missingNodes());
         int node = cluster.status().node();
         long now = System.currentTimeMillis();
-        var explanation = Explanation.of(report, origins, node, members.members(), holders, now);
+        var explanation = Explanation.of(report, origins, node, edges, holders, now);
         return forecast.map(explanation::with).orElse(explanation);
     }
 
@@ -292,23 +274,6 @@ final class AdminApi {
             throw new RequestException("level must be error, warn, info or debug.");
         }
         return diagnosticsApi.logs(cluster.status().node(), query.number("after", 0), level);
-    }
-
-    /** Counts what a purge would remove. The purge itself is DELETE or POST /purge. */
-    private void purge(Exchange exchange, Query query) throws RequestException {
-        boolean isKey = !query.text("key").isEmpty();
-        boolean isAll = query.text("all").equals("true");
-        if (Stream.of(isKey, !query.text("prefix").isEmpty(), isAll).filter(each -> each).count()
-                != 1) {
-            throw new RequestException(
-                    "Specify \"key\", \"prefix\" or \"all=true\". Tags cannot be counted.");
-        }
-        List<String> names = isAll ? List.of("") : storedNames(query);
-        if (isKey) {
-            catalogApi.countKeys(names, count -> json(exchange, count));
-        } else {
-            catalogApi.countPrefixes(names, count -> json(exchange, count));
-        }
     }
 
     /** Returns what a client may do, which is at least to read. */

@@ -1,228 +1,387 @@
 package io.neurocache.neurod.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.cluster.admin.AdminReply.CachedObject;
+import io.neurocache.cluster.admin.AdminReply.Listing;
 import io.neurocache.cluster.protocol.CacheEntry;
-import io.neurocache.cluster.server.ClusterAccess;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.server.ClusterServer;
+import io.neurocache.edge.Edge;
+import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.UrlText;
-import io.neurocache.edge.insight.CacheInspector;
+import io.neurocache.edge.insight.CacheInspector.StoredObject;
+import io.neurocache.neurod.admin.ObjectSearch.Page;
+import io.neurocache.neurod.cluster.TopEntries;
+import io.neurocache.neurod.http.BlockingRequests;
+import io.neurocache.neurod.http.Query;
+import io.neurocache.neurod.http.RequestException;
+import io.neurocache.neurod.http.Responses;
 import io.neurocache.raft.ByteString;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries the cluster's catalog of cached objects for the dashboard. Callbacks run on Raft's event
- * loop.
+ * Serves what is cached: the most requested objects from the catalog, and any others by asking all
+ * nodes. Called on event loops, after the client's scope was checked. Other threads do the work.
  */
 final class CatalogApi {
-    /** Entries read in one iteration of Raft's event loop. */
-    private static final int PAGE = 1_000;
+    private static final int DEFAULT_TOP = 50;
+    private static final int MAX_TOP = 1_000;
+    private static final int MAX_OBJECTS = 10_000;
 
-    /**
-     * Maximum number of entries read for one response. Beyond it the response is marked as
-     * incomplete.
-     */
-    private static final int MAX_SCANNED = 100_000;
+    /** Shorter than the dashboard waits. */
+    private static final int DEFAULT_TIMEOUT_MILLIS = 2_000;
 
-    private static final long MILLIS_PER_SECOND = 1_000;
+    private static final int MAX_TIMEOUT_MILLIS = 600_000;
 
-    /**
-     * Upper bound for the size of one object, so that sums over all edges and entries cannot
-     * overflow.
-     */
-    private static final long MAX_OBJECT_BYTES = 1L << 40;
+    /** A node ends a page after this time, or at this size with {@link #OBJECT_CHARS} for each. */
+    private static final Duration PAGE_TIME = Duration.ofMillis(250);
 
-    private static final Comparator<CacheEntry> LEAST_USED =
-            Comparator.comparingLong(CacheEntry::accessCount);
+    private static final int PAGE_CHARS = 256 << 10;
+    private static final int OBJECT_CHARS = 100;
 
-    private final ClusterAccess cluster;
+    /** The objects that the edge's worker examines at a time. */
+    private static final int STEP = 128;
 
-    /** An entry of the catalog. */
-    record Entry(
-            String key,
-            long size,
-            long requests,
-            long expiresMs,
-            String sha256,
-            List<Integer> edges) {}
+    /** Bounds are cut to this in a request to a node, so that its URL is not too long. */
+    private static final int MAX_BOUND_CHARS = 512;
 
-    /** The most requested objects, and whether the whole catalog was read. */
-    record Top(List<Entry> objects, boolean complete) {}
+    private final Edge edge;
+    private final ClusterServer cluster;
+    private final RelayApi relay;
+    private final BlockingRequests lookups = new BlockingRequests("object-lookup", 16);
+    private final BlockingRequests scans = new BlockingRequests("object-scan", 4);
+    private final BlockingRequests pages = new BlockingRequests("object-page", 32);
 
-    /**
-     * One object.
-     *
-     * @param entry an {@link Entry}, or a {@link Key} if no edge has reported the object
-     * @param here null if this edge does not have it
-     */
-    record Found(@JsonUnwrapped Record entry, @Nullable Copy here) {}
-
-    record Key(String key) {}
+    /** One object, and in {@code here} the copy on this edge, or null. */
+    private record Found(
+            @JsonUnwrapped CachedObject object, List<Integer> missingNodes, @Nullable Copy here) {}
 
     /** The copy on this edge, and when it was stored. */
-    record Copy(boolean fresh, long stored, long bytes) {}
+    private record Copy(boolean fresh, long stored, long bytes) {}
 
-    CatalogApi(ClusterAccess cluster) {
+    /**
+     * The objects that a request names: by "key", by "prefix", or else all.
+     *
+     * @param names their stored keys, the most likely first, or prefixes
+     * @param parameter names them to another node
+     */
+    private record Selection(boolean isKey, List<String> names, String parameter) {
+        boolean covers(String key) {
+            return isKey ? names.contains(key) : names.stream().anyMatch(key::startsWith);
+        }
+    }
+
+    /** Responds with the result of a search. May block. */
+    interface Receiver {
+        void accept(Listing listing) throws IOException, InterruptedException;
+    }
+
+    CatalogApi(Edge edge, ClusterServer cluster, RelayApi relay) {
+        this.edge = edge;
         this.cluster = cluster;
+        this.relay = relay;
     }
 
-    /** Finds the most requested objects. */
-    void top(int limit, Consumer<Top> callback) {
-        PriorityQueue<CacheEntry> best = new PriorityQueue<>(LEAST_USED);
-        Consumer<CacheEntry> rank =
-                entry -> {
-                    best.add(entry);
-                    if (best.size() > limit) {
-                        best.poll();
-                    }
-                };
-        Consumer<Boolean> done =
-                isComplete -> {
-                    Stream<CacheEntry> sorted = best.stream().sorted(LEAST_USED.reversed());
-                    callback.accept(new Top(sorted.map(CatalogApi::entry).toList(), isComplete));
-                };
-        scan(List.of(ByteString.EMPTY), ByteString.EMPTY, 0, rank, done);
-    }
-
-    /**
-     * Visits the entries of each prefix, page by page.
-     *
-     * @param after where to continue in the first prefix
-     * @param done gets whether all entries were visited
-     */
-    private void scan(
-            List<ByteString> prefixes,
-            ByteString after,
-            int scanned,
-            Consumer<CacheEntry> visitor,
-            Consumer<Boolean> done) {
-        cluster.listCacheEntries(
-                prefixes.getFirst(),
-                after,
-                PAGE,
-                entries -> {
-                    entries.forEach(visitor);
-                    int total = scanned + entries.size();
-                    boolean isEnd = entries.size() < PAGE;
-                    if (isEnd && prefixes.size() > 1) {
-                        scan(
-                                prefixes.subList(1, prefixes.size()),
-                                ByteString.EMPTY,
-                                total,
-                                visitor,
-                                done);
-                    } else if (isEnd || total >= MAX_SCANNED) {
-                        done.accept(isEnd);
-                    } else {
-                        scan(prefixes, entries.getLast().key(), total, visitor, done);
-                    }
-                });
-    }
-
-    /** Counts what a purge of keys would remove. */
-    void countKeys(List<String> keys, Consumer<AdminReply.PurgeCount> callback) {
-        cluster.findCacheEntries(
-                keys(keys),
-                found -> {
-                    Count count = new Count();
-                    found.forEach(count::add);
-                    callback.accept(count.result(true));
-                });
-    }
-
-    private static List<ByteString> keys(List<String> texts) {
-        return texts.stream().map(ByteString::utf8).toList();
-    }
-
-    /** Counts what a purge of prefixes, at least one, would remove. */
-    void countPrefixes(List<String> prefixes, Consumer<AdminReply.PurgeCount> callback) {
-        Count count = new Count();
-        scan(
-                keys(prefixes),
-                ByteString.EMPTY,
-                0,
-                count::add,
-                isComplete -> callback.accept(count.result(isComplete)));
-    }
-
-    /** Adds up the copies that edges hold. */
-    private static final class Count {
-        private final SortedSet<Integer> edges = new TreeSet<>();
-        private long objects;
-        private long bytes;
-
-        void add(CacheEntry entry) {
-            int[] holders = entry.edges();
-            if (holders.length == 0) {
-                return;
+    private Selection select(Query query) throws RequestException {
+        String key = query.text("key");
+        String prefix = query.text("prefix");
+        try {
+            if (query.values().containsKey("key")) {
+                return new Selection(true, edge.names().storedKeys(key), "key=" + encode(key));
             }
-            objects++;
-            // The size comes from another member and may be any number.
-            bytes += Math.min(entry.object().size(), MAX_OBJECT_BYTES) * holders.length;
-            for (int edge : holders) {
-                edges.add(edge);
-            }
-        }
-
-        AdminReply.PurgeCount result(boolean isComplete) {
-            return new AdminReply.PurgeCount(objects, bytes, List.copyOf(edges), isComplete);
+            List<String> prefixes =
+                    prefix.isEmpty() ? List.of("") : edge.names().storedPrefixes(prefix);
+            return new Selection(false, prefixes, "prefix=" + encode(prefix));
+        } catch (IllegalArgumentException e) {
+            throw new RequestException("Invalid name: " + e.getMessage() + ".");
         }
     }
 
-    /**
-     * Finds one object.
-     *
-     * @param keys under which it may be stored, the most likely first
-     * @param onMissing runs instead of the callback if it is not cached anywhere
-     */
-    void object(
-            List<String> keys,
-            CacheInspector cacheInspector,
-            Consumer<Found> callback,
-            Runnable onMissing) {
-        cluster.findCacheEntries(
-                keys(keys),
-                found -> {
-                    for (String key : keys) {
-                        List<CacheEntry> entries =
-                                found.stream()
-                                        .filter(entry -> entry.key().equals(ByteString.utf8(key)))
-                                        .toList();
-                        CacheInspector.StoredObject here = cacheInspector.find(key);
-                        if (here != null || !entries.isEmpty()) {
-                            Record entry =
-                                    entries.isEmpty()
-                                            ? new Key(UrlText.of(key))
-                                            : entry(entries.getFirst());
-                            callback.accept(new Found(entry, here == null ? null : copy(here)));
-                            return;
-                        }
-                    }
-                    onMissing.run();
-                });
+    private static String encode(String text) {
+        return URLEncoder.encode(text, UTF_8);
     }
 
-    private static Copy copy(CacheInspector.StoredObject stored) {
-        return new Copy(stored.isFresh(), stored.storedAtMillis(), stored.bytes());
+    void top(Exchange exchange, Query query) throws RequestException {
+        Selection selection = select(query);
+        boolean isByBytes = query.text("by").equals("bytes");
+        ToDoubleFunction<CacheEntry> rank =
+                entry ->
+                        selection.covers(entry.key().text())
+                                ? (double) entry.accessCount()
+                                        * (isByBytes ? entry.object().size() : 1)
+                                : -1;
+        new TopEntries(cluster, query.count("limit", DEFAULT_TOP, MAX_TOP), rank)
+                .find((best, isComplete) ->
+                        Responses.json(
+                                exchange,
+                                200,
+                                new AdminReply.Top(
+                                        best.stream().map(CatalogApi::shown).toList(),
+                                        isComplete)));
     }
 
-    private static Entry entry(CacheEntry entry) {
-        // The value comes from another member. This runs on Raft's event loop and must not fail.
-        long expires = Math.min(entry.object().expires(), Long.MAX_VALUE / MILLIS_PER_SECOND);
-        return new Entry(
+    private static CachedObject shown(CacheEntry entry) {
+        return new CachedObject(
                 UrlText.of(entry.key().text()),
                 entry.object().size(),
-                entry.accessCount(),
-                expires * MILLIS_PER_SECOND,
                 HexFormat.of().formatHex(entry.object().hash().array()),
+                TimeUnit.SECONDS.toMillis(entry.object().expires()),
+                entry.accessCount(),
                 Arrays.stream(entry.edges()).boxed().toList());
+    }
+
+    /** Lists objects with their full keys, which may contain secrets. */
+    void list(Exchange exchange, Query query) throws RequestException {
+        search(
+                exchange,
+                query,
+                select(query),
+                listing -> Responses.json(exchange, 200, withRequests(listing)));
+    }
+
+    /** Adds the hits that the catalog has counted. */
+    private Listing withRequests(Listing listing) throws IOException, InterruptedException {
+        List<ByteString> keys =
+                listing.objects().stream().map(each -> ByteString.utf8(each.key())).toList();
+        Map<String, Long> requests = new HashMap<>();
+        for (int i = 0; i < keys.size(); i += MAX_TOP) {
+            List<ByteString> some = keys.subList(i, Math.min(keys.size(), i + MAX_TOP));
+            List<CacheEntry> entries = await(done -> cluster.findCacheEntries(some, done));
+            entries.forEach(entry -> requests.put(entry.key().text(), entry.accessCount()));
+        }
+        Stream<CachedObject> objects =
+                listing.objects().stream()
+                        .map(each -> with(each, each.key(), requests.getOrDefault(each.key(), 0L)));
+        return new Listing(objects.toList(), listing.more(), listing.missingNodes());
+    }
+
+    private static CachedObject with(CachedObject object, String key, long requests) {
+        return new CachedObject(
+                key, object.size(), object.hash(), object.expiresMs(), requests, object.edges());
+    }
+
+    void object(Exchange exchange, Query query) throws RequestException {
+        Selection selection = select(new Query(Map.of("key", query.text("key"))));
+        search(
+                exchange,
+                query,
+                selection,
+                listing -> {
+                    CachedObject best =
+                            withRequests(listing).objects().stream()
+                                    .min(
+                                            Comparator.comparingInt(
+                                                    each -> selection.names.indexOf(each.key())))
+                                    .orElse(null);
+                    List<Integer> missing = listing.missingNodes();
+                    if (best != null) {
+                        StoredObject here =
+                                inspect(() -> lookUp(List.of(best.key()))).stream()
+                                        .findAny()
+                                        .orElse(null);
+                        Copy copy =
+                                here == null
+                                        ? null
+                                        : new Copy(
+                                                here.isFresh(),
+                                                here.storedAtMillis(),
+                                                here.bytes());
+                        CachedObject shown = with(best, UrlText.of(best.key()), best.requests());
+                        Responses.json(exchange, 200, new Found(shown, missing, copy));
+                    } else if (missing.isEmpty()) {
+                        Responses.text(exchange, 404, "This object is not cached on any edge.");
+                    } else {
+                        Responses.text(
+                                exchange,
+                                504,
+                                "This object was not found, but the nodes "
+                                        + missing
+                                        + " did not reply.");
+                    }
+                });
+    }
+
+    /** Counts what a purge would remove. The purge itself is DELETE or POST /purge. */
+    void count(Exchange exchange, Query query) throws RequestException {
+        if (Stream.of(
+                                !query.text("key").isEmpty(),
+                                !query.text("prefix").isEmpty(),
+                                query.text("all").equals("true"))
+                        .filter(each -> each)
+                        .count()
+                != 1) {
+            throw new RequestException(
+                    "Specify \"key\", \"prefix\" or \"all=true\". Tags cannot be counted.");
+        }
+        search(
+                exchange,
+                query,
+                select(query),
+                listing -> {
+                    List<CachedObject> objects = listing.objects();
+                    Responses.json(
+                            exchange,
+                            200,
+                            new AdminReply.PurgeCount(
+                                    objects.size(),
+                                    objects.stream()
+                                            .mapToLong(each -> each.size() * each.edges().size())
+                                            .sum(),
+                                    objects.stream()
+                                            .flatMap(each -> each.edges().stream())
+                                            .distinct()
+                                            .sorted()
+                                            .toList(),
+                                    !listing.more() && listing.missingNodes().isEmpty(),
+                                    listing.missingNodes()));
+                });
+    }
+
+    /** Finds the copies of a cache key. */
+    void findKey(Exchange exchange, Query query, String key, Receiver receiver)
+            throws RequestException {
+        search(exchange, query, exactly(key), receiver);
+    }
+
+    private static Selection exactly(String key) {
+        return new Selection(true, List.of(key), "exact=" + encode(key));
+    }
+
+    private void search(Exchange exchange, Query query, Selection selection, Receiver receiver)
+            throws RequestException {
+        String after = query.text("after");
+        var search = new ObjectSearch(after, query.count("limit", MAX_OBJECTS, MAX_OBJECTS));
+        Duration timeout =
+                Duration.ofMillis(
+                        query.count("timeout", DEFAULT_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS));
+        (selection.isKey ? lookups : scans)
+                .start(
+                        exchange,
+                        () -> receiver.accept(search.run(nodes(selection, after), timeout)));
+    }
+
+    private SortedMap<Integer, ObjectSearch.Source> nodes(Selection selection, String after)
+            throws IOException, InterruptedException {
+        String path =
+                "/admin/stored?"
+                        + selection.parameter
+                        + "&after="
+                        + encode(after.substring(0, Math.min(after.length(), MAX_BOUND_CHARS)));
+        SortedMap<Integer, ObjectSearch.Source> nodes = new TreeMap<>();
+        List<Reply.Member> members = await(cluster::readMembers);
+        for (Reply.Member member : members) {
+            nodes.put(
+                    member.id(),
+                    (from, before) -> {
+                        String bound = before.length() > MAX_BOUND_CHARS ? "" : encode(before);
+                        return relay.get(
+                                member, path + "&from=" + from + "&before=" + bound, Page.class);
+                    });
+        }
+        nodes.put(
+                cluster.status().node(),
+                (from, before) ->
+                        page(selection, from, key -> ObjectSearch.isBetween(after, key, before)));
+        return nodes;
+    }
+
+    /** Sends a page of this node's objects to the search of another one. */
+    void stored(Exchange exchange, Query query) throws RequestException {
+        Selection selection =
+                query.text("exact").isEmpty() ? select(query) : exactly(query.text("exact"));
+        int from = query.count("from", 1, Integer.MAX_VALUE);
+        Predicate<String> range =
+                key -> ObjectSearch.isBetween(query.text("after"), key, query.text("before"));
+        pages.start(exchange, () -> Responses.json(exchange, 200, page(selection, from, range)));
+    }
+
+    private Page page(Selection selection, int from, Predicate<String> range)
+            throws IOException, InterruptedException {
+        List<StoredObject> found = new ArrayList<>();
+        int next = selection.isKey ? 0 : from;
+        if (selection.isKey) {
+            found.addAll(inspect(() -> lookUp(selection.names)));
+        }
+        long endNanos = System.nanoTime() + PAGE_TIME.toNanos();
+        int[] chars = {0};
+        while (next != 0 && chars[0] < PAGE_CHARS && System.nanoTime() - endNanos < 0) {
+            int position = next;
+            next =
+                    inspect(() ->
+                            edge.inspector()
+                                    .visit(
+                                            position,
+                                            STEP,
+                                            range.and(selection::covers),
+                                            object -> {
+                                                found.add(object);
+                                                chars[0] += OBJECT_CHARS + object.key().length();
+                                            }));
+        }
+        List<Integer> self = List.of(cluster.status().node());
+        return new Page(
+                found.stream()
+                        .map(each ->
+                                new CachedObject(
+                                        each.key(),
+                                        each.bytes(),
+                                        HexFormat.of().toHexDigits(each.checksum()),
+                                        each.expiresMillis(),
+                                        0,
+                                        self))
+                        .toList(),
+                next);
+    }
+
+    private List<StoredObject> lookUp(List<String> keys) {
+        return keys.stream().map(edge.inspector()::find).filter(Objects::nonNull).toList();
+    }
+
+    private <T> T inspect(Supplier<T> task) throws IOException, InterruptedException {
+        return await(CompletableFuture.supplyAsync(task, edge.inspections()));
+    }
+
+    private static <T> T await(Consumer<Consumer<T>> request)
+            throws IOException, InterruptedException {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        request.accept(result::complete);
+        return await(result);
+    }
+
+    private static <T> T await(CompletableFuture<T> result)
+            throws IOException, InterruptedException {
+        try {
+            return result.get(1, TimeUnit.MINUTES);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("this node cannot read its objects", e);
+        } finally {
+            // So that a task that has not started is skipped.
+            result.cancel(false);
+        }
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param file defines the route; may be empty
  * @param node the ID of this node
- * @param edges the IDs of all nodes with an edge, in order
+ * @param edges the IDs of all nodes that have replied, in order
  * @param holders the IDs of those that have stored a response, in order
  * @param now the time in milliseconds since 1970
  * @param forecast null if prediction does not know the object
@@ -33,8 +33,8 @@ record Explanation(
     /**
      * Explains a report.
      *
-     * @param reported the edges that have reported to the cluster that they have stored a response.
-     *     This node knows better about itself
+     * @param reported the edges that say that they have stored a response. This node knows better
+     *     about itself
      */
     static Explanation of(
             UrlReport report,

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.admin;
 
 import io.neurocache.base.x509.RejectingTrustManager;
+import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.Relay;
 import io.neurocache.cluster.protocol.Reply;
@@ -71,6 +72,9 @@ final class RelayApi {
                     Scope.READ, new Semaphore(MAX_REQUESTS),
                     Scope.PURGE, new Semaphore(MAX_REQUESTS),
                     Scope.ADMIN, new Semaphore(MAX_REQUESTS));
+
+    /** Keeps its connections for the next search. Created at the first one; guarded by this. */
+    private @Nullable HttpClient ownClient;
 
     /** Sends a request to a member and responds to the client. May block. */
     private interface Call {
@@ -178,6 +182,33 @@ final class RelayApi {
             limit.cancel(false);
             client.shutdownNow();
         }
+    }
+
+    /** Requests a page of a member's API for this node itself. Blocks until it is interrupted. */
+    <T> T get(Reply.Member member, String path, Class<T> type)
+            throws IOException, InterruptedException {
+        String token = raft.security().requireSecret().adminTokens().getFirst();
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create("https://" + connectable(member.edge()) + path))
+                        .header("Authorization", "Bearer " + token)
+                        .build();
+        HttpResponse<String> response = ownClient().send(request, BodyHandlers.ofString());
+        if (response.statusCode() != 200) {
+            throw new IOException(member.edge() + " responds with " + response.statusCode());
+        }
+        return AdminJson.read(response.body(), type);
+    }
+
+    private synchronized HttpClient ownClient() throws IOException {
+        if (ownClient == null) {
+            // With HTTP/1.1, a canceled request closes its connection, which may be dead.
+            ownClient =
+                    HttpClient.newBuilder()
+                            .version(HttpClient.Version.HTTP_1_1)
+                            .sslContext(trustingMembers())
+                            .build();
+        }
+        return ownClient;
     }
 
     /** Edges are known by the keys in the log, whoever has signed their certificates. */

@@ -73,9 +73,7 @@ public final class CacheUpdates implements CacheListener {
                 isStarted
                         ? cluster.appliedIndex()
                         : cache.attach(directoryId, appliedIndex, lastIndex);
-        if (isStarted) {
-            cache.requestComparison();
-        }
+
         isStarted = true;
         long objects = cache.objectCount();
         // An empty slab does not need the history, which may be long.

@@ -110,13 +110,6 @@ public final class RaftCluster implements Cluster {
     }
 
     @Override
-    public boolean isUpToDate() {
-        Lease held = lease;
-        long now = nanoClock.getAsLong();
-        return held.covers(now, appliedIndex, 0) && now - held.askedNanos() < MAX_LAG.toNanos();
-    }
-
-    @Override
     public long lostForNanos() {
         Lease held = lease;
         return held.index() == 0

@@ -76,12 +76,21 @@ final class CacheEvents {
             Supplier<ObjectNode> metrics,
             EvictionManager eviction,
             Keys keys,
+            ObjIntConsumer<String> hitCounts,
             Consumer<EventBody> publisher) {
         this.edge = edge;
         this.metrics = metrics;
 
         this.eviction = eviction;
-        this.hits = new Summary(EventBody.Hits::new, Outcome.HITS, keys.hits, edge::addHits);
+        this.hits =
+                new Summary(
+                        EventBody.Hits::new,
+                        Outcome.HITS,
+                        keys.hits,
+                        (key, count) -> {
+                            edge.addHits(key, count);
+                            hitCounts.accept(key, count);
+                        });
         this.misses = new Summary(EventBody.Misses::new, Outcome.MISSES, keys.misses, (_, _) -> {});
         this.publisher = publisher;
     }

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -197,11 +198,13 @@ public final class NodeEvents implements AutoCloseable {
      * other nodes. The Raft server must be running.
      *
      * @param metrics renders the object of /metrics.json
+     * @param hitCounts gets the hits of keys, a few times a second
      */
-    public void start(Edge edge, Supplier<ObjectNode> metrics) {
+    public void start(Edge edge, Supplier<ObjectNode> metrics, ObjIntConsumer<String> hitCounts) {
         isStarted = true;
         CacheEvents cache =
-                new CacheEvents(edge, metrics, eviction, objects.keys, eventBus::publish);
+                new CacheEvents(
+                        edge, metrics, eviction, objects.keys, hitCounts, eventBus::publish);
         eventBus.start(new Ticker(cache)::tick, peerEventSync::eventsLost);
     }
 

@@ -131,14 +131,12 @@ class CacheUpdatesTest {
             node.store("b", "u");
             node.purge("'tags':['x']");
             PurgedNode.commit(machine, "'keys':['a']");
-            assertEquals(0, node.comparisons);
             node.updates.restored(machine.appliedIndex(), machine.purges());
 
             assertFalse(node.serves("a"));
             assertTrue(node.serves("b"));
             assertEquals(2, node.counters.purgesApplied.sum());
             assertEquals(2, node.cluster.appliedIndex());
-            assertEquals(1, node.comparisons);
         }
     }
 

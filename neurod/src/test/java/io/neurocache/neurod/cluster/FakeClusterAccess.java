@@ -28,8 +28,7 @@ public class FakeClusterAccess implements ClusterAccess {
     }
 
     @Override
-    public void listCacheEntries(
-            ByteString prefix, ByteString after, int limit, Consumer<List<CacheEntry>> callback) {
+    public void listCacheEntries(ByteString after, int limit, Consumer<List<CacheEntry>> callback) {
         callback.accept(List.of());
     }
 

@@ -45,7 +45,6 @@ final class PurgedNode implements LocalCache, AutoCloseable {
     final EdgeCounters counters = new EdgeCounters();
     final RaftCluster cluster;
     final CacheUpdates updates;
-    int comparisons;
 
     /** What a miss would have demanded of a peer while each purge was applied. */
     final List<Long> demandedOfPeers = new ArrayList<>();
@@ -156,11 +155,6 @@ final class PurgedNode implements LocalCache, AutoCloseable {
     @Override
     public void prefetch(List<String> names) {
         throw new AssertionError("no purge prefetches");
-    }
-
-    @Override
-    public void requestComparison() {
-        comparisons++;
     }
 
     @Override

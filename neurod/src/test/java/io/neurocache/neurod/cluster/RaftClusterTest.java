@@ -10,7 +10,6 @@ import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.server.Lease;
-import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Cluster.Outcome;
 import io.neurocache.edge.coherence.Cluster.Reason;
 import io.neurocache.edge.coherence.Purge;
@@ -46,7 +45,7 @@ class RaftClusterTest {
     void aLeaseRequiresItsIndexAndIsFollowedByTheShorterOfTwoTimes() {
         assertFalse(cluster.mayServe(0, Long.MAX_VALUE));
         assertEquals(Long.MAX_VALUE, cluster.lostForNanos());
-        cluster.leaseChanged(new Lease(now.get(), now.get() + LEASE, 100, 5));
+        cluster.leaseChanged(new Lease(now.get() + LEASE, 100, 5));
         assertFalse(cluster.mayServe(4, Long.MAX_VALUE), "looked up before index 5 was applied");
         now.addAndGet(LEASE - 1);
         assertTrue(cluster.isLeased(5));
@@ -59,16 +58,6 @@ class RaftClusterTest {
         assertFalse(cluster.mayServe(5, 50), "the route allows no more");
         now.addAndGet(50);
         assertFalse(cluster.mayServe(5, Long.MAX_VALUE), "the log allows no more");
-    }
-
-    @Test
-    void onlyARecentLeaseShowsThatTheNodeIsUpToDate() {
-        cluster.applied(5);
-        cluster.leaseChanged(new Lease(now.get(), now.get() + LEASE, 0, 5));
-        assertTrue(cluster.isUpToDate());
-        now.addAndGet(Cluster.MAX_LAG.toNanos());
-        assertTrue(cluster.isLeased(5));
-        assertFalse(cluster.isUpToDate());
     }
 
     @Test

@@ -44,6 +44,7 @@ class CacheEventsTest {
                         () -> TestEdge.metrics(metrics),
                         eviction,
                         new CacheEvents.Keys(hits, misses),
+                        (_, _) -> {},
                         recorder);
     }
 

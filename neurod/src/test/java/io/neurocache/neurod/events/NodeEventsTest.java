@@ -93,7 +93,7 @@ class NodeEventsTest {
             events.purged(1, new Purge(Purge.Target.ALL, List.of(), false), 3);
             raft.membersChanged(List.of(member(1), member(2)));
             raft.leaderChanged(7, 1);
-            events.start(edge, () -> TestEdge.metrics("{\"kv\":{},\"process\":{}}"));
+            events.start(edge, () -> TestEdge.metrics("{\"kv\":{},\"process\":{}}"), (_, _) -> {});
             events.bus().publish(new EventBody.Reload(true, "2 routes", ""));
             String error = "origins.yaml:1:28: unknown key \"orign\"\r\n<b>";
             events.bus().publish(new EventBody.Reload(false, "", error));

@@ -33,10 +33,7 @@ class PopularObjectsTest {
 
         @Override
         public void listCacheEntries(
-                ByteString prefix,
-                ByteString after,
-                int limit,
-                Consumer<List<CacheEntry>> callback) {
+                ByteString after, int limit, Consumer<List<CacheEntry>> callback) {
             int first = after.equals(ByteString.EMPTY) ? 1_000 : Integer.parseInt(after.text()) + 1;
             callback.accept(
                     IntStream.range(first, 3_500).limit(limit).mapToObj(this::entry).toList());
@@ -50,7 +47,7 @@ class PopularObjectsTest {
                             0);
             long put = number == 3_499 ? 1 : 0;
             return new CacheEntry(
-                    ByteString.utf8("" + number), object, number, 1, 1, put, put, new int[] {1});
+                    ByteString.utf8("" + number), object, number, 1, put, put, new int[] {1});
         }
     }
 

@@ -121,6 +121,8 @@ class AccessIT {
         "GET, /admin/origins, read",
         "GET, /admin/slab, read",
         "GET, /admin/top, read",
+        "GET, /admin/objects, admin",
+        "GET, /admin/stored, admin",
         "GET, /admin/object?key=a, read",
         "GET, /admin/purge?key=a, read",
         "GET, /admin/config, admin",

@@ -29,6 +29,7 @@ class DashboardIT {
     private static final Pattern STYLES = Pattern.compile("href=\"(/ui/assets/[^\"]+\\.css)\"");
     private static final Pattern FONT = Pattern.compile("url\\((/ui/assets/[^)]+\\.woff2)\\)");
 
+    private static final String PATIENT = "&timeout=60000";
     private static final Pattern STORED = Pattern.compile("\"stored\":(\\d+)");
 
     @TempDir Path folder;
@@ -229,7 +230,7 @@ class DashboardIT {
             node.await(
                     () -> top(node).contains("\"key\":\"a\""),
                     "the object is among the most requested");
-            HttpResponse<byte[]> object = send(request(node, "/admin/object?key=a"));
+            HttpResponse<byte[]> object = send(request(node, "/admin/object?key=a" + PATIENT));
             assertEquals(200, object.statusCode());
             assertTrue(text(object).contains("\"size\":5000"), () -> text(object));
             assertTrue(text(object).contains("\"here\":{\"fresh\":true,"), () -> text(object));
@@ -238,15 +239,15 @@ class DashboardIT {
             assertTrue(stored.find(), () -> text(object));
             long at = Long.parseLong(stored.group(1));
             assertTrue(before <= at && at <= System.currentTimeMillis(), () -> text(object));
-            assertEquals(404, send(request(node, "/admin/object?key=none")).statusCode());
+            assertEquals(404, send(request(node, "/admin/object?key=none" + PATIENT)).statusCode());
             assertEquals(400, send(request(node, "/admin/object")).statusCode());
             assertEquals(400, send(request(node, "/admin/top?limit=0")).statusCode());
             assertEquals(
-                    "{\"objects\":1,\"bytes\":5000,\"edges\":[1],\"complete\":true}\n",
-                    text(send(request(node, "/admin/purge?prefix=a"))));
+                    "{\"objects\":1,\"bytes\":5000,\"edges\":[1],\"complete\":true,\"missing_nodes\":[]}\n",
+                    text(send(request(node, "/admin/purge?prefix=a" + PATIENT))));
             assertEquals(
-                    "{\"objects\":0,\"bytes\":0,\"edges\":[],\"complete\":true}\n",
-                    text(send(request(node, "/admin/purge?key=none"))));
+                    "{\"objects\":0,\"bytes\":0,\"edges\":[],\"complete\":true,\"missing_nodes\":[]}\n",
+                    text(send(request(node, "/admin/purge?key=none" + PATIENT))));
             assertEquals(400, send(request(node, "/admin/purge?tag=t")).statusCode());
             assertEquals(405, send(command(request(node, "/admin/purge"), "{}")).statusCode());
             String slab = text(send(request(node, "/admin/slab")));

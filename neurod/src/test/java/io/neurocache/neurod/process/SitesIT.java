@@ -114,7 +114,7 @@ class SitesIT {
             assertEquals(
                     400, node.post("/purge", "{\"prefix\":\"www.example.com/\"}").statusCode());
             assertEquals(400, node.get("/admin/explain?url=www.example.com/").statusCode());
-            assertEquals(400, node.get("/admin/names?prefix=www.example.com/").statusCode());
+            assertEquals(400, node.get("/admin/objects?prefix=www.example.com/").statusCode());
         }
     }
 

@@ -99,13 +99,13 @@ enum NodeBug implements SimulatedBug {
             NodeBug::hasPartitions,
             "cluster/server/Lease.java",
             "[nowNanos - endNanos] <",
-            "askedNanos - endNanos"),
+            "-1L"),
     LEASE_STARTS_AT_THE_GRANT(
             858,
             NodeBug::hasPartitions,
             "cluster/server/LeaseRenewer.java",
             "hold([granted], kv);",
-            "new Lease(nowNanos, nowNanos + leaseNanos, granted.staleNanos(), granted.index())"),
+            "new Lease(nowNanos + leaseNanos, granted.staleNanos(), granted.index())"),
     GRANT_WITHOUT_A_HEARTBEAT_ROUND(
             858,
             NodeBug::hasPartitions,

@@ -22,6 +22,7 @@ import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.neurod.cluster.CacheUpdates;
+import io.neurocache.neurod.cluster.CatalogReporter;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
@@ -67,6 +68,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     private final RaftCluster cluster;
     private final EdgeCore core;
     private final EdgeMembership membership;
+    private final CatalogReporter reporter;
 
     private final CacheListener listener;
     private @Nullable ExchangeHandler handler;
@@ -117,6 +119,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         disk.opened();
 
         membership = new EdgeMembership(server, id, core::replacePeers);
+        reporter = new CatalogReporter(server, cluster, id, () -> 1, core);
         listener =
                 new CacheUpdates(
                         cluster,
@@ -151,7 +154,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         PeerKey key = new PeerKey("key" + id);
         core.activate(life.routes());
         handler = core.serve(key, Exchange::abort);
-        core.startReporting();
+        reporter.start();
         membership.announce(address(), Set.of(key.fingerprint()));
         writeBackLater();
         life.traffic().readAll(id);
@@ -206,6 +209,10 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         ExchangeHandler serving = handler;
         if (serving == null) {
             return null;
+        }
+        if (request.isRead() && request.target().startsWith("/cache/")) {
+            // Reports of hits must never disturb the entry of an upload.
+            reporter.addHits(request.target().substring("/cache/".length()), 1);
         }
         SimExchange exchange =
                 new SimExchange(loops.get(random.nextInt(loops.size())), body, receiver);

@@ -37,15 +37,47 @@ public sealed interface AdminReply {
     /** The pages for objects of up to {@code classBytes}. */
     record SizeClass(long classBytes, long pages, long slots, long usedSlots) {}
 
-    /** {@code /admin/names}: the stored keys or prefixes for a name, the most likely first. */
-    record Names(List<String> names) implements AdminReply {}
+    /**
+     * An object, and the edges that hold it.
+     *
+     * @param hash the CRC-32C of its body, in hexadecimal
+     * @param requests the hits that the catalog has counted; 0 if it does not list the object
+     */
+    record CachedObject(
+            String key,
+            long size,
+            String hash,
+            long expiresMs,
+            long requests,
+            List<Integer> edges) {}
+
+    /**
+     * {@code /admin/top}: the most requested objects.
+     *
+     * @param complete whether the whole catalog was read
+     */
+    record Top(List<CachedObject> objects, boolean complete) implements AdminReply {}
+
+    /**
+     * {@code /admin/objects}: stored objects in key order.
+     *
+     * @param more whether further keys follow
+     * @param missingNodes those that did not reply, or not with all their objects in time
+     */
+    record Listing(List<CachedObject> objects, boolean more, List<Integer> missingNodes)
+            implements AdminReply {}
 
     /**
      * {@code /admin/purge}: what a purge would remove.
      *
-     * @param complete false if there were too many objects to count them all
+     * @param complete false if there were too many objects to count them all, or nodes are missing
      */
-    record PurgeCount(long objects, long bytes, List<Integer> edges, boolean complete)
+    record PurgeCount(
+            long objects,
+            long bytes,
+            List<Integer> edges,
+            boolean complete,
+            List<Integer> missingNodes)
             implements AdminReply {}
 
     /** {@code /admin/host}: the limits of the host. Those that are unknown are left out. */

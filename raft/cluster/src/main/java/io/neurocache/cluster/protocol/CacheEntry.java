@@ -2,38 +2,36 @@ package io.neurocache.cluster.protocol;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
-import io.neurocache.raft.Configuration;
 import io.neurocache.raft.wire.Default;
 import io.neurocache.raft.wire.Encoded;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 
 /**
- * The cluster's information about a cached object. Immutable, as long as nothing writes to its
- * array; safe from any thread.
+ * The cluster's information about an upload or a frequently requested object. Immutable, as long as
+ * nothing writes to its array; safe from any thread.
  *
  * @param key the cache key
  * @param object size, hash and expiry
- * @param accessCount the number of requests that edges have reported
- * @param lastUse the index of the latest log entry about this object
+ * @param accessCount the number of hits that edges have reported
  * @param index the index of the latest log entry that placed it on an edge
  * @param putIndex the index of the latest client PUT, which replaced all copies; 0 if there was
  *     none
  * @param version that of the upload; 0 if there was none
- * @param edges the ids of the members that hold it, ascending; limited to the maximum cluster size
+ * @param edges the ids of the members that hold it, ascending; at most {@value #MAX_EDGES}
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by hand below
 public record CacheEntry(
         ByteString key,
         CacheObject object,
         long accessCount,
-        long lastUse,
         long index,
         long putIndex,
         long version,
         int[] edges) {
+    /** Further edges displace others. */
+    public static final int MAX_EDGES = 64;
 
     /** The fields of an entry in replies and snapshots. */
     record Format(
@@ -42,7 +40,6 @@ public record CacheEntry(
             @Encoded(Encoded.As.HEX) ByteString hash,
             long expires,
             long count,
-            long used,
             @Default long put,
             @Default long version,
             int[] edges,
@@ -52,14 +49,7 @@ public record CacheEntry(
     static CacheEntry of(Format json) {
         CacheObject object = new CacheObject(json.size, json.hash, json.expires);
         return new CacheEntry(
-                json.key,
-                object,
-                json.count,
-                json.used,
-                json.index,
-                json.put,
-                json.version,
-                json.edges);
+                json.key, object, json.count, json.index, json.put, json.version, json.edges);
     }
 
     @JsonValue
@@ -70,7 +60,6 @@ public record CacheEntry(
                 object.hash(),
                 object.expires(),
                 accessCount,
-                lastUse,
                 putIndex,
                 version,
                 edges,
@@ -79,7 +68,7 @@ public record CacheEntry(
 
     /** Creates an entry for an object that no edge holds yet. */
     public static CacheEntry unknown(ByteString key, CacheObject object) {
-        return new CacheEntry(key, object, 0, 0, 0, 0, 0, new int[0]);
+        return new CacheEntry(key, object, 0, 0, 0, 0, new int[0]);
     }
 
     /** Creates an entry for an upload that has just been committed. */
@@ -87,11 +76,11 @@ public record CacheEntry(
         PlacedObject placed = upload.placed();
         CacheEntry entry =
                 new CacheEntry(
-                        placed.key(), placed.object(), 0, at, at, at, upload.version(), new int[0]);
+                        placed.key(), placed.object(), 0, at, at, upload.version(), new int[0]);
         for (long member : upload.members()) {
-            entry = entry.placed(placed.object(), (int) member, at);
+            entry = entry.placed(placed.object(), (int) member, 0, at);
         }
-        return entry.placed(placed.object(), upload.member(), at);
+        return entry.placed(placed.object(), upload.member(), 0, at);
     }
 
     /** Returns whether a member's edge holds the object. */
@@ -102,10 +91,11 @@ public record CacheEntry(
     /**
      * Returns a copy that includes another member.
      *
-     * @param now the object with the same body, and possibly a new expiry
+     * @param now the object as that member has it
      */
-    public CacheEntry placed(CacheObject now, int member, long at) {
-        return new CacheEntry(key, now, accessCount, at, at, putIndex, version, including(member));
+    public CacheEntry placed(CacheObject now, int member, int hits, long at) {
+        return new CacheEntry(
+                key, now, accessCount + hits, at, putIndex, version, including(member));
     }
 
     private int[] including(int member) {
@@ -113,18 +103,11 @@ public record CacheEntry(
             return edges;
         }
         // Ids increase as servers are replaced, so the lowest one has most likely left.
-        int from = Math.max(0, edges.length + 1 - Configuration.MAX_MEMBERS);
+        int from = Math.max(0, edges.length + 1 - MAX_EDGES);
         int[] more = Arrays.copyOfRange(edges, from, edges.length + 1);
         more[more.length - 1] = member;
         Arrays.sort(more);
         return more;
-    }
-
-    /** Returns a copy without a member that holds the object. */
-    public CacheEntry without(int member) {
-        Check.argument(isHeldBy(member), "the member does not hold it", member);
-        int[] fewer = Arrays.stream(edges).filter(edge -> edge != member).toArray();
-        return new CacheEntry(key, object, accessCount, lastUse, index, putIndex, version, fewer);
     }
 
     /** Returns a copy with only those members that match; it may be empty. */
@@ -132,13 +115,7 @@ public record CacheEntry(
         int[] held = Arrays.stream(edges).filter(members).toArray();
         return held.length == edges.length
                 ? this
-                : new CacheEntry(key, object, accessCount, lastUse, index, putIndex, version, held);
-    }
-
-    /** Returns a copy with a higher access count. */
-    public CacheEntry used(long times, long at) {
-        return new CacheEntry(
-                key, object, accessCount + times, at, index, putIndex, version, edges);
+                : new CacheEntry(key, object, accessCount, index, putIndex, version, held);
     }
 
     @Override
@@ -147,7 +124,6 @@ public record CacheEntry(
                 && key.equals(entry.key)
                 && object.equals(entry.object)
                 && accessCount == entry.accessCount
-                && lastUse == entry.lastUse
                 && index == entry.index
                 && putIndex == entry.putIndex
                 && version == entry.version

@@ -103,12 +103,14 @@ public sealed interface EdgeRequest extends Request {
     }
 
     /**
-     * Reports which objects an edge has stored and removed recently; servers only. Idempotent.
+     * Reports an edge's copies of uploads and its most requested objects; servers only. A retry
+     * counts the hits again.
      *
      * @param member the member whose edge it is
      * @param applied the log index that the edge had applied when it looked
      * @param placed stored objects, at most {@link Limits#MAX_PLACED}
-     * @param removed keys of removed objects, at most {@link Limits#MAX_PLACED}
+     * @param removed keys of objects that it has evicted or no longer lists, at most {@link
+     *     Limits#MAX_PLACED}
      */
     @JsonTypeName("place")
     record Place(
@@ -117,40 +119,10 @@ public sealed interface EdgeRequest extends Request {
         public Place {
             Limits.checkMember(member);
             Limits.checkNotNegative("applied", applied);
-            placed =
-                    Limits.checkList(
-                            "placed",
-                            placed,
-                            0,
-                            Limits.MAX_PLACED,
-                            each -> Limits.checkPurgeName(each.key()));
+            placed = Limits.checkList("placed", placed, 0, Limits.MAX_PLACED, _ -> {});
             removed =
                     Limits.checkList(
                             "removed", removed, 0, Limits.MAX_PLACED, Limits::checkPurgeName);
-        }
-    }
-
-    /**
-     * Reports how often objects were requested from an edge since its last report; servers only.
-     * Reports may be lost.
-     *
-     * @param touched at most {@link Limits#MAX_PLACED}
-     */
-    @JsonTypeName("touch")
-    record Touch(long id, int member, List<TouchedObject> touched)
-            implements EdgeWrite, Request.ServerWrite {
-        public Touch {
-            Limits.checkMember(member);
-            touched =
-                    Limits.checkList(
-                            "touched",
-                            touched,
-                            0,
-                            Limits.MAX_PLACED,
-                            each -> {
-                                Limits.checkPurgeName(each.key());
-                                Limits.checkRange("touched", each.times(), 1, Integer.MAX_VALUE);
-                            });
         }
     }
 
@@ -168,7 +140,7 @@ public sealed interface EdgeRequest extends Request {
             implements EdgeWrite, Request.ServerWrite {
         public Supersede {
             Limits.checkMember(member);
-            Limits.checkPurgeName(placed.key());
+
             Limits.checkNotNegative("version", version);
             members = Limits.checkMembers(members);
         }

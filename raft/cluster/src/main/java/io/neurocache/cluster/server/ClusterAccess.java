@@ -40,14 +40,13 @@ public interface ClusterAccess {
     void findCacheEntries(List<ByteString> keys, Consumer<List<CacheEntry>> callback);
 
     /**
-     * Lists cached objects in key order, from the same catalog as {@link #findCacheEntries}.
+     * Lists cached objects in key order, from the same catalog as {@link #findCacheEntries}. Some
+     * may have no edges.
      *
-     * @param prefix only keys with this prefix; empty for all
      * @param after only keys after this one; empty for all
      * @param limit the maximum number of entries
      */
-    void listCacheEntries(
-            ByteString prefix, ByteString after, int limit, Consumer<List<CacheEntry>> callback);
+    void listCacheEntries(ByteString after, int limit, Consumer<List<CacheEntry>> callback);
 
     /**
      * Reads a key from this server's store, which may be slightly out of date.

@@ -207,13 +207,11 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     }
 
     @Override
-    public void listCacheEntries(
-            ByteString prefix, ByteString after, int limit, Consumer<List<CacheEntry>> callback) {
+    public void listCacheEntries(ByteString after, int limit, Consumer<List<CacheEntry>> callback) {
         query(
                 kv -> {
                     List<CacheEntry> found = new ArrayList<>();
                     kv.cacheEntries(
-                            prefix,
                             after,
                             entry -> {
                                 found.add(entry);

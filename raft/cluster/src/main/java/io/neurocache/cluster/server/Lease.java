@@ -4,14 +4,13 @@ package io.neurocache.cluster.server;
  * A node's right to serve from its cache (docs/internals/decisions/0009). Times are on its own
  * monotonic clock.
  *
- * @param askedNanos before it was requested
  * @param staleNanos how long after its end responses of origins may still be served
  * @param index the log index that must have been applied; 0 if there never was a lease
  */
-public record Lease(long askedNanos, long endNanos, long staleNanos, long index) {
+public record Lease(long endNanos, long staleNanos, long index) {
     /** Returns the lease of a node that never had one. */
     public static Lease none(long nowNanos) {
-        return new Lease(nowNanos, nowNanos, 0, 0);
+        return new Lease(nowNanos, 0, 0);
     }
 
     /**
@@ -29,6 +28,6 @@ public record Lease(long askedNanos, long endNanos, long staleNanos, long index)
     /** Returns this lease, but with no later end and no longer time after it than given. */
     Lease atMost(long latestEndNanos, long maxStaleNanos) {
         long end = latestEndNanos - endNanos < 0 ? latestEndNanos : endNanos;
-        return new Lease(askedNanos, end, Math.min(staleNanos, maxStaleNanos), index);
+        return new Lease(end, Math.min(staleNanos, maxStaleNanos), index);
     }
 }

@@ -102,7 +102,7 @@ final class LeaseRenewer {
             // The purges that it has acknowledged must be applied again, even without a leader.
             node.recallCommitted(saved.index(), saved.term());
             lease =
-                    new Lease(nowNanos, saved.endNanos(), saved.staleNanos(), saved.index())
+                    new Lease(saved.endNanos(), saved.staleNanos(), saved.index())
                             .atMost(nowNanos, Long.MAX_VALUE);
             cache.leaseChanged(lease);
             isResumed = true;
@@ -301,7 +301,7 @@ final class LeaseRenewer {
             if (waiting.size() == MAX_WAITING) {
                 waiting.removeFirst();
             }
-            waiting.addLast(new Lease(askedNanos, askedNanos + leaseNanos, ownStaleNanos, index));
+            waiting.addLast(new Lease(askedNanos + leaseNanos, ownStaleNanos, index));
         } else if (has(reply, ErrorCode.UNAUTHORIZED)) {
             isRemoved = true;
             if (!isKnownRemoved) {

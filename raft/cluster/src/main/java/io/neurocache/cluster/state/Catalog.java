@@ -1,74 +1,57 @@
 package io.neurocache.cluster.state;
 
-import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.CacheEntry;
+import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.PlacedObject;
-import io.neurocache.cluster.protocol.TouchedObject;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
-import io.neurocache.raft.wire.Encoded;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The catalog of cached objects and the edges that hold them. It is part of the replicated state
- * and shares the table with the keys.
+ * The catalog of uploads and of the most requested objects, with the edges that hold them. It is
+ * part of the replicated state and shares the table with the keys.
  *
- * <p>Entries are hints: edges report in batches and with a delay, and an edge that gets a request
- * checks for itself. So entries may be evicted, except those of uploads, which say which version is
- * current and where it is; the space in the caches limits their number. When the catalog is full, a
- * clock hand moves over the entries and evicts the least recently used of the next few (sampled
- * LRU). The hand is part of the state, so that every server evicts the same entries.
+ * <p>The entry of an upload says which version is current and where it is; the space in the caches
+ * limits their number. The others are hints, and each edge limits how many it lists.
  */
 final class Catalog {
-    /** A million entries take about 150 MB in the table's file. */
-    static final long MAX_ENTRIES = 1_000_000;
-
-    private static final int SAMPLE = 8;
 
     private final KvTable table;
-    private final long maxEntries;
+
     private Configuration members = Configuration.EMPTY;
     private long count;
-    private ByteString hand = CatalogCells.PREFIX;
 
-    /** Entries placed before this index are invalid, because everything was purged there. */
+    /** Entries placed before this index have no edges, because everything was purged there. */
     private long clearedAt;
 
-    Catalog(KvTable table, long maxEntries) {
-        Check.argument(maxEntries >= 1, "maxEntries must be at least 1", maxEntries);
+    Catalog(KvTable table) {
         this.table = table;
-        this.maxEntries = maxEntries;
     }
 
     /** The state that is not in the table. */
-    record Position(long count, @Encoded(Encoded.As.BASE64) ByteString hand, long clearedAt) {
-        Position {
-            Check.argument(
-                    CatalogCells.isCatalogKey(hand), "invalid position of the catalog's hand");
-        }
-    }
+    record Position(long count, long clearedAt) {}
 
-    /** Returns the number of entries, including those that {@link #clearedAt} makes invalid. */
+    /** Returns the number of entries, including those without edges. */
     long count() {
         return count;
     }
 
     Position position() {
-        return new Position(count, hand, clearedAt);
+        return new Position(count, clearedAt);
     }
 
     /** Restores the state of another catalog over the same table. */
     void resume(Position position) {
         count = position.count;
-        hand = position.hand;
+
         clearedAt = position.clearedAt;
     }
 
     /** Resets the catalog after its table was cleared; the members are unknown then. */
     void clear() {
-        resume(new Position(0, CatalogCells.PREFIX, 0));
+        resume(new Position(0, 0));
         members = Configuration.EMPTY;
     }
 
@@ -87,13 +70,15 @@ final class Catalog {
 
     private CacheEntry entry(KvEntry cell) {
         CacheEntry stored = CatalogCells.entry(cell);
-        return members.voters().isEmpty() ? stored : stored.restrictedTo(members::contains);
+        return stored.restrictedTo(edge ->
+                cell.index() >= clearedAt
+                        && (members.voters().isEmpty() || members.contains(edge)));
     }
 
     /** Returns the entry of a cache key, or null. It may have no edges left. */
     @Nullable CacheEntry get(ByteString key) {
         KvEntry cell = table.get(CatalogCells.key(key));
-        return cell == null || cell.index() < clearedAt ? null : entry(cell);
+        return cell == null ? null : entry(cell);
     }
 
     /**
@@ -107,10 +92,7 @@ final class Catalog {
                 start,
                 cell -> {
                     CacheEntry entry = entry(cell);
-                    boolean counts =
-                            cell.index() >= clearedAt
-                                    && CatalogCells.startsWith(entry.key(), prefix);
-                    return !counts || visitor.test(entry);
+                    return !CatalogCells.startsWith(entry.key(), prefix) || visitor.test(entry);
                 });
     }
 
@@ -126,19 +108,27 @@ final class Catalog {
 
     private void place(long index, int member, PlacedObject placed, long applied) {
         CacheEntry known = get(placed.key());
-        if (known != null && known.putIndex() > applied) {
+        // The index is its own if the disk was full and this entry is applied again.
+        if (known != null && (known.putIndex() > applied || known.index() == index)) {
             return;
         }
-        // A different body under the key: the former holders have another object.
-        boolean isSame = known != null && known.object().hash().equals(placed.object().hash());
-        CacheEntry before =
-                known != null && isSame && known.edges().length > 0
-                        ? known
-                        : CacheEntry.unknown(placed.key(), placed.object());
+        CacheObject object = placed.object();
+        if (known == null
+                || known.edges().length == 0
+                || (known.putIndex() > 0 && !isSameBody(known.object(), object))) {
+            known = CacheEntry.unknown(placed.key(), object);
+        }
         // An origin may have the body of an upload. That must not make the upload current again.
         put(
-                before.placed(
-                        before.putIndex() > 0 ? before.object() : placed.object(), member, index));
+                known.placed(
+                        known.putIndex() > 0 ? known.object() : object,
+                        member,
+                        placed.hits(),
+                        index));
+    }
+
+    private static boolean isSameBody(CacheObject one, CacheObject other) {
+        return one.size() == other.size() && one.hash().equals(other.hash());
     }
 
     /** Applies a client's PUT, which replaces all other copies. */
@@ -148,23 +138,12 @@ final class Catalog {
 
     private void remove(ByteString key, int member, long applied) {
         CacheEntry known = get(key);
-        if (known != null && known.isHeldBy(member) && known.putIndex() <= applied) {
-            CacheEntry rest = known.without(member);
+        if (known != null && known.putIndex() <= applied) {
+            CacheEntry rest = known.restrictedTo(edge -> edge != member);
             if (rest.edges().length == 0) {
                 drop(CatalogCells.key(key));
             } else {
                 table.put(CatalogCells.cell(rest));
-            }
-        }
-    }
-
-    /** Applies a member's report of request counts. */
-    void touch(long index, EdgeRequest.Touch touch) {
-        for (TouchedObject touched : touch.touched()) {
-            CacheEntry known = get(touched.key());
-            // Skips counts that this entry added before the disk was full and it was retried.
-            if (known != null && known.lastUse() < index) {
-                table.put(CatalogCells.cell(known.used(touched.times(), index)));
             }
         }
     }
@@ -177,7 +156,7 @@ final class Catalog {
         switch (purge.target()) {
             case KEYS -> purge.names().forEach(key -> drop(CatalogCells.key(key)));
             case ALL -> clearedAt = index;
-            // Edges report these removals when they find the objects.
+            // Edges report these removals.
             case PREFIX, TAGS -> {}
         }
     }
@@ -185,9 +164,7 @@ final class Catalog {
     private void put(CacheEntry entry) {
         KvEntry cell = CatalogCells.cell(entry);
         boolean isNew = table.get(cell.key()) == null;
-        if (isNew && count >= maxEntries && !evict() && entry.putIndex() == 0) {
-            return;
-        }
+
         table.put(cell);
         count += isNew ? 1 : 0;
     }
@@ -195,43 +172,6 @@ final class Catalog {
     private void drop(ByteString tableKey) {
         if (table.remove(tableKey)) {
             count--;
-        }
-    }
-
-    /** Evicts an entry. Returns false if the sample has only uploads. */
-    private boolean evict() {
-        Sample sample = new Sample();
-        table.scan(CatalogCells.PREFIX, hand, sample);
-        if (sample.seen == 0) {
-            table.scan(CatalogCells.PREFIX, ByteString.EMPTY, sample);
-        }
-        KvEntry victim = sample.oldest;
-        Check.invariant(sample.seen > 0, "a full catalog must have entries");
-        if (victim != null) {
-            drop(victim.key());
-        }
-        hand = sample.last;
-        return victim != null;
-    }
-
-    /** Finds the least recently used of the next few entries. */
-    private final class Sample implements KvTable.Visitor {
-        private @Nullable KvEntry oldest;
-        private long oldestUse = Long.MAX_VALUE;
-        private ByteString last = CatalogCells.PREFIX;
-        private int seen;
-
-        @Override
-        public boolean visit(KvEntry cell) {
-            CacheEntry entry = entry(cell);
-            long use = cell.index() < clearedAt || entry.edges().length == 0 ? -1 : entry.lastUse();
-            if (use < oldestUse && (use < 0 || entry.putIndex() == 0)) {
-                oldestUse = use;
-                oldest = cell;
-            }
-            last = cell.key();
-            seen++;
-            return seen < SAMPLE;
         }
     }
 }

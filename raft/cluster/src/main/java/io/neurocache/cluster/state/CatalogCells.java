@@ -15,7 +15,7 @@ import java.util.Arrays;
  *
  * <pre>
  * key     0x01, then the cache key; if that is too long, its start and its SHA-256
- * value   size (8), hash (32), expires (8), access count (8), last use (8), number of edges (1; the
+ * value   size (8), hash (4), expires (8), access count (8),  number of edges (1; the
  *         highest bit is set after a PUT, whose index (8) and version (8) follow), ids of the edges (4 each), then
  *         the full cache key if it is too long for the table
  * </pre>
@@ -39,10 +39,7 @@ final class CatalogCells {
     /** A flag in the byte that holds the number of edges. */
     private static final int IS_PUT = 0x80;
 
-    /** The maximum number of edges; above the maximum cluster size, which was once higher. */
-    static final int MAX_EDGES = IS_PUT - 1;
-
-    private static final int FIXED_BYTES = 4 * Long.BYTES + CacheObject.HASH_BYTES + 1;
+    private static final int FIXED_BYTES = 3 * Long.BYTES + CacheObject.HASH_BYTES + 1;
 
     private CatalogCells() {}
 
@@ -94,15 +91,14 @@ final class CatalogCells {
 
     static KvEntry cell(CacheEntry entry) {
         int[] edges = entry.edges();
-        Check.invariant(
-                edges.length <= MAX_EDGES, "too many edges in a catalog entry", edges.length);
+        Check.invariant(edges.length < IS_PUT, "too many edges in a catalog entry", edges.length);
         int keyBytes = fits(entry.key()) ? 0 : entry.key().length();
         boolean isPut = entry.putIndex() > 0;
         int variableBytes = (isPut ? 2 * Long.BYTES : 0) + Integer.BYTES * edges.length + keyBytes;
         ByteBuffer value = ByteBuffer.allocate(FIXED_BYTES + variableBytes);
         value.putLong(entry.object().size()).put(entry.object().hash().buffer());
         value.putLong(entry.object().expires());
-        value.putLong(entry.accessCount()).putLong(entry.lastUse());
+        value.putLong(entry.accessCount());
         value.put((byte) (isPut ? edges.length | IS_PUT : edges.length));
         if (isPut) {
             value.putLong(entry.putIndex()).putLong(entry.version());
@@ -124,7 +120,7 @@ final class CatalogCells {
         value.get(hash);
         long expires = value.getLong();
         long accessCount = value.getLong();
-        long lastUse = value.getLong();
+
         int count = Byte.toUnsignedInt(value.get());
         long putIndex = (count & IS_PUT) != 0 ? value.getLong() : 0;
         long version = (count & IS_PUT) != 0 ? value.getLong() : 0;
@@ -140,7 +136,6 @@ final class CatalogCells {
                         ? ByteString.wrap(fullKey)
                         : ByteString.wrap(Arrays.copyOfRange(tableKey, 1, tableKey.length));
         CacheObject object = new CacheObject(size, ByteString.wrap(hash), expires);
-        return new CacheEntry(
-                key, object, accessCount, lastUse, cell.index(), putIndex, version, edges);
+        return new CacheEntry(key, object, accessCount, cell.index(), putIndex, version, edges);
     }
 }

@@ -59,15 +59,15 @@ public final class KvStateMachine {
 
     /** Creates one with another limit for the history of purges, which all servers must share. */
     public KvStateMachine(KvTable table, long purgeBytes) {
-        this(table, new SessionTable(SessionTable.MAX_BYTES), purgeBytes, Catalog.MAX_ENTRIES);
+        this(table, new SessionTable(SessionTable.MAX_BYTES), purgeBytes);
         Check.argument(table.size() == 0, "the table must be empty", table.size());
     }
 
-    KvStateMachine(KvTable table, SessionTable sessions, long purgeBytes, long maxEntries) {
+    KvStateMachine(KvTable table, SessionTable sessions, long purgeBytes) {
         this.table = table;
         this.sessions = sessions;
         this.purges = new PurgeHistory(table, purgeBytes);
-        this.catalog = new Catalog(table, maxEntries);
+        this.catalog = new Catalog(table);
     }
 
     /**
@@ -81,8 +81,7 @@ public final class KvStateMachine {
     public static KvStateMachine resume(KvTable table, long purgeBytes, InputStream in)
             throws IOException {
         SessionTable sessions = new SessionTable(SessionTable.MAX_BYTES);
-        KvStateMachine resumed =
-                new KvStateMachine(table, sessions, purgeBytes, Catalog.MAX_ENTRIES);
+        KvStateMachine resumed = new KvStateMachine(table, sessions, purgeBytes);
         resumed.read(in);
         return resumed;
     }
@@ -142,19 +141,20 @@ public final class KvStateMachine {
         return table.size() - catalog.count() - purges.count();
     }
 
-    /** Returns the catalog entry of a cached object, or null if it is not listed. */
+    /** Returns the catalog entry of a cached object, or null if no edge is listed for it. */
     public @Nullable CacheEntry cacheEntry(ByteString key) {
-        return catalog.get(key);
+        CacheEntry entry = catalog.get(key);
+        return entry == null || entry.edges().length == 0 ? null : entry;
     }
 
     /**
-     * Visits catalog entries in key order until the visitor returns false.
+     * Visits catalog entries in key order, also those without edges, until the visitor returns
+     * false.
      *
-     * @param prefix only keys with this prefix; empty for all
      * @param after only keys after this one; empty for all
      */
-    public void cacheEntries(ByteString prefix, ByteString after, Predicate<CacheEntry> visitor) {
-        catalog.scan(prefix, after, visitor);
+    public void cacheEntries(ByteString after, Predicate<CacheEntry> visitor) {
+        catalog.scan(ByteString.EMPTY, after, visitor);
     }
 
     /** Returns the number of client sessions. */
@@ -281,10 +281,7 @@ public final class KvStateMachine {
                 catalog.place(index, place);
                 yield new KvResult.Written(index);
             }
-            case EdgeRequest.Touch touch -> {
-                catalog.touch(index, touch);
-                yield new KvResult.Written(index);
-            }
+
             case EdgeRequest.Prefetch prefetch -> new KvResult.Prefetch(index, prefetch);
         };
     }

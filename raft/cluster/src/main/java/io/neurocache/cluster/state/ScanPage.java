@@ -57,7 +57,9 @@ final class ScanPage<T> {
         catalog.scan(
                 request.prefix(),
                 request.after(),
-                entry -> page.offer(entry, entry.key().length() + ENTRY_OVERHEAD_BYTES));
+                entry ->
+                        entry.edges().length == 0
+                                || page.offer(entry, entry.key().length() + ENTRY_OVERHEAD_BYTES));
         return new Reply.Entries(page.items, page.hasMore);
     }
 

@@ -52,7 +52,6 @@ public final class RandomRequests {
                     Map.entry("prefetch", "keys members?"),
                     Map.entry("drain", "member draining?"),
                     Map.entry("place", "member applied placed removed"),
-                    Map.entry("touch", "member touched"),
                     Map.entry("supersede", "member placed"),
                     Map.entry("announce", "member edge fingerprints draining?"),
                     Map.entry("lease", "member holder applied found?"),
@@ -113,16 +112,7 @@ public final class RandomRequests {
             case "keys", "tags", "removed" -> list(() -> text(16 << 10));
             case "fingerprints" -> list(() -> "\"" + any(HASHES) + "\"");
             case "members", "found" -> list(() -> number(1));
-            case "placed" ->
-                    list(() ->
-                            text(16 << 10)
-                                    + ","
-                                    + number(0)
-                                    + ",\""
-                                    + any(HASHES)
-                                    + "\","
-                                    + number(0));
-            case "touched" -> list(() -> text(16 << 10) + "," + (1 + random.nextInt(1 << 30)));
+            case "placed" -> any(this::placed, () -> list(this::placed));
             case "member" -> any(() -> "2147483647", () -> "" + (1 + random.nextInt(200)));
             // No two members may have the same address, so most get one of their own.
             case "raft", "edge" ->
@@ -130,6 +120,16 @@ public final class RandomRequests {
             case "applied", "index", "offset" -> number(0);
             default -> throw new IllegalArgumentException("no such field: " + field);
         };
+    }
+
+    private String placed() {
+        return "[%s,%s,\"%s\",%s,%d]"
+                .formatted(
+                        text(16 << 10),
+                        number(0),
+                        any(HASHES).substring(0, 8),
+                        number(0),
+                        random.nextInt(1 << 30));
     }
 
     private String list(Supplier<String> items) {

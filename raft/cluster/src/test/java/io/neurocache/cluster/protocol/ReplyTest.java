@@ -62,12 +62,12 @@ class ReplyTest {
 
     @Test
     void entriesReplyListsCachedObjects() throws WireException {
-        String hash = "0f".repeat(32);
+        String hash = "0f".repeat(4);
         CacheObject object = new CacheObject(5, ByteString.wrap(HexFormat.of().parseHex(hash)), 60);
         wire(
                 "{\"id\":3,\"ok\":true,\"entries\":[{\"key\":\"a\",\"size\":5,\"hash\":\""
                         + hash
-                        + "\",\"expires\":60,\"count\":7,\"used\":9,\"put\":5,\"version\":81,\"edges\":[1,3],\"index\":8}],"
+                        + "\",\"expires\":60,\"count\":7,\"put\":5,\"version\":81,\"edges\":[1,3],\"index\":8}],"
                         + "\"more\":false}",
                 new Reply.Entries(
                         List.of(
@@ -75,7 +75,6 @@ class ReplyTest {
                                         ByteString.utf8("a"),
                                         object,
                                         7,
-                                        9,
                                         8,
                                         5,
                                         81,

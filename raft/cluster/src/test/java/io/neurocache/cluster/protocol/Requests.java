@@ -1,6 +1,7 @@
 package io.neurocache.cluster.protocol;
 
 import io.neurocache.raft.ByteString;
+import java.util.Arrays;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -77,8 +78,16 @@ public final class Requests {
 
     private static Arbitrary<PlacedObject> objects() {
         Arbitrary<CacheObject> objects =
-                Combinators.combine(ids(), hashes(), ids()).as(CacheObject::new);
-        return Combinators.combine(keys(), objects).as(PlacedObject::new);
+                Combinators.combine(
+                                ids(),
+                                hashes().map(hash ->
+                                        ByteString.wrap(
+                                                Arrays.copyOf(
+                                                        hash.array(), CacheObject.HASH_BYTES))),
+                                ids())
+                        .as(CacheObject::new);
+        return Combinators.combine(keys(), objects, Arbitraries.integers().greaterOrEqual(0))
+                .as(PlacedObject::new);
     }
 
     private static Arbitrary<Request> toldByServers() {
@@ -114,11 +123,6 @@ public final class Requests {
                 .as(EdgeRequest.Place::new);
     }
 
-    private static Arbitrary<TouchedObject> touched() {
-        return Combinators.combine(keys(), Arbitraries.longs().between(1, 1000))
-                .as(TouchedObject::new);
-    }
-
     public static Arbitrary<Request> all() {
         Arbitrary<Consistency> read = Arbitraries.of(Consistency.values());
         Arbitrary<ByteString> parts = Arbitraries.oneOf(Arbitraries.just(ByteString.EMPTY), keys());
@@ -136,8 +140,6 @@ public final class Requests {
                                 .as(EdgeRequest.Entries::new),
                         placed(),
                         toldByServers(),
-                        Combinators.combine(ids(), members, touched().list().ofMaxSize(3))
-                                .as(EdgeRequest.Touch::new),
                         Combinators.combine(
                                         ids(),
                                         keys().list().ofMinSize(1).ofMaxSize(3),

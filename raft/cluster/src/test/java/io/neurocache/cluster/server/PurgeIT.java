@@ -265,8 +265,8 @@ class PurgeIT {
     @Test
     void catalogIsReplicatedUntilAPurge() throws Exception {
         int follower = servers.follower();
-        CacheObject object = new CacheObject(5, ByteString.wrap(new byte[32]), 1_900_000_000L);
-        List<PlacedObject> placed = List.of(new PlacedObject(ByteString.utf8("a"), object));
+        CacheObject object = new CacheObject(5, ByteString.wrap(new byte[4]), 1_900_000_000L);
+        List<PlacedObject> placed = List.of(new PlacedObject(ByteString.utf8("a"), object, 0));
         assertInstanceOf(
                 Reply.Written.class,
                 request(follower, id -> new EdgeRequest.Place(id, follower, 0, placed, List.of())));
@@ -294,11 +294,11 @@ class PurgeIT {
     @Test
     void putReplacesAllOtherCopies() throws Exception {
         int follower = servers.follower();
-        CacheObject old = new CacheObject(5, ByteString.wrap(new byte[32]), 1_900_000_000);
-        List<PlacedObject> placed = List.of(new PlacedObject(ByteString.utf8("a"), old));
+        CacheObject old = new CacheObject(5, ByteString.wrap(new byte[4]), 1_900_000_000);
+        List<PlacedObject> placed = List.of(new PlacedObject(ByteString.utf8("a"), old, 0));
         request(follower, id -> new EdgeRequest.Place(id, follower, 0, placed, List.of()));
-        CacheObject object = new CacheObject(6, ByteString.wrap(new byte[32]), 1_900_000_000);
-        PlacedObject put = new PlacedObject(ByteString.utf8("a"), object);
+        CacheObject object = new CacheObject(6, ByteString.wrap(new byte[4]), 1_900_000_000);
+        PlacedObject put = new PlacedObject(ByteString.utf8("a"), object, 0);
         int leader = servers.leader();
         Reply.Purged done =
                 assertInstanceOf(
@@ -324,7 +324,8 @@ class PurgeIT {
             PlacedObject put =
                     new PlacedObject(
                             ByteString.utf8("a"),
-                            new CacheObject(version, ByteString.wrap(new byte[32]), 0));
+                            new CacheObject(version, ByteString.wrap(new byte[4]), 0),
+                            0);
             Reply reply =
                     request(
                             leader,

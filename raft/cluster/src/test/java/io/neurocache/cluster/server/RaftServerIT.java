@@ -256,7 +256,7 @@ class RaftServerIT {
         List<Object> results = new ArrayList<>();
         server.sendToLeader(ServerRequest.Snapshot::new, results::add);
         server.findCacheEntries(List.of(ByteString.utf8("a")), results::add);
-        server.listCacheEntries(ByteString.EMPTY, ByteString.EMPTY, 10, results::add);
+        server.listCacheEntries(ByteString.EMPTY, 10, results::add);
         server.readValue(ByteString.utf8("a"), results::add);
         server.sendSideChannel(2, ByteString.utf8("{}"));
         assertEquals(ErrorCode.NO_LEADER, ((Reply.Failed) results.removeFirst()).code());

@@ -243,7 +243,6 @@ public final class SimulatedServer {
                 .kv()
                 .cacheEntries(
                         ByteString.EMPTY,
-                        ByteString.EMPTY,
                         entry -> {
                             found[0] |= entry.isHeldBy(member);
                             return !found[0];

@@ -114,10 +114,7 @@ enum ServerBug implements SimulatedBug {
     CATALOG_KEEPS_REMOVED_MEMBERS(
             9465,
             plan -> plan.storesObjects() && hasBusyOperator(plan),
-            new Place(
-                    "cluster/state/Catalog.java",
-                    "return [members.voters().isEmpty()] ? stored",
-                    "members.voters().isEmpty() || stored.index() > 0")),
+            new Place("cluster/state/Catalog.java", "|| [members.contains(edge)]", "true")),
     FOLLOWER_WITH_A_SHORTER_LOG_IGNORED(
             218,
             plan -> plan.damagesDisk() && plan.isCheap(),

@@ -155,7 +155,7 @@ final class Visitors {
         @Nullable SimulatedServer server = host.server();
         if (server != null) {
             ByteString key = ByteString.utf8("object-" + random.nextInt(3));
-            List<PlacedObject> placed = List.of(new PlacedObject(key, OBJECT));
+            List<PlacedObject> placed = List.of(new PlacedObject(key, OBJECT, 1));
             host.run(() ->
                     server.sendToLeader(
                             id ->

@@ -3,9 +3,7 @@ package io.neurocache.cluster.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.CacheObject;
@@ -14,7 +12,6 @@ import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.PlacedObject;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.protocol.TouchedObject;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import java.io.IOException;
@@ -26,10 +23,10 @@ import org.junit.jupiter.api.Test;
 
 class CatalogTest {
     private final HeapTable table = new HeapTable();
-    private final Catalog catalog = new Catalog(table, 100);
+    private final Catalog catalog = new Catalog(table);
 
     private static CacheObject object(int version) {
-        byte[] hash = new byte[32];
+        byte[] hash = new byte[4];
         hash[0] = (byte) version;
         return new CacheObject(1000, ByteString.wrap(hash), 60);
     }
@@ -37,7 +34,7 @@ class CatalogTest {
     private void place(long index, int member, int version, String... keys) {
         List<PlacedObject> placed = new ArrayList<>();
         for (String key : keys) {
-            placed.add(new PlacedObject(ByteString.utf8(key), object(version)));
+            placed.add(new PlacedObject(ByteString.utf8(key), object(version), 1));
         }
         catalog.place(index, new EdgeRequest.Place(0, member, index - 1, placed, List.of()));
     }
@@ -50,13 +47,13 @@ class CatalogTest {
     }
 
     private void put(long index, int member, int version, String key) {
-        PlacedObject placed = new PlacedObject(ByteString.utf8(key), object(version));
+        PlacedObject placed = new PlacedObject(ByteString.utf8(key), object(version), 1);
         catalog.supersede(index, new EdgeRequest.Supersede(0, member, placed, version, List.of()));
     }
 
     /** Applies a member's report of an object that it saw at an applied index. */
     private void place(long index, int member, long applied, int version, String key) {
-        PlacedObject placed = new PlacedObject(ByteString.utf8(key), object(version));
+        PlacedObject placed = new PlacedObject(ByteString.utf8(key), object(version), 1);
         catalog.place(index, new EdgeRequest.Place(0, member, applied, List.of(placed), List.of()));
     }
 
@@ -79,7 +76,7 @@ class CatalogTest {
         catalog.scan(
                 ByteString.utf8(prefix),
                 ByteString.utf8(after),
-                entry -> keys.add(text(entry.key())));
+                entry -> entry.edges().length == 0 || keys.add(text(entry.key())));
         return keys;
     }
 
@@ -103,16 +100,12 @@ class CatalogTest {
     }
 
     @Test
-    void anotherBodyReplacesTheEntry() {
+    void aPageKeepsItsHitsAndEdgesWhenItsBodyChanges() {
         place(1, 1, 1, "a");
-        catalog.touch(
-                2,
-                new EdgeRequest.Touch(0, 1, List.of(new TouchedObject(ByteString.utf8("a"), 5))));
         place(3, 2, 2, "a");
-        CacheEntry entry = catalog.get(ByteString.utf8("a"));
-        assertNotNull(entry);
-        assertArrayEquals(new int[] {2}, entry.edges());
-        assertEquals(0, entry.accessCount());
+        CacheEntry entry = entry("a");
+        assertArrayEquals(new int[] {1, 2}, entry.edges());
+        assertEquals(2, entry.accessCount());
         assertEquals(object(2), entry.object());
     }
 
@@ -145,7 +138,7 @@ class CatalogTest {
 
     @Test
     void aPutNamesItsVersionAndAllHolders() {
-        PlacedObject placed = new PlacedObject(ByteString.utf8("a"), object(1));
+        PlacedObject placed = new PlacedObject(ByteString.utf8("a"), object(1), 1);
         catalog.supersede(3, new EdgeRequest.Supersede(0, 3, placed, 81, List.of(2L)));
         place(4, 1, 1, "a");
         assertArrayEquals(new int[] {1, 2, 3}, edges("a"));
@@ -158,7 +151,7 @@ class CatalogTest {
         put(3, 1, 1, "a");
         CacheObject upload = entry("a").object();
         CacheObject fetched = new CacheObject(upload.size(), upload.hash(), upload.expires() + 60);
-        PlacedObject placed = new PlacedObject(ByteString.utf8("a"), fetched);
+        PlacedObject placed = new PlacedObject(ByteString.utf8("a"), fetched, 1);
         catalog.place(4, new EdgeRequest.Place(0, 2, 3, List.of(placed), List.of()));
         assertEquals(upload, entry("a").object());
     }
@@ -169,22 +162,6 @@ class CatalogTest {
         catalog.setMembers(Configuration.of(List.of(2)));
         place(4, 2, 3, 1, "a");
         assertEquals(0, entry("a").putIndex());
-    }
-
-    @Test
-    void aFullCatalogKeepsEveryUpload() {
-        for (int i = 0; i < 150; i++) {
-            put(1 + 2 * i, 1, 1, "upload" + i);
-            place(2 + 2 * i, 1, 1, "fetched" + i);
-        }
-        for (int i = 0; i < 150; i++) {
-            assertArrayEquals(new int[] {1}, edges("upload" + i));
-        }
-        long count = catalog.count();
-        for (int i = 0; i < 100; i++) {
-            place(400 + i, 1, 1, "more" + i);
-        }
-        assertEquals(count, catalog.count());
     }
 
     @Test
@@ -208,16 +185,10 @@ class CatalogTest {
     @Test
     void sumsAccessCounts() {
         place(1, 1, 1, "a");
-        EdgeRequest.Touch touch =
-                new EdgeRequest.Touch(0, 1, List.of(new TouchedObject(ByteString.utf8("a"), 5)));
-        catalog.touch(2, touch);
-        catalog.touch(3, touch);
+        place(2, 1, 1, "a");
         // Like a retry after the disk was full.
-        catalog.touch(3, touch);
-        CacheEntry entry = catalog.get(ByteString.utf8("a"));
-        assertNotNull(entry);
-        assertEquals(10, entry.accessCount());
-        assertEquals(3, entry.lastUse());
+        place(2, 1, 1, "a");
+        assertEquals(2, entry("a").accessCount());
     }
 
     @Test
@@ -230,11 +201,16 @@ class CatalogTest {
         assertEquals(List.of("b", "c"), keys("", ""));
         catalog.purge(4, new EdgeRequest.Purge(0, EdgeRequest.Purge.Target.ALL, List.of(), false));
         assertEquals(List.of(), keys("", ""));
-        assertNull(catalog.get(ByteString.utf8("b")));
+        assertArrayEquals(new int[0], edges("b"));
         place(5, 2, 1, "b");
         assertEquals(List.of("b"), keys("", ""));
         assertArrayEquals(new int[] {2}, edges("b"));
+        assertEquals(1, entry("b").accessCount());
         assertEquals(2, catalog.count());
+        // Any member may remove an entry without edges.
+        remove(6, 3, "c");
+        remove(7, 3, "b");
+        assertEquals(1, catalog.count());
     }
 
     @Test
@@ -253,29 +229,10 @@ class CatalogTest {
         assertEquals(List.of("xa"), keys("", "x").stream().filter(k -> k.length() < 9).toList());
     }
 
-    @Test
-    void evictsTheLeastRecentlyUsedOfASample() {
-        for (int i = 0; i < 100; i++) {
-            place(1 + i, 1, 1, "k" + i);
-        }
-        List<TouchedObject> used =
-                IntStream.range(0, 50)
-                        .mapToObj(i -> new TouchedObject(ByteString.utf8("k" + 2 * i), 1))
-                        .toList();
-        catalog.touch(200, new EdgeRequest.Touch(0, 1, used));
-        for (int i = 0; i < 30; i++) {
-            place(300 + i, 1, 1, "new" + i);
-        }
-        assertEquals(100, catalog.count());
-        assertEquals(100, table.size());
-        long kept = IntStream.range(0, 50).filter(i -> edges("k" + 2 * i).length > 0).count();
-        assertTrue(kept >= 49, "of 50 used " + kept);
-    }
-
     private static void placeLogo(Rig rig, int member) {
         rig.ask(
-                "{\"id\":1,\"op\":\"place\",\"member\":%d,\"applied\":99,\"placed\":[\"logo\",1,\"%s\",1],\"removed\":[]}"
-                        .formatted(member, "00".repeat(32)));
+                "{\"id\":1,\"op\":\"place\",\"member\":%d,\"applied\":99,\"placed\":[[\"logo\",1,\"%s\",1,1]],\"removed\":[]}"
+                        .formatted(member, "00".repeat(4)));
     }
 
     private static int[] edgesOfLogo(Rig rig) {
@@ -314,11 +271,11 @@ class CatalogTest {
         Rig rig = new Rig();
         rig.ask("{\"id\":1,\"op\":\"put\",\"key\":\"k\",\"value\":\"v\"}");
         rig.ask(
-                "{\"id\":1,\"op\":\"place\",\"member\":1,\"applied\":99,\"placed\":[\"c\",1,\"%s\",1],\"removed\":[]}"
-                        .formatted("00".repeat(32)));
+                "{\"id\":1,\"op\":\"place\",\"member\":1,\"applied\":99,\"placed\":[[\"c\",1,\"%s\",1,1]],\"removed\":[]}"
+                        .formatted("00".repeat(4)));
         assertEquals(1, rig.machine.keys());
         List<CacheEntry> entries = new ArrayList<>();
-        rig.machine.cacheEntries(ByteString.EMPTY, ByteString.EMPTY, entries::add);
+        rig.machine.cacheEntries(ByteString.EMPTY, entries::add);
         assertEquals(1, entries.size());
         Reply all =
                 rig.machine.scan(

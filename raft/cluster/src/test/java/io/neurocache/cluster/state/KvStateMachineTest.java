@@ -66,8 +66,7 @@ class KvStateMachineTest {
         String purge = "{\"id\":1,\"op\":\"purge\",\"keys\":[\"a\"],\"nonce\":%d}";
         String first = rig.ask(purge.formatted(7));
         rig.ask(
-                "{\"id\":2,\"op\":\"supersede\",\"member\":2,\"placed\":[\"a\",7,\"%s\",62],\"version\":81}"
-                        .formatted(SnapshotTest.HASH));
+                "{\"id\":2,\"op\":\"supersede\",\"member\":2,\"placed\":[\"a\",7,\"0f0f0f0f\",62,0],\"version\":81}");
 
         exchange(purge.formatted(7), first);
         assertNotNull(rig.machine.cacheEntry(ByteString.utf8("a")));

@@ -105,7 +105,6 @@ class ProtocolDocumentTest {
                         "fence",
                         "pending",
                         "place",
-                        "touch",
                         "prefetch",
                         "status",
                         "members",

@@ -27,10 +27,7 @@ final class Rig {
     Rig(long sessionBytes) {
         machine =
                 new KvStateMachine(
-                        new HeapTable(),
-                        new SessionTable(sessionBytes),
-                        PurgeHistory.MAX_BYTES,
-                        Catalog.MAX_ENTRIES);
+                        new HeapTable(), new SessionTable(sessionBytes), PurgeHistory.MAX_BYTES);
     }
 
     /** Returns the exact reply to a request. A write uses the next index. */

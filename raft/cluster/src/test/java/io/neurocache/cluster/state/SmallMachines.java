@@ -7,9 +7,6 @@ public final class SmallMachines {
     /** Creates a state machine that remembers purges in at most this many bytes. */
     public static KvStateMachine empty(long purgeBytes) {
         return new KvStateMachine(
-                new HeapTable(),
-                new SessionTable(SessionTable.MAX_BYTES),
-                purgeBytes,
-                Catalog.MAX_ENTRIES);
+                new HeapTable(), new SessionTable(SessionTable.MAX_BYTES), purgeBytes);
     }
 }

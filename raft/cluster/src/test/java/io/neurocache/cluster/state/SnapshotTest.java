@@ -36,12 +36,11 @@ class SnapshotTest {
         rig.ask("{\"id\":1,\"op\":\"purge\",\"prefix\":\"img/\"}");
         rig.ask("{\"id\":1,\"op\":\"purge\",\"all\":true}");
         rig.ask(
-                "{\"id\":1,\"op\":\"place\",\"member\":1,\"applied\":99,\"placed\":[\"img/a\",5,\"%s\",60,\"img/b\",6,\"%s\",61],\"removed\":[]}"
-                        .formatted(HASH, HASH));
-        rig.ask("{\"id\":1,\"op\":\"touch\",\"member\":1,\"touched\":[\"img/a\",3,\"none\",1]}");
+                "{\"id\":1,\"op\":\"place\",\"member\":1,\"applied\":99,\"placed\":[[\"img/a\",5,\"0f0f0f0f\",60,1],[\"img/b\",6,\"0f0f0f0f\",61,0]],\"removed\":[]}");
         rig.ask(
-                "{\"id\":1,\"op\":\"place\",\"member\":2,\"applied\":99,\"placed\":[\"img/a\",5,\"%s\",60],\"removed\":[\"img/b\"]}"
-                        .formatted(HASH));
+                "{\"id\":1,\"op\":\"place\",\"member\":1,\"applied\":99,\"placed\":[[\"img/a\",5,\"0f0f0f0f\",60,2]],\"removed\":[\"none\"]}");
+        rig.ask(
+                "{\"id\":1,\"op\":\"place\",\"member\":2,\"applied\":99,\"placed\":[[\"img/a\",5,\"0f0f0f0f\",60,0]],\"removed\":[\"img/b\"]}");
         rig.ask(
                 "{\"id\":1,\"op\":\"announce\",\"member\":1,\"edge\":\"127.0.0.1:8080\",\"fingerprints\":[\"%s\"]}"
                         .formatted(HASH));
@@ -50,8 +49,7 @@ class SnapshotTest {
                         .formatted(HASH, HASH));
         rig.ask("{\"id\":1,\"op\":\"drain\",\"member\":1,\"draining\":true}");
         rig.ask(
-                "{\"id\":1,\"op\":\"supersede\",\"member\":2,\"placed\":[\"img/c\",7,\"%s\",62],\"version\":81}"
-                        .formatted(HASH));
+                "{\"id\":1,\"op\":\"supersede\",\"member\":2,\"placed\":[\"img/c\",7,\"0f0f0f0f\",62,0],\"version\":81}");
         return rig;
     }
 
@@ -80,11 +78,11 @@ class SnapshotTest {
             ],
             "holders":[
             ],
-            "catalog":{"count":3,"hand":"AQ==","clearedAt":7},
+            "catalog":{"count":3,"clearedAt":7},
             "entries":[
-            {"key":"img/a","size":5,"hash":"%s","expires":60,"count":3,"used":10,"edges":[1,2],"index":10},
-            {"key":"img/b","size":6,"hash":"%s","expires":61,"count":0,"used":8,"edges":[1],"index":8},
-            {"key":"img/c","size":7,"hash":"%s","expires":62,"count":0,"used":14,"put":14,"version":81,"edges":[2],"index":14}
+            {"key":"img/a","size":5,"hash":"0f0f0f0f","expires":60,"count":3,"edges":[1,2],"index":10},
+            {"key":"img/b","size":6,"hash":"0f0f0f0f","expires":61,"count":0,"edges":[1],"index":8},
+            {"key":"img/c","size":7,"hash":"0f0f0f0f","expires":62,"count":0,"put":14,"version":81,"edges":[2],"index":14}
             ],
             "keys":[
             {"key":"alpha","value":"123","index":1},
@@ -92,7 +90,7 @@ class SnapshotTest {
             ],
             "end":{"sessions":3,"entries":3,"keys":2}}
             """
-                    .formatted(HASH, HASH, HASH, HASH, HASH, HASH);
+                    .formatted(HASH, HASH, HASH);
 
     private static ByteArrayInputStream stream(String text) {
         return new ByteArrayInputStream(text.getBytes(UTF_8));
@@ -174,10 +172,9 @@ class SnapshotTest {
                 "\"index\":6; \"index\":15",
                 "\"forgottenPurges\":0; \"forgottenPurges\":5",
                 "\"prefix\"; \"suffix\"",
-                "\"count\":3,\"hand; \"count\":2,\"hand",
+                "\"count\":3,\"clearedAt; \"count\":2,\"clearedAt",
                 "\"entries\":3; \"entries\":1",
                 "img/b; img/a",
-                "AQ==; Ag==",
                 "[1,2]; [2,1]",
                 "[1,2]; [1,\"2\"]",
                 "0f0f; 0f",
@@ -274,7 +271,7 @@ class SnapshotTest {
                         table.view(),
                         new SessionTable(1 << 20),
                         new PurgeHistory(table, 1 << 20),
-                        new Catalog(table, 1),
+                        new Catalog(table),
                         new EdgeTable(),
                         1)) {
             SnapshotWriter.write(snapshot, new SnapshotMeta(1, 1, Rig.THREE), out);

@@ -1,8 +1,12 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply.Listing;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.Consistency;
@@ -11,25 +15,24 @@ import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The catalog of a cluster with three daemons, as an operator sees it. */
-class PlacementSlowIT {
+/** The objects of a cluster with three daemons, as an operator sees them. */
+class CatalogSlowIT {
     private static final int NODES = 3;
 
     @TempDir Path folder = Path.of("");
 
     @Test
-    void theCatalogListsTheEdgesOfEachObject() throws Exception {
+    void theCatalogHasUploadsAndPopularObjectsAndTheNodesListTheRest() throws Exception {
         try (VersionedOrigin origin = new VersionedOrigin()) {
             Path routes =
                     Files.writeString(
@@ -51,28 +54,51 @@ class PlacementSlowIT {
                 assertEquals(200, cluster.node(i).get("/cache/g/" + key).statusCode());
             }
         }
-        // A fetched object may also be on other edges, so this test uses PUT.
         put(cluster, 0, "h0");
         put(cluster, 1, "h1");
-        awaitEdges(
-                cluster,
-                client,
-                "{g/0=[1, 2, 3], g/1=[1, 2, 3], g/2=[1, 2, 3], g/3=[1, 2, 3], h0=[1], h1=[2]}");
-        CacheEntry put = entries(client).getLast();
-        assertEquals(2, put.edges().length);
-        assertEquals(4, put.object().size());
-        byte[] hash = MessageDigest.getInstance("SHA-256").digest("mine".getBytes(UTF_8));
+        awaitListing(
+                cluster, "prefix=g/", "g/0[1, 2, 3] g/1[1, 2, 3] g/2[1, 2, 3] g/3[1, 2, 3] []");
+        awaitListing(cluster, "after=g/0&limit=2", "g/1[1, 2, 3] g/2[1, 2, 3] more []");
         assertEquals(
-                HexFormat.of().formatHex(hash),
-                HexFormat.of().formatHex(put.object().hash().array()));
+                "{\"objects\":4,\"edges\":[1,2,3],\"complete\":true,\"missing_nodes\":[]}",
+                get(cluster, "/admin/purge?prefix=g/").replaceFirst("\"bytes\":\\d+,", ""));
+        assertEquals(2, entries(client).getLast().edges().length);
+        assertTrue(
+                get(cluster, "/admin/explain?url=/cache/g/1")
+                        .contains("{\"id\":3,\"stored\":true}"));
 
         countsRequests(cluster, client);
         client.purge(EdgeRequest.Purge.Target.KEYS, List.of(ByteString.utf8("g/1")), false);
         client.purge(EdgeRequest.Purge.Target.PREFIX, List.of(ByteString.utf8("g/2")), false);
         client.purge(EdgeRequest.Purge.Target.TAGS, List.of(ByteString.utf8("tag-g-3")), false);
-        awaitEdges(cluster, client, "{g/0=[1, 2, 3], h0=[1], h1=[2]}");
+        awaitListing(cluster, "prefix=g/", "g/0[1, 2, 3] []");
 
         losesItsSlab(cluster, client);
+    }
+
+    private static String get(NeurodCluster cluster, String path) {
+        return new String(
+                        assertDoesNotThrow(() -> cluster.node(1).get(path + "&timeout=20000"))
+                                .body(),
+                        UTF_8)
+                .strip();
+    }
+
+    private static void awaitListing(NeurodCluster cluster, String query, String expected) {
+        cluster.await(
+                () -> listing(cluster, query).equals(expected),
+                () -> expected + " expected, but found " + listing(cluster, query));
+    }
+
+    private static String listing(NeurodCluster cluster, String query) {
+        Listing listing =
+                assertDoesNotThrow(() ->
+                        AdminJson.read(get(cluster, "/admin/objects?" + query), Listing.class));
+        return listing.objects().stream()
+                        .map(each -> each.key() + each.edges() + " ")
+                        .collect(Collectors.joining())
+                + (listing.more() ? "more " : "")
+                + listing.missingNodes();
     }
 
     private void countsRequests(NeurodCluster cluster, RaftClient client) throws Exception {
@@ -82,6 +108,13 @@ class PlacementSlowIT {
         cluster.await(
                 () -> entriesOrNone(client).stream().anyMatch(entry -> entry.accessCount() >= 20),
                 () -> "20 requests expected: " + entriesOrNone(client));
+        cluster.await(
+                () ->
+                        get(cluster, "/admin/top?prefix=g/&limit=1")
+                                .matches(".*\"g/0\".*\"requests\":2\\d,.*"),
+                () -> get(cluster, "/admin/top?limit=9"));
+        String object = get(cluster, "/admin/object?key=g/0");
+        assertTrue(object.matches(".*\"requests\":2\\d,\"edges\":\\[1,2,3].*"), object);
     }
 
     private void losesItsSlab(NeurodCluster cluster, RaftClient client) throws Exception {
@@ -91,14 +124,16 @@ class PlacementSlowIT {
                 Files.delete(file);
             }
         }
-        awaitEdges(cluster, client, "{g/0=[1, 2, 3], h0=[1], h1=[2]}");
+        awaitListing(cluster, "prefix=g/", "g/0[2, 3] [1]");
+        assertTrue(get(cluster, "/admin/object?key=none").endsWith("[1] did not reply."));
+        awaitEdges(cluster, client, "{h0=[1], h1=[2]}");
         cluster.restart(0).awaitReady();
-        awaitEdges(cluster, client, "{g/0=[2, 3], h0=[], h1=[2]}");
+        awaitEdges(cluster, client, "{h0=[], h1=[2]}");
         // Another node restarts with its cache, and its catalog entries remain.
         cluster.node(1).kill();
         cluster.restart(1).awaitReady();
         put(cluster, 1, "h2");
-        awaitEdges(cluster, client, "{g/0=[2, 3], h0=[], h1=[2], h2=[2]}");
+        awaitEdges(cluster, client, "{h0=[], h1=[2], h2=[2]}");
     }
 
     private static void put(NeurodCluster cluster, int node, String key) throws Exception {
@@ -118,9 +153,9 @@ class PlacementSlowIT {
             String key = new String(entry.key().array(), UTF_8);
             // Any edge may have the second copy of an upload, so only the first one is compared.
             int first = key.equals("h0") ? 1 : 2;
-            CacheEntry shown =
-                    key.startsWith("h") ? entry.restrictedTo(edge -> edge == first) : entry;
-            edges.put(key, Arrays.toString(shown.edges()));
+            if (key.startsWith("h")) {
+                edges.put(key, Arrays.toString(entry.restrictedTo(edge -> edge == first).edges()));
+            }
         }
         return edges.toString();
     }

@@ -1,0 +1,276 @@
+package io.neurocache.neurod.cluster;
+
+import io.neurocache.cluster.protocol.CacheEntry;
+import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.Limits;
+import io.neurocache.cluster.protocol.PlacedObject;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.server.ClusterAccess;
+import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.coherence.ObjectCatalog.Content;
+import io.neurocache.edge.environment.Worker;
+import io.neurocache.edge.insight.CacheInspector;
+import io.neurocache.edge.insight.CacheInspector.StoredObject;
+import io.neurocache.raft.ByteString;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.SequencedMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
+
+/**
+ * Keeps an edge's part of the catalog up to date. A fill is not reported. Keys become due in three
+ * ways, and a report says what the slab has under them at that moment:
+ *
+ * <ul>
+ *   <li>An upload is stored or removed. Other edges rely on that, so it is reported at once.
+ *   <li>An object is among those with the most hits. The edges of a zone together report {@value
+ *       #MAX_LISTED} a minute, so each pauses in proportion to its last report and to their number.
+ *   <li>Once a minute the edge reads its entries. It removes those that it has evicted, and the
+ *       oldest beyond {@value #MAX_LISTED}. That also repairs whatever was lost in a crash or at a
+ *       limit.
+ * </ul>
+ *
+ * <p>{@link #addHits} is safe from any thread. The rest runs on the edge's worker, with one request
+ * to the cluster at a time.
+ */
+public final class CatalogReporter {
+    /**
+     * The limit of an edge's entries without uploads, of a report, and of a page of the catalog.
+     */
+    static final int MAX_LISTED = 1_000;
+
+    static final Duration TICK = Duration.ofMillis(250);
+    private static final int TICKS_PER_MINUTE = (int) Duration.ofMinutes(1).dividedBy(TICK);
+    private static final int MIN_PAUSE_TICKS = (int) Duration.ofSeconds(5).dividedBy(TICK);
+
+    /** The limit of counted keys and of due uploads. */
+    private static final int MAX_KEYS = 8 * MAX_LISTED;
+
+    /** The limits that matter if keys are long. */
+    private static final int MAX_COUNTED_CHARS = 2 << 20;
+
+    private static final int MAX_REPORT_CHARS = 256 << 10;
+
+    /** In place of hits: removes a key from the catalog, unless it has an upload by then. */
+    private static final int UNLIST = -1;
+
+    private final ClusterAccess raft;
+    private final Cluster cluster;
+    private final int member;
+    private final IntSupplier zoneSize;
+    private final CacheInspector cache;
+    private final Worker worker;
+    private final LongAdder reported;
+
+    /** The hits of each key since the last round. Guarded by this, like the next two. */
+    private final Map<String, Integer> hits = new HashMap<>();
+
+    private int countedChars;
+
+    /** The keys to report, with their hits. */
+    private final SequencedMap<String, Integer> due = new LinkedHashMap<>();
+
+    private long tick;
+    private long roundTick;
+
+    /** Doubles with each round, so that a new cluster soon has something to show. */
+    private long maxPauseTicks = 1;
+
+    private long reviewTick;
+    private ByteString reviewedKey = ByteString.EMPTY;
+
+    /** What the running review keeps so far, the first to be displaced at the head. */
+    private final PriorityQueue<CacheEntry> kept =
+            new PriorityQueue<>(
+                    Comparator.comparingLong(CacheEntry::index)
+                            .thenComparingLong(CacheEntry::accessCount));
+
+    /**
+     * Creates a reporter, which works after {@link #start} and until the edge is closed.
+     *
+     * @param zoneSize the number of edges in this zone, this one included
+     */
+    public CatalogReporter(
+            ClusterAccess raft, Cluster cluster, int member, IntSupplier zoneSize, EdgeCore edge) {
+        this.raft = raft;
+        this.cluster = cluster;
+        this.member = member;
+        this.zoneSize = zoneSize;
+        this.cache = edge.inspector();
+        this.worker = edge.inspections();
+        this.reported = edge.counters().catalogReports;
+    }
+
+    public void start() {
+        cache.watchUploads(this::uploadChanged);
+        scheduleTick();
+    }
+
+    private synchronized void uploadChanged(String key) {
+        if (due.size() < MAX_KEYS) {
+            due.putIfAbsent(key, 0);
+        }
+    }
+
+    /** Counts hits. When too many keys have some, those with the fewest are dropped. */
+    public synchronized void addHits(String key, int count) {
+        countedChars += hits.containsKey(key) ? 0 : key.length();
+        hits.merge(key, count, CatalogReporter::sum);
+        if (hits.size() > MAX_KEYS || countedChars > MAX_COUNTED_CHARS) {
+            takeMostHit(hits.size() / 2).forEach(this::addHits);
+        }
+    }
+
+    private static int sum(int one, int other) {
+        return Math.clamp((long) Math.max(0, one) + Math.max(0, other), 0, Integer.MAX_VALUE);
+    }
+
+    /** Returns the keys with the most hits, and drops all counts. */
+    private Map<String, Integer> takeMostHit(int count) {
+        Map<String, Integer> most = new LinkedHashMap<>();
+        hits.entrySet().stream()
+                .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
+                .limit(count)
+                .forEach(each -> most.put(each.getKey(), each.getValue()));
+        hits.clear();
+        countedChars = 0;
+        return most;
+    }
+
+    private void scheduleTick() {
+        var _ = worker.schedule(this::tick, TICK.toNanos());
+    }
+
+    private void tick() {
+        tick++;
+        if (!cluster.isLeased(cluster.appliedIndex())) {
+            scheduleTick();
+        } else if (tick >= reviewTick && hasRoom()) {
+            raft.listCacheEntries(
+                    reviewedKey,
+                    MAX_LISTED,
+                    page ->
+                            worker.execute(() -> {
+                                review(page);
+                                report();
+                            }));
+        } else {
+            report();
+        }
+    }
+
+    private synchronized boolean hasRoom() {
+        return due.size() < MAX_KEYS / 2;
+    }
+
+    private void review(List<CacheEntry> page) {
+        // An entry loses its last edge without a report if that leaves, or everything is purged.
+        boolean isLeader = raft.status().leader() == member;
+        for (CacheEntry entry : page) {
+            String key = entry.key().text();
+            if (!entry.isHeldBy(member)) {
+                if (isLeader && entry.edges().length == 0) {
+                    markDue(key, UNLIST);
+                }
+            } else if (isStored(entry)) {
+                keep(entry);
+            } else {
+                markDue(key, 0);
+            }
+        }
+        reviewedKey = page.size() < MAX_LISTED ? ByteString.EMPTY : page.getLast().key();
+        if (page.size() < MAX_LISTED) {
+            kept.clear();
+            reviewTick = tick + TICKS_PER_MINUTE;
+        }
+    }
+
+    private boolean isStored(CacheEntry entry) {
+        StoredObject stored = cache.find(entry.key().text());
+        return stored != null
+                && (entry.putIndex() == 0
+                        || stored.checksum() == entry.object().hash().buffer().getInt());
+    }
+
+    private void keep(CacheEntry entry) {
+        if (entry.putIndex() == 0) {
+            kept.add(entry);
+        }
+        if (kept.size() > MAX_LISTED) {
+            markDue(kept.remove().key().text(), UNLIST);
+        }
+    }
+
+    private synchronized void markDue(String key, int count) {
+        due.merge(key, count, CatalogReporter::sum);
+    }
+
+    private void report() {
+        // Read before the slab, so that the report is as of this index or later.
+        long applied = cluster.appliedIndex();
+        Map<String, Integer> batch = takeBatch();
+        List<PlacedObject> placed = new ArrayList<>();
+        List<ByteString> removed = new ArrayList<>();
+        batch.forEach((key, count) -> {
+            // First, because an upload is published before it ceases to be staged.
+            if (cache.isStaged(key)) {
+                markDue(key, count);
+                return;
+            }
+            StoredObject stored = cache.find(key);
+            if (stored != null && (count != UNLIST || stored.isUpload())) {
+                var content =
+                        new Content(
+                                stored.bytes(), stored.checksum(), stored.expiresMillis() / 1000);
+                placed.add(RaftCatalog.placed(key, content, Math.max(0, count)));
+            } else {
+                removed.add(ByteString.utf8(key));
+            }
+        });
+        if (placed.isEmpty() && removed.isEmpty()) {
+            scheduleTick();
+            return;
+        }
+        raft.sendToLeader(
+                id -> new EdgeRequest.Place(id, member, applied, placed, removed),
+                reply -> {
+                    if (reply instanceof Reply.Written) {
+                        reported.add((long) placed.size() + removed.size());
+                    } else {
+                        // Without their hits, which may have been counted.
+                        batch.keySet().forEach(key -> markDue(key, 0));
+                    }
+                    scheduleTick();
+                });
+    }
+
+    private synchronized Map<String, Integer> takeBatch() {
+        if (tick >= roundTick && !hits.isEmpty() && hasRoom()) {
+            Map<String, Integer> most = takeMostHit(MAX_LISTED);
+            most.forEach(this::markDue);
+            long pauseTicks =
+                    (long) TICKS_PER_MINUTE * zoneSize.getAsInt() * most.size() / MAX_LISTED;
+            maxPauseTicks = Math.min(2 * maxPauseTicks, Integer.MAX_VALUE);
+            roundTick = tick + Math.min(maxPauseTicks, Math.max(MIN_PAUSE_TICKS, pauseTicks));
+        }
+        Map<String, Integer> batch = new LinkedHashMap<>();
+        int chars = 0;
+        while (!due.isEmpty() && batch.size() < MAX_LISTED && chars < MAX_REPORT_CHARS) {
+            Map.Entry<String, Integer> first = due.pollFirstEntry();
+            // One key that Raft rejects must not block the report of the others.
+            if (Limits.isPurgeName(ByteString.utf8(first.getKey()))) {
+                batch.put(first.getKey(), first.getValue());
+                chars += first.getKey().length();
+            }
+        }
+        return batch;
+    }
+}

@@ -1,0 +1,69 @@
+package io.neurocache.neurod.cluster;
+
+import io.neurocache.cluster.protocol.CacheEntry;
+import io.neurocache.cluster.server.ClusterAccess;
+import io.neurocache.raft.ByteString;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.BiConsumer;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * One search for the highest-ranked entries of this node's catalog. It reads a page in each
+ * iteration of Raft's event loop, and is confined to that.
+ */
+public final class TopEntries {
+    private static final int PAGE = 1_000;
+    private static final int MAX_PAGES = 100;
+
+    private final ClusterAccess cluster;
+    private final int limit;
+    private final ToDoubleFunction<CacheEntry> rank;
+    private final Comparator<CacheEntry> order;
+    private final PriorityQueue<CacheEntry> best;
+    private int pages;
+
+    /** Creates a search. Entries with a negative rank are left out. */
+    public TopEntries(ClusterAccess cluster, int limit, ToDoubleFunction<CacheEntry> rank) {
+        this.cluster = cluster;
+        this.limit = limit;
+        this.rank = rank;
+        this.order = Comparator.comparingDouble(rank);
+        this.best = new PriorityQueue<>(order);
+    }
+
+    /**
+     * Starts the search. Does not block.
+     *
+     * @param callback gets the entries, the highest first, and whether the whole catalog was read
+     */
+    public void find(BiConsumer<List<CacheEntry>, Boolean> callback) {
+        read(ByteString.EMPTY, callback);
+    }
+
+    private void read(ByteString after, BiConsumer<List<CacheEntry>, Boolean> callback) {
+        cluster.listCacheEntries(
+                after,
+                PAGE,
+                page -> {
+                    page.forEach(this::add);
+                    if (page.size() == PAGE && ++pages < MAX_PAGES) {
+                        read(page.getLast().key(), callback);
+                    } else {
+                        callback.accept(
+                                best.stream().sorted(order.reversed()).toList(),
+                                page.size() < PAGE);
+                    }
+                });
+    }
+
+    private void add(CacheEntry entry) {
+        if (entry.edges().length > 0 && rank.applyAsDouble(entry) >= 0) {
+            best.add(entry);
+        }
+        if (best.size() > limit) {
+            best.remove();
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.neurocache.neurod.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.cluster.admin.AdminReply.CachedObject;
+import io.neurocache.cluster.admin.AdminReply.Listing;
+import io.neurocache.neurod.admin.ObjectSearch.Page;
+import io.neurocache.neurod.admin.ObjectSearch.Source;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.SynchronousQueue;
+import org.junit.jupiter.api.Test;
+
+class ObjectSearchTest {
+    /** Returns a node with one object on each page. */
+    private static Source node(int id, String... keys) {
+        return (from, _) ->
+                new Page(
+                        List.of(new CachedObject(keys[from - 1], 1, "", 0, 0, List.of(id))),
+                        from == keys.length ? 0 : from + 1);
+    }
+
+    private static Listing search(String after, int limit, Map<Integer, Source> nodes)
+            throws InterruptedException {
+        return new ObjectSearch(after, limit).run(new TreeMap<>(nodes), Duration.ofMinutes(5));
+    }
+
+    private static List<String> copies(Listing listing) {
+        return listing.objects().stream().map(each -> each.key() + each.edges()).toList();
+    }
+
+    @Test
+    void pagesHaveEachKeyOnceInOrderWithAllItsEdges() throws InterruptedException {
+        var nodes = Map.of(1, node(1, "d", "b", "c", "b"), 2, node(2, "c", "a", "b"));
+        Listing first = search("", 2, nodes);
+        assertEquals(List.of("a[2]", "b[1, 2]"), copies(first));
+        assertTrue(first.more());
+        Listing second = search("b", 2, nodes);
+        assertEquals(List.of("c[1, 2]", "d[1]"), copies(second));
+        assertFalse(second.more());
+        assertEquals(List.of(), second.missingNodes());
+    }
+
+    @Test
+    void aNodeLearnsWhichKeysAreNoLongerNeeded() throws InterruptedException {
+        List<String> bounds = new ArrayList<>();
+        Source keys = node(1, "c", "d", "b", "a");
+        search(
+                "",
+                1,
+                Map.of(
+                        1,
+                        (from, before) -> {
+                            bounds.add(before);
+                            return keys.read(from, before);
+                        }));
+        assertEquals(List.of("", "", "d", "c"), bounds);
+    }
+
+    @Test
+    void longKeysEndAPageEarlyWithoutAGap() throws InterruptedException {
+        String tail = "x".repeat(1 << 20);
+        Listing listing = search("", 10, Map.of(1, node(1, "b" + tail, "a" + tail, "c")));
+        assertEquals(1, listing.objects().size());
+        assertTrue(listing.more());
+    }
+
+    @Test
+    void aNodeThatFailsIsNamed() throws InterruptedException {
+        Source failing =
+                (_, _) -> {
+                    throw new IOException("refused");
+                };
+        Listing listing = search("", 10, Map.of(1, failing, 2, node(2, "a")));
+        assertEquals(List.of("a[2]"), copies(listing));
+        assertEquals(List.of(1), listing.missingNodes());
+    }
+
+    @Test
+    void aNodeThatNeverRepliesIsNamedAfterTheTimeout() throws InterruptedException {
+        Source silent = (_, _) -> new SynchronousQueue<Page>().take();
+        Listing listing =
+                new ObjectSearch("", 10)
+                        .run(new TreeMap<>(Map.of(7, silent)), Duration.ofMillis(10));
+        assertEquals(List.of(7), listing.missingNodes());
+    }
+}

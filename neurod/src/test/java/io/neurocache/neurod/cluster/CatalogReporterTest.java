@@ -1,0 +1,273 @@
+package io.neurocache.neurod.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.cluster.protocol.CacheEntry;
+import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.state.KvStateMachine;
+import io.neurocache.cluster.state.SmallMachines;
+import io.neurocache.edge.coherence.ObjectCatalog.Content;
+import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeCluster;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.ByteSink;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The real edge reports to the real state machine, in virtual time. */
+class CatalogReporterTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration REVIEW = Duration.ofSeconds(62);
+    private static final String HEAD =
+            "HTTP/1.1 200 OK\r\nCache-Control: max-age=86400\r\nContent-Length: 2\r\n";
+
+    private final KvStateMachine state = SmallMachines.empty(1 << 20);
+    private final List<EdgeRequest.Place> reports = new ArrayList<>();
+    private final FakeOrigin origin =
+            FakeOrigin.inMemory(
+                    FakeOrigin.each((request, with) ->
+                            with.send(
+                                    HEAD
+                                            + (request.target().contains("vary")
+                                                    ? "Vary: X-Size\r\n"
+                                                    : "")
+                                            + "\r\nok")));
+    private VirtualEdge edge;
+    private CatalogReporter reporter;
+    private boolean hasLeader = true;
+    private int zoneSize = 1;
+    private Runnable afterListing = () -> {};
+
+    private final class Server extends FakeClusterAccess {
+        @Override
+        public void sendToLeader(LongFunction<Request> request, Consumer<Reply> callback) {
+            if (hasLeader) {
+                reports.add((EdgeRequest.Place) request.apply(1));
+                callback.accept(commit(reports.getLast()));
+            } else {
+                super.sendToLeader(request, callback);
+            }
+        }
+
+        @Override
+        public void listCacheEntries(
+                ByteString after, int limit, Consumer<List<CacheEntry>> callback) {
+            List<CacheEntry> page = new ArrayList<>();
+            state.cacheEntries(after, entry -> page.add(entry) && page.size() < limit);
+            afterListing.run();
+            callback.accept(page);
+        }
+
+        @Override
+        public NodeStatus status() {
+            return new NodeStatus(1, "v", 1, "leader", 1, 1, 0, 0, 0, 0, 0, 0, 0, List.of(), 1, 1);
+        }
+    }
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws IOException {
+        edge =
+                VirtualEdge.start(
+                        folder,
+                        EdgeRig.routes(origin.address()),
+                        cache -> new FakeCluster(cache::apply));
+        reporter =
+                new CatalogReporter(new Server(), edge.cluster(), 1, () -> zoneSize, edge.edge());
+        reporter.start();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        try (origin) {
+            edge.close();
+        }
+    }
+
+    private Reply commit(Request request) {
+        ByteSink sink = new ByteSink();
+        request.write(sink);
+        return state.apply(
+                        state.appliedIndex() + 1,
+                        ByteString.wrap(Arrays.copyOf(sink.array(), sink.length())))
+                .reply();
+    }
+
+    private @Nullable CacheEntry entry(String key) {
+        return state.cacheEntry(ByteString.utf8(key));
+    }
+
+    private long hits(String key) {
+        return Objects.requireNonNull(entry(key), key).accessCount();
+    }
+
+    private int entries() {
+        List<CacheEntry> all = new ArrayList<>();
+        state.cacheEntries(ByteString.EMPTY, all::add);
+        return all.size();
+    }
+
+    private void fill(String key) throws IOException {
+        assertEquals(200, edge.get("/cache/" + key, "X-Size", "large").statusCode());
+    }
+
+    /** Removes an object in a way that the catalog does not notice. */
+    private void evict(String key) {
+        edge.cluster().purge(new Purge(Purge.Target.KEYS, List.of(key), false), _ -> {});
+    }
+
+    private static int checksum(String body) {
+        CRC32C crc = new CRC32C();
+        crc.update(body.getBytes(UTF_8));
+        return (int) crc.getValue();
+    }
+
+    private void upload(String key) throws IOException {
+        assertEquals(201, edge.send("PUT", "/cache/" + key, "mine").statusCode());
+        supersede(key, 81);
+    }
+
+    private void supersede(String key, long version) {
+        var placed =
+                RaftCatalog.placed(key, new Content(4, checksum("mine"), Integer.MAX_VALUE), 0);
+        commit(new EdgeRequest.Supersede(1, 1, placed, version, List.of()));
+    }
+
+    @Test
+    void fillsAndTheirEvictionsAreNotReported() throws IOException {
+        fill("a");
+        fill("b");
+        edge.pass(REVIEW);
+        evict("a");
+        edge.pass(REVIEW);
+        assertEquals(List.of(), reports);
+    }
+
+    @Test
+    void theFirstHitsAreReportedAtOnceAlsoOfVariants() throws IOException {
+        fill("vary");
+        reporter.addHits("vary", 3);
+        reporter.addHits("\u0007", 9);
+        edge.pass(SECOND);
+        CacheEntry entry = Objects.requireNonNull(entry("vary"));
+        assertEquals(3, entry.accessCount());
+        assertEquals(2, entry.object().size());
+        assertEquals(checksum("ok"), entry.object().hash().buffer().getInt());
+        assertTrue(Math.abs(entry.object().expires() - edge.now().getEpochSecond() - 86_400) <= 2);
+    }
+
+    @Test
+    void theEvictionOfAListedObjectIsReportedWithinAMinute() throws IOException {
+        fill("a");
+        reporter.addHits("a", 1);
+        edge.pass(REVIEW);
+        assertNotNull(entry("a"));
+        evict("a");
+        edge.pass(REVIEW);
+        assertNull(entry("a"));
+    }
+
+    @Test
+    void theLossOfAnUploadIsReportedAtOnceAndUntilItIsCommitted() throws IOException {
+        upload("a");
+        edge.pass(Duration.ofSeconds(5));
+        assertEquals(81, Objects.requireNonNull(entry("a")).version());
+        hasLeader = false;
+        evict("a");
+        edge.pass(SECOND);
+        hasLeader = true;
+        edge.pass(SECOND);
+        assertNull(entry("a"));
+    }
+
+    @Test
+    void theLeaderRemovesEntriesThatHaveLostAllEdges() {
+        var placed = RaftCatalog.placed("a", new Content(4, 0, 0), 1);
+        commit(new EdgeRequest.Place(1, 2, 0, List.of(placed), List.of()));
+        edge.pass(REVIEW);
+        assertEquals(1, entries());
+        commit(new EdgeRequest.Purge(1, EdgeRequest.Purge.Target.ALL, List.of(), false));
+        edge.pass(REVIEW);
+        assertEquals(0, entries());
+    }
+
+    @Test
+    void anUploadSurvivesTheRemovalOfTheEntryBeforeIt() throws IOException {
+        upload("a");
+        edge.pass(SECOND);
+        commit(new EdgeRequest.Purge(1, EdgeRequest.Purge.Target.ALL, List.of(), false));
+        afterListing = () -> supersede("a", 82);
+        // So that the report is as of a later index than the second upload.
+        while (edge.cluster().appliedIndex() <= state.appliedIndex()) {
+            evict("b");
+        }
+        edge.pass(REVIEW);
+        assertEquals(82, Objects.requireNonNull(entry("a")).version());
+    }
+
+    @Test
+    void anEdgeListsItsUploadsAndAThousandOtherObjects() throws IOException {
+        upload("upload");
+        edge.pass(SECOND);
+        for (int i = 0; i < 1_100; i++) {
+            fill("k" + i);
+            reporter.addHits("k" + i, 2 + i);
+        }
+        for (int i = 0; i < 20_000; i++) {
+            reporter.addHits("once" + i, 1);
+        }
+        edge.pass(SECOND);
+        assertNull(entry("k99"));
+        assertEquals(102, hits("k100"));
+
+        reporter.addHits("k0", 1);
+        edge.pass(REVIEW);
+        assertEquals(1, hits("k0"));
+        assertNull(entry("k100"));
+        assertNotNull(entry("upload"));
+        assertEquals(1 + CatalogReporter.MAX_LISTED, entries());
+    }
+
+    @Test
+    void theEdgesOfAZoneShareAThousandReportsAMinute() throws IOException {
+        zoneSize = 10;
+        for (int i = 0; i < 100; i++) {
+            fill("k" + i);
+        }
+        for (int second = 1; second <= 420; second++) {
+            for (int i = 0; i < 100; i++) {
+                reporter.addHits("k" + i, 1);
+            }
+            edge.pass(SECOND);
+            if (second == 120) {
+                assertTrue(reports.size() > 5, "more at first");
+                reports.clear();
+            }
+        }
+        assertEquals(500, reports.stream().mapToInt(each -> each.placed().size()).sum());
+        edge.pass(REVIEW);
+        assertEquals(420, hits("k0"));
+    }
+}

@@ -1,0 +1,49 @@
+package io.neurocache.neurod.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.neurocache.cluster.protocol.CacheEntry;
+import io.neurocache.cluster.protocol.CacheObject;
+import io.neurocache.raft.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TopEntriesTest {
+    private static final CacheObject OBJECT =
+            new CacheObject(1, ByteString.wrap(new byte[CacheObject.HASH_BYTES]), 0);
+
+    /** Each key is its number of hits. Odd ones have no edges. */
+    private static CacheEntry entry(int number) {
+        int[] edges = number % 2 == 0 ? new int[] {1} : new int[0];
+        return new CacheEntry(ByteString.utf8("" + number), OBJECT, number, 1, 0, 0, edges);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "2500, 2498 2496 true", "200000, 99998 99996 false"})
+    void ranksTheHeldEntriesOfAtMostAHundredPages(int size, String expected) {
+        var catalog =
+                new FakeClusterAccess() {
+                    @Override
+                    public void listCacheEntries(
+                            ByteString after, int limit, Consumer<List<CacheEntry>> callback) {
+                        int first = after.length() == 0 ? 0 : Integer.parseInt(after.text()) + 1;
+                        callback.accept(
+                                IntStream.range(first, size)
+                                        .limit(limit)
+                                        .mapToObj(TopEntriesTest::entry)
+                                        .toList());
+                    }
+                };
+        List<String> result = new ArrayList<>();
+        new TopEntries(catalog, 2, CacheEntry::accessCount)
+                .find((best, isComplete) -> {
+                    best.forEach(entry -> result.add(entry.key().text()));
+                    result.add(isComplete.toString());
+                });
+        assertEquals(expected, String.join(" ", result));
+    }
+}
