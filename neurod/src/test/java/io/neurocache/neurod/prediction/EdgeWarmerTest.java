@@ -192,6 +192,28 @@ class EdgeWarmerTest implements PredictionListener {
         requests.purged(purge);
     }
 
+    @Test
+    void theNextSegmentsOfAPlaylistAreFetched() throws IOException {
+        fields = "Cache-Control: max-age=86400";
+        makePopular("/film.m3u8");
+        for (int i = 1; i <= 20; i++) {
+            assertEquals(i > 2, isHit(begin(7, "/film/seg" + i + ".ts").get()), "segment " + i);
+            pass(1);
+        }
+        assertEquals("/film/seg22.ts", prefetches().getLast().target());
+        assertEquals(20, prefetches().size());
+    }
+
+    @Test
+    void segmentsOfALiveStreamAreNotRequestedAgainBeforeTheyExist() throws IOException {
+        special = request -> request.field("Sec-Purpose") == null ? null : "404 Not Found";
+        for (int i = 1; i <= 40; i++) {
+            assertEquals(200, begin(7, "/live/" + i + ".m4s").get().statusCode());
+            pass(1);
+        }
+        assertTrue(prefetches().size() == 1 || prefetches().size() == 2, prefetches().toString());
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 10})
     void popularObjectStaysFresh(int lifetime) throws IOException {

@@ -51,6 +51,12 @@ final class KnownObject {
     /** The number of fetches since the last request. */
     int unusedFetches;
 
+    /** Whether it is being fetched because a player has requested the segments before it. */
+    boolean isNextSegment;
+
+    /** Whether it, or an earlier segment, did not exist in advance: the playlist is live. */
+    boolean isLive;
+
     private final long firstClient;
     private boolean isShared;
     private double wait;
@@ -77,6 +83,9 @@ final class KnownObject {
 
     private double coldExpires;
     private boolean hasReserve;
+
+    /** A segment has no reserve, which would tie up a request for each that is played. */
+    private boolean needsReserve = true;
 
     /** A fetch that is paid for. */
     static final class Fetch {
@@ -278,6 +287,7 @@ final class KnownObject {
     void startFetch(Reason reason, double worth, double now) {
         Fetch started = new Fetch(reason, worth, now);
         started.wasWarmed = isWarmed;
+        needsReserve = !isNextSegment;
         warm();
         fetch = started;
         unusedFetches++;
@@ -307,6 +317,7 @@ final class KnownObject {
     void endFetch(Response response, double now) {
         Fetch ended = fetch();
         fetch = null;
+        isNextSegment = false;
         origin.withhold(-1);
         Source source = response.source();
         if (source == Source.ORIGIN || source == Source.UNCACHEABLE) {
@@ -341,7 +352,7 @@ final class KnownObject {
      */
     void reserve(double now) {
         double freshUntil = (fetch == null ? expires : fetch.start + lifetime) - stale;
-        boolean isNeeded = isWarmed && coldExpires > Math.max(freshUntil, now);
+        boolean isNeeded = isWarmed && needsReserve && coldExpires > Math.max(freshUntil, now);
         if (isNeeded != hasReserve) {
             hasReserve = isNeeded;
             origin.withhold(isNeeded ? 1 : -1);

@@ -18,7 +18,7 @@ public interface WarmedCache {
     enum Reason {
         /** It is about to expire. */
         EXPIRY,
-        /** A page that needs it was requested. */
+        /** A page that needs it was requested, or the segments before it in a playlist. */
         PAGE,
         /** It was purged, or its route has changed. */
         PURGE

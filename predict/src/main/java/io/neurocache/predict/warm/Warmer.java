@@ -36,7 +36,9 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain PageFiles files} that are stale and likely enough for the same price.
  *
  * <p>A GET can have side effects on a badly built site. So only such objects are fetched that two
- * clients have requested themselves, and whose response was reusable.
+ * clients have requested themselves, and whose response was reusable. The exception is video: once
+ * two consecutive {@linkplain Segment segments} of a playlist were requested, the next ones are
+ * treated like the files of a page.
  *
  * <h2>The budget</h2>
  *
@@ -85,6 +87,11 @@ public final class Warmer {
 
     private static final int VIEW_SLOTS = 1 << 12;
     private static final double MIN_FILE_CHANCE = .2;
+
+    private static final int SEGMENTS_AHEAD = 2;
+
+    /** The assumed probability that a player continues with the next segment. */
+    private static final double SEGMENT_CHANCE = .9;
 
     /** The purges of a deployment come together, so the search for their objects waits. */
     private static final double SEARCH_DELAY_SECONDS = 1;
@@ -241,6 +248,9 @@ public final class Warmer {
         if (request.role() == Request.Role.FILE && !request.isCrawler()) {
             learnFile(object, request.client());
         }
+        if (!request.isCrawler() && object.lifetime >= MIN_LIFETIME_SECONDS) {
+            fetchNextSegments(request, object);
+        }
         if (object.isShared()) {
             unshared.remove(object);
         } else {
@@ -251,6 +261,52 @@ public final class Warmer {
                     unshared.size() > objects.size() / 4
                             ? unshared.getFirst()
                             : objects.firstEntry().getValue());
+        }
+    }
+
+    private void fetchNextSegments(Request request, KnownObject current) {
+        Segment segment = Segment.of(request.key());
+        if (segment == null) {
+            return;
+        }
+        KnownObject previous =
+                objects.getOrDefault(
+                        segment.key(-1, segment.digits()), objects.get(segment.key(-1, 0)));
+        current.isLive |= previous != null && previous.isLive;
+        for (int ahead = 1;
+                ahead <= SEGMENTS_AHEAD && previous != null && !current.isLive;
+                ahead++) {
+            String key = segment.key(ahead, segment.digits());
+            KnownObject known = objects.get(key);
+            if (known != null && known.isLive) {
+                return;
+            }
+            boolean isMissing = known == null || (known.fetch == null && known.expires <= now);
+            if (isMissing && cache.state(key, current.variant) != State.FRESH) {
+                Request next =
+                        new Request(key, request.origin(), request.client(), request.role(), false);
+                fetchSegment(next, current, Math.pow(SEGMENT_CHANCE, ahead));
+            }
+        }
+    }
+
+    private void fetchSegment(Request request, KnownObject current, double chance) {
+        boolean isKnown = objects.containsKey(request.key());
+        KnownObject object = track(request);
+        if (object == null) {
+            return;
+        }
+        if (!isKnown) {
+            object.lifetime = current.lifetime;
+            object.variant = current.variant;
+        }
+        object.isNextSegment = true;
+        consider(object, Reason.PAGE, -Math.log1p(-chance));
+        object.isNextSegment = object.fetch != null;
+        if (!isKnown && object.fetch == null) {
+            drop(object);
+        } else if (!object.isShared()) {
+            unshared.addLast(object);
         }
     }
 
@@ -427,7 +483,7 @@ public final class Warmer {
         if (object.lifetime < MIN_LIFETIME_SECONDS) {
             return Decision.NOT_CACHEABLE;
         }
-        if (!object.isShared()) {
+        if (!object.isShared() && !object.isNextSegment) {
             return Decision.ONE_CLIENT;
         }
         return object.unusedFetches >= MAX_UNUSED_FETCHES ? Decision.UNUSED : null;
@@ -498,7 +554,11 @@ public final class Warmer {
         }
         OriginBudget origin = object.origin;
         origin.running--;
-        if (response.lifetimeSeconds() == 0 && response.source() != Source.CACHE) {
+        boolean hasFailed = response.lifetimeSeconds() == 0 && response.source() != Source.CACHE;
+        if (hasFailed && object.isNextSegment) {
+            // The playlist ends here, for now or for good.
+            object.isLive = true;
+        } else if (hasFailed) {
             origin.failed(key);
         } else if (response.source() == Source.ORIGIN) {
             origin.succeeded();

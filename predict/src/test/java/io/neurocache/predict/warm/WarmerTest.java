@@ -85,6 +85,43 @@ class WarmerTest {
         assertEquals(Decision.ONE_CLIENT, forecast("/mine").decision());
     }
 
+    @ParameterizedTest
+    @CsvSource({"/720p/seg-%d.m4s, 9", "/v1/a%03d.ts?token=5.ts, 99", "/%d-video.MP4, 0"})
+    void aPlayerWaitsOnlyForItsFirstSegments(String pattern, int first) {
+        earn(20);
+        int waits = 0;
+        for (int i = first; i < first + 50; i++) {
+            waits += site.get(pattern.formatted(i), 7) ? 1 : 0;
+            site.pass(4);
+        }
+        assertEquals(2, waits);
+        assertEquals(20 + 50 + 2, site.originRequests);
+        assertEquals(20 + 50, site.stats().without().originRequests());
+        site.pass(86_400);
+        assertEquals(20 + 50 + 2, site.originRequests);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"/order/%d", "/photo%d.jpg", "/%d/film.mp4", "/film.ts?at=%d", "/seg%d0.ts"})
+    void otherNumberedUrlsAreNotGuessed(String pattern) {
+        earn(100);
+        for (int i = 0; i < 5; i++) {
+            view(7, pattern.formatted(i));
+        }
+        assertEquals(List.of(), site.fetched);
+    }
+
+    @Test
+    void playersThatLeaveAtOnceStayWithinTheBudget() {
+        for (int film = 0; film < 100; film++) {
+            view(7, "/" + film + "/1.ts", "/" + film + "/2.ts");
+            site.pass(1);
+        }
+        assertTrue(
+                site.originRequests > 200 && site.originRequests <= 250, "" + site.originRequests);
+    }
+
     @Test
     void refreshesEndWhenVisitorsLeave() {
         earn(2_000);
