@@ -108,9 +108,10 @@ final class BodySender implements Exchange.Listener {
                 exchange.writeBody(current.beforeBytes());
             }
         }
+        long position = current.first() + sentOfPart;
+        source.seek(position, current.first() + current.length());
         // Read the state before the length, so that bytes that came with the end are included.
         BodyReader.State state = source.state();
-        long position = current.first() + sentOfPart;
         long readable = Math.min(source.available() - position, current.length() - sentOfPart);
         if (readable > 0) {
             var bytes = source.read(position, (int) Math.min(readable, CHUNK_BYTES));

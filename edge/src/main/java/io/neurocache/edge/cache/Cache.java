@@ -19,6 +19,8 @@ import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.RequestHistory;
 import io.neurocache.edge.rules.CacheStatus;
+import io.neurocache.edge.rules.Slice;
+import io.neurocache.edge.rules.Slices;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.Scrubber;
 import io.neurocache.edge.store.SelectedResponse;
@@ -94,6 +96,7 @@ import org.jspecify.annotations.Nullable;
  *       that started after it arrived ({@link ActiveFills#isFilledSince}).
  *   <li><b>Peers.</b> A copy keeps the as-of index of its original, and an edge serves a peer only
  *       after it has applied the last purge that this peer has.
+ *   <li><b>Slices</b> are found only through their head, and are younger than it ({@link Slices}).
  * </ul>
  *
  * <h2>Cost</h2>
@@ -191,7 +194,12 @@ public final class Cache {
             new Lookup(this, exchange, request, 0).start();
         } else {
             counters.peerRequests.increment();
-            serveWhenCaughtUp(exchange, request.forPeer(peer), peer, MAX_CATCH_UP_CHECKS);
+            Slice slice = Slice.ofPeer(exchange.request().fields());
+            if (slice == null) {
+                serveWhenCaughtUp(exchange, request.forPeer(peer), peer, MAX_CATCH_UP_CHECKS);
+            } else {
+                new SliceLookup(this, exchange, request.forPeer(peer), slice).servePeer();
+            }
         }
     }
 
@@ -282,6 +290,13 @@ public final class Cache {
         } finally {
             store.slab().release(handle);
         }
+    }
+
+    /** Returns the slices of the stored response for a request; null if there are no slices. */
+    @Nullable Slices slices(CacheRequest request) {
+        long handle =
+                variants.acquire(request.key(), request.routeIdentity(), request.head().fields());
+        return read(handle, (_, head) -> head.slices());
     }
 
     /** Returns the number of the latest fill, for {@link CacheRequest#fillsAtArrival}. */

@@ -12,11 +12,13 @@ import io.neurocache.edge.fill.FillRequest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheControl;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.ReusePolicy;
+import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.StaleIfError;
 import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.upstream.ClientRequest;
@@ -151,6 +153,21 @@ public record CacheRequest(
         return peer.routeIdentity() == routeIdentity()
                 ? this
                 : new CacheRequest(head, key, target, null, fillsAtArrival, peer);
+    }
+
+    /** Returns the request for a slice of the response, without preconditions and ranges. */
+    CacheRequest ofSlice(Slice slice) {
+        RequestHead whole = head.withFields(UpstreamFields.forSharedResponse(head.fields()));
+        return new CacheRequest(whole, slice.key(key), target, route, fillsAtArrival, peer);
+    }
+
+    /** Returns it for the coding of a response. An origin that omits Vary could send another. */
+    CacheRequest inCodingOf(Fields response) {
+        Fields fields =
+                response.contains("Content-Encoding")
+                        ? head.fields()
+                        : head.fields().toBuilder().remove("Accept-Encoding").build();
+        return new CacheRequest(head.withFields(fields), key, target, route, fillsAtArrival, peer);
     }
 
     /** Returns how URLs in fields are mapped for this client; null for not at all. */

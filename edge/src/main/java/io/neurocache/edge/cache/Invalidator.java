@@ -80,7 +80,8 @@ final class Invalidator {
         unsettled.computeIfPresent(key, (_, count) -> count == 1 ? null : count - 1);
     }
 
-    private void remove(EventLoop loop, String name) {
+    /** Removes an object here at once, and purges it on all nodes soon. */
+    void remove(EventLoop loop, String name) {
         unsettled.merge(name, 1, Integer::sum);
         boolean isFound = false;
         for (String key : CacheKey.keysCoveredBy(name)) {

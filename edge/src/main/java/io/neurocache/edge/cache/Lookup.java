@@ -301,9 +301,18 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         SelectedResponse response =
                 SelectedResponse.published(store, handle, head, head().fields());
         // After a fill, the response is in the cache only because this request has waited for it.
-        exchange.describe(attempts > 0 ? Outcome.MISS : ttl < 0 ? Outcome.STALE : Outcome.HIT, "");
+        Outcome source = attempts > 0 ? Outcome.MISS : ttl < 0 ? Outcome.STALE : Outcome.HIT;
+        exchange.describe(source, "");
         selected(head, length);
-        Responder.send(cache, exchange, request, response, new CacheStatus.Hit(ttl, detail));
+        send(response, new CacheStatus.Hit(ttl, detail), source);
+    }
+
+    private void send(SelectedResponse response, CacheStatus status, Outcome source) {
+        if (response.head().isSliced() && request.peer() == null) {
+            new SlicedBody(cache, exchange, request, response).send(this, status, source);
+        } else {
+            Responder.send(cache, exchange, request, response, status);
+        }
     }
 
     /** Sends a response for which the request has waited. */
@@ -317,8 +326,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                 status instanceof CacheStatus.Forwarded forwarded
                         && forwarded.sharing() == CacheStatus.Sharing.COLLAPSED
                         && isRefresh();
-        Responder.send(
-                cache, exchange, request, response, isFree ? new CacheStatus.Hit(0, "") : status);
+        send(response, isFree ? new CacheStatus.Hit(0, "") : status, source);
     }
 
     private void selected(StoredHead head, long length) {
@@ -697,7 +705,8 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     }
 
     @Override
-    public OriginListener pass(OriginCall call, Runnable unwanted, Storability.Reason reason) {
+    public OriginListener pass(
+            ResponseHead head, OriginCall call, Runnable unwanted, Storability.Reason reason) {
         exchange.missed(MissReason.UNCACHEABLE);
         Relay relay =
                 new Relay(

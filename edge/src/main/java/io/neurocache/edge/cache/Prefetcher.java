@@ -2,15 +2,18 @@ package io.neurocache.edge.cache;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.Slices;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,11 +102,37 @@ public final class Prefetcher {
                 && (request.route() == null
                         ? cache.upstreams.hasPeers()
                         : refresher.mayAskOrigin(request))) {
-            refresher.refresh(request, loop, _ -> onEnd());
+            refresher.refresh(request, loop, _ -> fetchSlices(request, cache.slices(request), 0));
         } else {
             cache.counters.prefetchesDropped.increment();
             onEnd();
         }
+    }
+
+    /**
+     * Fetches the slices from an offset on, one after the other, up to a quarter of the cache.
+     * Stops after one that was not stored.
+     */
+    private void fetchSlices(CacheRequest request, @Nullable Slices slices, long position) {
+        if (slices == null || position >= Math.min(slices.length(), cache.store.maxBodyBytes())) {
+            onEnd();
+            return;
+        }
+        CacheRequest slice = request.ofSlice(slices.at(position));
+        byte[] key = CacheKey.bytes(slice.key());
+        Consumer<Outcome> next =
+                _ ->
+                        fetchSlices(
+                                request,
+                                cache.variants.exists(key) ? slices : null,
+                                position + slices.sliceBytes());
+        refresher.execute(loop -> {
+            if (cache.variants.exists(key)) {
+                next.accept(Outcome.HIT);
+            } else {
+                refresher.refresh(slice, loop, next);
+            }
+        });
     }
 
     /**

@@ -56,6 +56,7 @@ public final class Refresher implements CacheRefresher {
         return head.status() != 200
                         || head.provenance() != StoredHead.Provenance.ORIGIN
                         || freshness.alwaysValidate()
+                        || head.isSliced()
                         || bodyBytes > MAX_BODY_BYTES
                 ? 0
                 : servedMillis(freshness);

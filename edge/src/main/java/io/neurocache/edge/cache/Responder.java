@@ -14,6 +14,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.ByteRanges;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.Conditional;
+import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a selected response: completely, as one or several ranges, or as 304 or 412.
@@ -79,7 +81,7 @@ final class Responder {
             if (tags.byteSize() > 0) {
                 fields.add(TagHashes.FIELD, TagHashes.fieldValue(tags));
             }
-            PeerResponseInfo info = peerResponse(cache, selected, cacheStatus);
+            PeerResponseInfo info = peerResponse(cache, request, selected, cacheStatus);
             fields.add(PeerRequestInfo.NAME, info.fieldValue());
             if (info.checksum().isEmpty()) {
                 fields.add("Trailer", PeerRequestInfo.NAME);
@@ -87,7 +89,8 @@ final class Responder {
                         () ->
                                 Fields.of(
                                         PeerRequestInfo.NAME,
-                                        peerResponse(cache, selected, cacheStatus).fieldValue());
+                                        peerResponse(cache, request, selected, cacheStatus)
+                                                .fieldValue());
             }
         }
 
@@ -95,14 +98,33 @@ final class Responder {
     }
 
     private static PeerResponseInfo peerResponse(
-            Cache cache, SelectedResponse selected, CacheStatus status) {
+            Cache cache, CacheRequest request, SelectedResponse selected, CacheStatus status) {
         StoredHead head = selected.head();
         return new PeerResponseInfo(
                 cache.upstreams.self(),
-                head.asOfIndex(),
+                // A slice outlives the soft purges of its head.
+                Slice.isKey(request.key()) ? PeerResponseInfo.NOW : head.asOfIndex(),
                 status instanceof CacheStatus.Forwarded,
                 head.provenance() == StoredHead.Provenance.UPLOAD,
                 selected.body().checksum());
+    }
+
+    /** Returns the first bytes that an origin's response would contain; null for no body. */
+    static ByteRanges.@Nullable Single firstPart(
+            Exchange exchange, SelectedResponse selected, long now) {
+        RequestHead request = exchange.request();
+        ResponseHead response = selected.head().response();
+        if (request.method().equals("HEAD")
+                || Conditional.evaluate(request, response, Conditional.Role.CACHE, now)
+                        != Conditional.Outcome.PROCEED) {
+            return null;
+        }
+        return switch (ByteRanges.select(request, response, selected.length(), now)) {
+            case ByteRanges.Whole() -> new ByteRanges.Single(0, selected.length() - 1);
+            case ByteRanges.Single single -> single;
+            case ByteRanges.Multi multi -> multi.parts().getFirst();
+            case ByteRanges.Unsatisfiable() -> null;
+        };
     }
 
     private void send(long now) {

@@ -3,6 +3,7 @@ package io.neurocache.edge.cache;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.VariantSet;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
@@ -57,13 +58,13 @@ public final class StoredObjectInspector implements CacheInspector {
 
     private @Nullable StoredObject describe(String key, long handle, StoredHead head) {
         Verdict verdict = head.verdict(cache.cluster.activePurges(), key);
-        if (verdict == Verdict.PURGED) {
+        if (verdict == Verdict.PURGED || Slice.isKey(key)) {
             return null;
         }
         long now = cache.clock.millis();
         return new StoredObject(
                 key,
-                store.bodyLength(handle),
+                store.objectLength(handle),
                 store.checksum(handle, head),
                 head.provenance() == StoredHead.Provenance.UPLOAD,
                 verdict == Verdict.CURRENT && head.freshness().isServable(now),

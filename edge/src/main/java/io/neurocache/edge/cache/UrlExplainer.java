@@ -126,7 +126,7 @@ public final class UrlExplainer {
                         OriginResponse.shown(head.response()),
                         freshness,
                         head.provenance() == StoredHead.Provenance.UPLOAD,
-                        cache.store.bodyLength(handle),
+                        cache.store.objectLength(handle),
                         cache.variants.count(key));
     }
 }

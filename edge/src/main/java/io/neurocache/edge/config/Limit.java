@@ -31,8 +31,8 @@ public enum Limit {
             1 << 10,
             64L << 30,
             "Maximum size of a stored object, from a PUT or an origin; a larger PUT gets 413, a"
-                + " larger response is passed through uncached. By default a quarter of the slab,"
-                + " and never more."),
+                + " larger response is stored in slices or passed through. By default a quarter of"
+                + " the slab, and never more."),
     MAX_STREAMS(
             "max-streams",
             Unit.COUNT,

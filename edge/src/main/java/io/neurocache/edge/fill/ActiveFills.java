@@ -10,6 +10,7 @@ import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
+import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -77,6 +78,7 @@ public final class ActiveFills {
      *
      * @param uncacheable keys whose last response was not stored
      * @param tooLarge keys whose body, of unknown length, turned out too large for the slab
+     * @param unsliced keys whose origin does not send the slices of its response
      * @param unread keys whose fill was stopped because no client read it
      */
     record Shared(
@@ -90,8 +92,10 @@ public final class ActiveFills {
             EdgeCounters counters,
             Limits limits,
             EdgeClock clock,
+            EdgeEnvironment environment,
             UncacheableKeys uncacheable,
             UncacheableKeys tooLarge,
+            UncacheableKeys unsliced,
             UncacheableKeys unread,
             RecentFills recent) {
         /** Records a response that is not stored, although the client gets only a part of it. */
@@ -154,6 +158,8 @@ public final class ActiveFills {
                         context.counters(),
                         context.limits(),
                         context.clock(),
+                        context.environment(),
+                        new UncacheableKeys(),
                         new UncacheableKeys(),
                         new UncacheableKeys(),
                         new UncacheableKeys(),
@@ -399,6 +405,11 @@ public final class ActiveFills {
     /** Returns whether the body of an object recently turned out too large for the slab. */
     public boolean isTooLarge(String key) {
         return shared.tooLarge().contains(key, shared.clock().nanoTime());
+    }
+
+    /** Has the fills of the next minutes fetch an object whole, and from its origin. */
+    public void keepWhole(String key) {
+        shared.unsliced().add(key, 200, shared.clock().nanoTime());
     }
 
     /** Returns the number of running fills. */

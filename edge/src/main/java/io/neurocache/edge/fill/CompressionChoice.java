@@ -4,6 +4,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.DictionaryRules;
+import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.store.CompressedCopies;
@@ -26,6 +27,10 @@ record CompressionChoice(ResponseHead head, Fields selecting, CompressedCopies c
             StoredHead.Provenance provenance,
             long bodyLength) {
         ResponseHead head = store.head();
+        if (Slice.isKey(request.key())) {
+            // Its head selects it.
+            return new CompressionChoice(head, Fields.EMPTY, CompressedCopies.NONE);
+        }
         boolean isCompressed =
                 request.storePolicy().compression() == StorePolicy.Compression.ON
                         && provenance == StoredHead.Provenance.ORIGIN

@@ -14,10 +14,13 @@ import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
+import io.neurocache.edge.http.ReprDigest;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.Conditional;
 import io.neurocache.edge.rules.ResponseTimes;
+import io.neurocache.edge.rules.Slice;
+import io.neurocache.edge.rules.Slices;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.BodyReader;
@@ -45,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  * State          Event                                    Result
  * -------------  ---------------------------------------  ---------------------------------------
  * AWAITING_HEAD  response may be stored                   STREAMING: sent to all waiting requests
- *                any other response                       RELAYING: initiator only, others retry
+ *                the same, large, and it has ranges       CLOSED: only the head is stored and sent
+ *                any other response                        RELAYING: initiator only, others retry
  *                304 for the stored response              CLOSED: all get the stored response
  *                304 for something else                   CLOSED: it is removed, all retry
  *                error response, stale-if-error applies   CLOSED: each gets its stale response
@@ -205,6 +209,7 @@ final class Fill implements OriginListener {
         Cluster cluster = shared.cluster();
         OriginGroup origins = request.origins();
         return !fillKey.isEmpty()
+                && !isKeptWhole()
                 && cluster.isLeased(cluster.appliedIndex())
                 && (validation == null
                         || origins == null
@@ -248,6 +253,7 @@ final class Fill implements OriginListener {
         isWanted =
                 initiator == null
                         || validation != null
+                        || Slice.isKey(request.key())
                         || shared.unread().contains(request.key(), shared.clock().nanoTime());
         if (initiator == null) {
             continueUnattended();
@@ -460,7 +466,13 @@ final class Fill implements OriginListener {
     }
 
     @Override
-    public void head(ResponseHead head, long bodyLength) {
+    public void head(ResponseHead received, long bodyLength) {
+        // Only an edge can name slices.
+        ResponseHead head =
+                peerInfo() == null && received.fields().contains(Slices.FIELD)
+                        ? received.withFields(
+                                received.fields().toBuilder().remove(Slices.FIELD).build())
+                        : received;
         long now = Math.max(startMillis, shared.clock().millis());
         ResponseTimes responseTimes = new ResponseTimes(startMillis, now);
         Validation stale = validation;
@@ -472,7 +484,10 @@ final class Fill implements OriginListener {
                 purgeGuard.lowerIndex(peer.asOfIndex());
             }
         }
-        if (peer != null && peer.isUpload()) {
+        Slice slice = Slice.ofKey(request.key());
+        if (slice != null && !slice.isIn(head)) {
+            relay(head, bodyLength, Storability.Reason.PARTIAL);
+        } else if (peer != null && peer.isUpload()) {
             Storability.Store upload = Storability.ofUpload(head, responseTimes);
             store(head, upload, StoredHead.Provenance.UPLOAD, bodyLength);
         } else if (head.status() == 304 && stale != null) {
@@ -495,7 +510,13 @@ final class Fill implements OriginListener {
                     request.head(), head, responseTimes, request.storePolicy())) {
                 case Storability.Store store -> {
                     reportForwarded(true);
-                    store(head, store, StoredHead.Provenance.ORIGIN, bodyLength);
+                    Storability.Store sliced =
+                            peer == null && slice == null ? sliced(store, bodyLength) : null;
+                    if (sliced == null) {
+                        store(head, store, StoredHead.Provenance.ORIGIN, bodyLength);
+                    } else {
+                        store(sliced.head(), sliced, StoredHead.Provenance.ORIGIN, 0);
+                    }
                 }
                 case Storability.DoNotStore(Storability.Reason reason) ->
                         relay(head, bodyLength, reason);
@@ -530,6 +551,39 @@ final class Fill implements OriginListener {
     }
 
     // ---- The response may be stored.
+
+    /** Returns the head to store if the body is to be fetched in slices, and otherwise null. */
+    private Storability.@Nullable Store sliced(Storability.Store store, long length) {
+        ResponseHead head = store.head();
+        long slabMax = shared.store().maxBodyBytes();
+        long max = Math.min(slabMax, shared.limits().get(Limit.MAX_BODY));
+        // Only a whole body can be compressed, or compared with its digest.
+        boolean isBetterWhole =
+                length <= Slices.MAX_WHOLE_BYTES
+                        || head.fields().contains(ReprDigest.NAME)
+                        || CompressionChoice.of(
+                                        request, store, StoredHead.Provenance.ORIGIN, length)
+                                .copies()
+                                .isPending();
+        if ((length <= max && isBetterWhole)
+                || isKeptWhole()
+                || !Slices.areSupported(head, shared.clock().millis())) {
+            return null;
+        }
+        int sliceBytes = (int) Math.min(Slices.MAX_SLICE_BYTES, Math.min(max, slabMax / 4));
+        Slices slices =
+                Slices.of(
+                        head.fields(),
+                        length,
+                        sliceBytes,
+                        shared.environment().random().nextLong());
+        Fields fields = head.fields().toBuilder().set(Slices.FIELD, slices.fieldValue()).build();
+        return new Storability.Store(head.withFields(fields), store.freshness());
+    }
+
+    private boolean isKeptWhole() {
+        return shared.unsliced().contains(request.key(), shared.clock().nanoTime());
+    }
 
     private void store(
             ResponseHead received,
@@ -582,7 +636,9 @@ final class Fill implements OriginListener {
         isDelivering = true;
         delivery.stream(stored, source());
         isDelivering = false;
-        if (!stored.isShort()) {
+        if (stored.isSliced()) {
+            end(Fields.EMPTY);
+        } else if (!stored.isShort()) {
             stopDeferring();
         }
         continueForReaders();
@@ -668,6 +724,9 @@ final class Fill implements OriginListener {
         UpstreamCall running = call;
         if (initiator == null || running == null) {
             close(Fill::deliverNothing);
+        } else if (head.fields().contains(Slices.FIELD)) {
+            // It has no body to pass on.
+            close(initiator::forward);
         } else if (head.status() == 200
                 && !running.isForUpload()
                 && Conditional.mayGetPartialResponse(request.head().fields())) {
@@ -677,9 +736,13 @@ final class Fill implements OriginListener {
             close(initiator::forward);
         } else {
             OriginListener receiver =
-                    initiator.pass(running, () -> close(Fill::deliverNothing), reason);
+                    initiator.pass(head, running, () -> close(Fill::deliverNothing), reason);
             relay = receiver;
-            receiver.head(head, bodyLength);
+            if (receiver == null) {
+                close(Fill::deliverNothing);
+            } else {
+                receiver.head(head, bodyLength);
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.insight.CacheObserver;
+import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.ObjectWriter;
@@ -67,7 +68,13 @@ final class FillResponse {
 
     /** Returns whether a request with these fields accepts it without another validation. */
     boolean isServableTo(Fields request) {
-        return head.freshness().forRequest(request).isServable(shared.clock().millis());
+        return Slice.isKey(placement.cacheKey())
+                || head.freshness().forRequest(request).isServable(shared.clock().millis());
+    }
+
+    /** Returns whether it is only a head. Other fills fetch its slices. */
+    boolean isSliced() {
+        return head.isSliced();
     }
 
     /** Returns whether the body is known to be short, so that it is expected to end soon. */
@@ -171,7 +178,8 @@ final class FillResponse {
     void commit(int peer, long number, long startNanos, OriginCost cost) {
         long nanos = Math.max(0, shared.clock().nanoTime() - startNanos);
         long bytes = writer.written();
-        if (!shared.store().admits(placement.key(), bytes, nanos, cost)) {
+        // Without its head, no slice could be found.
+        if (!head.isSliced() && !shared.store().admits(placement.key(), bytes, nanos, cost)) {
             shared.counters().notAdmitted.increment();
             shared.history().notStored(placement.cacheKey(), Storability.Reason.NOT_ADMITTED);
             return;

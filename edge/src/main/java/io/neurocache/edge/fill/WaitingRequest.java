@@ -78,9 +78,10 @@ public interface WaitingRequest {
      * @param call pauses and resumes the response
      * @param unwanted to be run when the client has left or needs no more of it
      * @param reason why it is not stored
-     * @return receives the response
+     * @return receives the response; null if the head is all that it needs
      */
-    OriginListener pass(OriginCall call, Runnable unwanted, Storability.Reason reason);
+    @Nullable OriginListener pass(
+            ResponseHead head, OriginCall call, Runnable unwanted, Storability.Reason reason);
 
     /** Forwards the original request, whose conditions or ranges only the origin can evaluate. */
     void forward();

@@ -51,7 +51,9 @@ public final class CacheKey {
 
     /** Returns the path and query in the name of a page, with or without a scheme. */
     public static String target(String page) {
-        return unconditional(page).substring(pathIndex(page));
+        int slice = page.indexOf(Slice.MARK);
+        return unconditional(slice < 0 ? page : page.substring(0, slice))
+                .substring(pathIndex(page));
     }
 
     private static int pathIndex(String page) {

@@ -63,7 +63,9 @@ public sealed interface CacheStatus {
         /** The request's directives forbid using the stored response. */
         REQUEST,
         /** The stored response is stale. */
-        STALE
+        STALE,
+        /** The head of a large response is stored, but not the requested slice. */
+        PARTIAL
     }
 
     /** Whether other requests use the same response. */

@@ -163,7 +163,7 @@ public final class Conditional {
      * Returns whether a modification date is a strong validator: the response is at least a second
      * newer (RFC 9110 §8.8.2.2).
      */
-    private static boolean isStrongDate(Fields selected, long modified, long nowMillis) {
+    static boolean isStrongDate(Fields selected, long modified, long nowMillis) {
         long date = HttpDate.parse(selected, "Date", nowMillis);
         return date != HttpDate.INVALID && date - modified >= 1000;
     }

@@ -11,11 +11,15 @@ import java.util.Set;
 public final class Freshening {
 
     /**
-     * Fields of a 304 that do not replace stored ones: Content-Length by §3.2, and the two that
+     * Fields of a 304 that do not replace stored ones: Content-Length by §3.2, and those that
      * describe how the stored bytes are encoded, because those bytes are unchanged.
      */
     private static final Set<String> KEPT =
-            Set.of("content-length", "content-encoding", "content-range");
+            Set.of(
+                    "content-length",
+                    "content-encoding",
+                    "content-range",
+                    Tokens.lower(Slices.FIELD));
 
     private Freshening() {}
 

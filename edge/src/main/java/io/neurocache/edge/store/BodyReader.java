@@ -6,6 +6,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a body in the slab, complete or still growing. Confined to one event loop. */
 public interface BodyReader {
+    /**
+     * Names the bytes that are wanted next, before {@link #state} and {@link #available} are
+     * called. A body in slices has only those.
+     *
+     * @param end the offset after the last one
+     */
+    default void seek(long position, long end) {}
+
     /** Returns the number of readable bytes, from the start of the body. */
     long available();
 
@@ -38,8 +46,8 @@ public interface BodyReader {
     /** Sets the action that is run when there are more bytes, and runs it for the first time. */
     void follow(Runnable onProgress);
 
-    /** Charges a client for the object until the pin is closed; see {@link Pins#pin}. */
-    Pins.Pin pin(Object client, Runnable onRevoked);
+    /** Charges a client for the object until the pin, if any, is closed; see {@link Pins#pin}. */
+    Pins.@Nullable Pin pin(Object client, Runnable onRevoked);
 
     /** Releases the object. Called once, unless {@link #takeWhole} returned the body. */
     void release();

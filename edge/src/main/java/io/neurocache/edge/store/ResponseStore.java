@@ -8,6 +8,7 @@ import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.Slices;
 import io.neurocache.slab.ObjectListener;
 import io.neurocache.slab.Reclaimer;
 import io.neurocache.slab.Slab;
@@ -188,6 +189,13 @@ public final class ResponseStore implements AutoCloseable {
         StoredHead head = StoredHead.read(slab.meta(handle));
         long stored = slab.bodyLength(handle);
         return head == null ? stored : head.bodyLength(stored);
+    }
+
+    /** Returns the same as clients get it, so also if it is stored in slices. */
+    public long objectLength(long handle) {
+        StoredHead head = head(handle);
+        Slices slices = head == null ? null : head.slices();
+        return slices == null ? bodyLength(handle) : slices.length();
     }
 
     /** Receives bytes, which it must not keep. */

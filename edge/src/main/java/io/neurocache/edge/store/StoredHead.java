@@ -9,6 +9,7 @@ import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.ContentCoding;
 import io.neurocache.edge.rules.DictionaryRules;
 import io.neurocache.edge.rules.Freshness;
+import io.neurocache.edge.rules.Slices;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * byte  0      layout: {@value #LAYOUT}
- * byte  1      provenance; bit 7: the field lines contain a Cache-Status
+ * byte  1      provenance; bit 7: the field lines contain a Cache-Status; bit 6: they name slices
  * bytes 2-3    status
  * bytes 4-45   freshness (see Freshness.writeTo)
  * bytes 46-53  the log index that was applied when the response was requested
@@ -61,6 +62,8 @@ public final class StoredHead {
     private static final ValueLayout.OfLong LONG =
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
     private static final int CACHE_STATUS_BIT = 0x80;
+    private static final int SLICED_BIT = 0x40;
+    private static final int PROVENANCE_BITS = 0x3F;
     private static final int STATUS_AT = 2;
     private static final int FRESHNESS_AT = 4;
     private static final int INDEX_AT = FRESHNESS_AT + Freshness.ENCODED_BYTES;
@@ -165,7 +168,10 @@ public final class StoredHead {
         }
         ByteBuffer meta = ByteBuffer.allocate(length);
         int cacheStatus = fields.contains("Cache-Status") ? CACHE_STATUS_BIT : 0;
-        meta.put(LAYOUT).put((byte) (provenance.code | cacheStatus)).putShort((short) status);
+        int sliced = Slices.of(fields) == null ? 0 : SLICED_BIT;
+        meta.put(LAYOUT)
+                .put((byte) (provenance.code | cacheStatus | sliced))
+                .putShort((short) status);
         freshness.writeTo(meta);
         meta.putLong(asOfIndex).putLong(routeIdentity);
         meta.put((byte) (copies.isPending() ? PENDING : count)).putInt(copies.checksum());
@@ -197,6 +203,20 @@ public final class StoredHead {
                 tags());
     }
 
+    /** Encodes the head of a sliced response as clients get it. */
+    public byte[] withoutSlices() {
+        Fields shown = fields().toBuilder().remove(Slices.FIELD).build();
+        return encode(
+                provenance,
+                routeIdentity(),
+                status,
+                freshness,
+                asOfIndex(),
+                shown,
+                copies(),
+                tags());
+    }
+
     /** Decodes a head. Returns null if the bytes are invalid, as after a change of layout. */
     public static @Nullable StoredHead read(MemorySegment meta) {
         if (meta.byteSize() < TAGS_AT || meta.get(ValueLayout.JAVA_BYTE, 0) != LAYOUT) {
@@ -204,7 +224,7 @@ public final class StoredHead {
         }
         int code = meta.get(ValueLayout.JAVA_BYTE, 1);
         boolean hasCacheStatus = (code & CACHE_STATUS_BIT) != 0;
-        Provenance provenance = Provenance.ofCode(code & ~CACHE_STATUS_BIT & 0xFF);
+        Provenance provenance = Provenance.ofCode(code & PROVENANCE_BITS);
         int tags = tagCount(meta);
         int copies = copyCount(meta);
         if (provenance == null
@@ -232,7 +252,7 @@ public final class StoredHead {
     static boolean isOf(MemorySegment meta, long route) {
         return meta.byteSize() >= TAGS_AT
                 && (meta.get(LONG, ROUTE_AT) == route
-                        || (meta.get(ValueLayout.JAVA_BYTE, 1) & ~CACHE_STATUS_BIT & 0xFF)
+                        || (meta.get(ValueLayout.JAVA_BYTE, 1) & PROVENANCE_BITS)
                                 == Provenance.UPLOAD.code);
     }
 
@@ -260,6 +280,16 @@ public final class StoredHead {
     /** Returns whether the origin sent a Cache-Status, which must precede ours. */
     public boolean hasCacheStatus() {
         return hasCacheStatus;
+    }
+
+    /** Returns whether the body is stored in {@link Slices}, and not with this head. */
+    public boolean isSliced() {
+        return (meta.get(ValueLayout.JAVA_BYTE, 1) & SLICED_BIT) != 0;
+    }
+
+    /** Returns those slices; null if it is not sliced. */
+    public @Nullable Slices slices() {
+        return isSliced() ? Slices.of(fields()) : null;
     }
 
     public int status() {

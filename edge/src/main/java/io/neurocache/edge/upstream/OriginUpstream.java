@@ -4,6 +4,7 @@ import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.rules.Slice;
 
 /** The origin of an object. */
 record OriginUpstream(UpstreamCall call, OriginGroup group) implements Upstream {
@@ -18,8 +19,17 @@ record OriginUpstream(UpstreamCall call, OriginGroup group) implements Upstream 
         call.selector.counters.originFetches.increment();
         RequestHead part =
                 UpstreamRequestBuilder.withRange(call.request.toOrigin(), request.fields());
+        Slice slice = Slice.ofKey(call.request.key());
+        if (slice == null) {
+            return send(part, listener);
+        }
+        SliceTranslator translator = new SliceTranslator(slice, part, listener);
+        return send(translator.toOrigin(), translator);
+    }
+
+    private OriginCall send(RequestHead request, OriginListener listener) {
         return call.selector
                 .origins()
-                .send(call.loop, group, part, 0, call.request.caller(), listener);
+                .send(call.loop, group, request, 0, call.request.caller(), listener);
     }
 }

@@ -13,6 +13,7 @@ import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UpstreamFields.Sender;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CompressionRules;
+import io.neurocache.edge.rules.Slice;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -113,6 +114,10 @@ public final class UpstreamRequestBuilder {
         }
         fields.set(PeerRequestInfo.NAME, client.visitor().toPeer());
         String key = client.key();
+        Slice slice = Slice.ofKey(key);
+        if (slice != null) {
+            fields.add(PeerRequestInfo.NAME, slice.toPeer());
+        }
         return CacheKey.isPage(key)
                 ? new RequestHead(
                         "GET",

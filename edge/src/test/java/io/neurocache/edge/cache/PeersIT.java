@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +20,7 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.FileOrigin;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
@@ -51,6 +53,7 @@ class PeersIT {
     @TempDir Path folder;
 
     private final SharedCatalog directory = new SharedCatalog();
+    private final FileOrigin film = new FileOrigin(9 << 20);
     private final List<EdgeRig> rigs = new ArrayList<>();
     private final List<PeerSet.Peer> peers = new ArrayList<>();
     private final AtomicReference<String> page = new AtomicReference<>("v1");
@@ -96,7 +99,12 @@ class PeersIT {
         return rigs.get(member - 1);
     }
 
-    private void answer(Conversation.Request request, Conversation with) throws IOException {
+    private void answer(Conversation.Request request, Conversation with)
+            throws IOException, InterruptedException {
+        if (request.target().endsWith(".mp4")) {
+            film.to(request, with);
+            return;
+        }
         String body = page.get();
         with.send(
                 FakeOrigin.lines(
@@ -170,6 +178,34 @@ class PeersIT {
                 assertTrue(EdgeRig.status(again).contains("; hit"), EdgeRig.status(again));
             }
         }
+    }
+
+    @Test
+    void edgesShareSlicesAndAReplacementFoundByOneIsServed() throws Exception {
+        assertFilm(1, 1, 3 << 20);
+        int fetches = origin.requests().size();
+        assertFilm(2, 1, 3 << 20);
+        assertFilm(3, 1, 3 << 20);
+        long failedCalls = rigs.stream().mapToLong(PeersIT::failedPeerCalls).sum();
+        assertTrue(
+                failedCalls > 0 || origin.requests().size() == fetches,
+                origin.requests().toString());
+
+        film.version = 2;
+        assertFilm(2, 2, 7 << 20);
+    }
+
+    private void assertFilm(int member, int version, int first) throws Exception {
+        HttpRequest request =
+                HttpRequest.newBuilder(edge(member).uri("/cache/site/film.mp4"))
+                        .header("Range", "bytes=" + first + "-" + (first + 99))
+                        .build();
+        assertArrayEquals(
+                FileOrigin.bytes(version, first, 100),
+                edge(member)
+                        .client()
+                        .send(request, HttpResponse.BodyHandlers.ofByteArray())
+                        .body());
     }
 
     private static long failedPeerCalls(EdgeRig rig) {

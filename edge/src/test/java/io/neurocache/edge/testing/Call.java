@@ -48,6 +48,7 @@ public final class Call {
     private int takenBytes;
     private boolean isComplete;
     private boolean isDone;
+    private boolean isStalled;
     private @Nullable IOException failure;
 
     Call(MemoryChannel.FarEnd socket, String head, byte[] content) {
@@ -75,6 +76,7 @@ public final class Call {
             byte[] bytes = new byte[READ_BYTES];
             while (!isComplete && decoder.isOpen()) {
                 int count = in.read(bytes);
+                socket.time().until(() -> !isStalled, () -> "the client is stalled");
                 if (count < 0) {
                     decoder.finish();
                 } else {
@@ -171,8 +173,14 @@ public final class Call {
         }
     }
 
+    /** Reads no more until {@link #disconnect}. */
+    public void stopReading() {
+        isStalled = true;
+    }
+
     /** Closes the connection. The edge has noticed when this returns. */
     public void disconnect() {
+        isStalled = false;
         socket.close();
         socket.time().settle();
     }

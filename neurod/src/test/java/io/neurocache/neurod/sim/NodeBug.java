@@ -82,6 +82,14 @@ enum NodeBug implements SimulatedBug {
             "edge/store/Variants.java",
             "if ([!purgeGuard.isCurrent()])",
             "false"),
+    SLICES_OF_TWO_VERSIONS_ARE_MIXED(
+            4,
+            NodePlan::hasFilms,
+            "edge/rules/Slice.java",
+            "return [id.startsWith(Slices.version(response, wholeLength))];",
+            "true"),
+    SLICES_OUTLIVE_THEIR_HEAD(
+            4, NodePlan::hasFilms, "edge/rules/Slices.java", "toHexDigits([generation])", "0L"),
     PURGES_OF_A_SNAPSHOT_ARE_SKIPPED(
             3873,
             NodeBug::hasRestarts,

@@ -77,7 +77,7 @@ final class NodeLife implements Edges {
         this.counts = counts;
         plan = NodePlan.of(seed);
         random = SimRandom.of(seed, STREAM);
-        origin = new Origin(plan.pages());
+        origin = new Origin(plan.pages(), plan.hasFilms());
         traffic = new Traffic(this);
         world().trace(plan.toString());
     }

@@ -109,6 +109,11 @@ record NodePlan(
                 random.chance(300) ? random.between(200, 800) : 0);
     }
 
+    /** Returns whether some pages are stored in slices, as in a quarter of the runs. */
+    boolean hasFilms() {
+        return (seed & 5) == 4;
+    }
+
     int leaseMillis() {
         return tuning.leaseMillis();
     }

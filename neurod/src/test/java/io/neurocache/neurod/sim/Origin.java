@@ -3,6 +3,8 @@ package io.neurocache.neurod.sim;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.ByteRanges;
+import java.util.Set;
 
 /**
  * An origin whose validators never change: it responds with 304 to every conditional request, like
@@ -10,6 +12,9 @@ import io.neurocache.edge.http.ResponseHead;
  *
  * <p>A body has the version of its page. A head, also that of a 304, has the version of its time,
  * the tag of the page, and a tag that changes with the version.
+ *
+ * <p>A {@link Film} has ranges. The entity tag of most films does change, and that of one also
+ * depends on the server. Now and then a range is ignored.
  */
 final class Origin {
     /** The field with the version of a head. */
@@ -21,8 +26,11 @@ final class Origin {
     static final String PASSING = "passing";
 
     private static final int PASSING_TAGS = 8;
+    private static final Set<Integer> FILMS = Set.of(1, 3, 4, 6);
 
     private final int[] versions;
+    private final boolean hasFilms;
+    private int filmResponses;
     private boolean isDown;
 
     /** The page whose responses are slow on their way back; -1 for none. */
@@ -30,7 +38,8 @@ final class Origin {
 
     record Response(ResponseHead head, String body) {}
 
-    Origin(int pages) {
+    Origin(int pages, boolean hasFilms) {
+        this.hasFilms = hasFilms;
         versions = new int[pages];
     }
 
@@ -42,6 +51,17 @@ final class Origin {
     /** Returns the whole body of a version. Some are long enough to be compressed. */
     static String body(Key key, int version) {
         return version + " " + (key.path() + " ").repeat(key.number() == 7 ? 400 : 2);
+    }
+
+    boolean isFilm(Key key) {
+        return hasFilms && !key.isUpload() && FILMS.contains(key.number());
+    }
+
+    /**
+     * Returns whether a film's entity tag changes with it, so that no response may mix versions.
+     */
+    static boolean hasTrueTag(Key film) {
+        return film.number() != 3;
     }
 
     /** Changes a page, and returns its new version. */
@@ -85,8 +105,15 @@ final class Origin {
         if (key.number() % 5 == 3) {
             fields.add("Vary", "Accept-Language");
         }
+        if (isFilm(key) && hasTrueTag(key)) {
+            int server = key.number() == 6 ? filmResponses % 2 : 0;
+            fields.set("ETag", "\"" + version + "-" + server + "\"");
+        }
         if (request.fields().contains("If-None-Match")) {
             return new Response(new ResponseHead(304, fields.build()), "");
+        }
+        if (isFilm(key)) {
+            return film(request, version, fields);
         }
         String body = body(key, version);
         fields.add("Content-Type", "text/plain");
@@ -94,6 +121,22 @@ final class Origin {
             fields.add("Content-Length", String.valueOf(body.length()));
         }
         return new Response(new ResponseHead(200, fields.build()), body);
+    }
+
+    private Response film(RequestHead request, int version, Fields.Builder fields) {
+        String range = ++filmResponses % 200 == 0 ? null : request.fields().first("Range");
+        int status = 200;
+        ByteRanges.Single part = new ByteRanges.Single(0, Film.BYTES - 1);
+        if (range != null
+                && ByteRanges.parse(range, Film.BYTES) instanceof ByteRanges.Single asked) {
+            status = 206;
+            part = asked;
+            fields.add("Content-Range", ByteRanges.contentRange(part, Film.BYTES));
+        }
+        fields.add("Accept-Ranges", "bytes").add("Content-Length", String.valueOf(part.length()));
+        return new Response(
+                new ResponseHead(status, fields.build()),
+                Film.part(version, (int) part.first(), (int) part.last() + 1));
     }
 
     private static String cacheControl(Key key) {

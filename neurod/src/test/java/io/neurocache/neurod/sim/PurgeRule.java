@@ -4,6 +4,7 @@ import io.neurocache.cluster.sim.World;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.http.ResponseHead;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 
 /**
@@ -14,6 +15,8 @@ import java.util.List;
  *       before the purge began.
  *   <li>After a soft purge, it gets that only as stale, or after a validation.
  *   <li>A node that has applied a hard purge does not replace an error by what the purge covers.
+ *   <li>All bytes of a film are of the version in its entity tag. If that tag never changes, the
+ *       first rule holds for each byte.
  * </ul>
  */
 final class PurgeRule {
@@ -85,6 +88,29 @@ final class PurgeRule {
         if (!body.equals(Origin.body(read.key(), bodyVersion))) {
             world.violated("IntactBodies", read + " gets " + body);
         }
+        check(read, bodyVersion);
+    }
+
+    /** Checks a film, or the range that was requested of it. */
+    void servedFilm(Read read, String body, int first, int end) {
+        boolean isWhole = read.head().status() == 200;
+        IntSummaryStatistics versions = Film.versions(body, isWhole ? 0 : first);
+        if (versions == null || body.length() != (isWhole ? Film.BYTES : end - first)) {
+            world.violated("IntactBodies", read + " gets " + body);
+            return;
+        }
+        int tagged = Traffic.number(String.valueOf(read.head().fields().first("ETag")));
+        if (Origin.hasTrueTag(read.key())
+                && (versions.getMin() != tagged || versions.getMax() != tagged)) {
+            world.violated("OneVersion", read + " gets " + versions);
+        }
+        // It has waited for a slice since the node decided to replace an error.
+        check(
+                new Read(read.node(), read.key(), read.startNanos(), 0, read.head()),
+                versions.getMin());
+    }
+
+    private void check(Read read, int bodyVersion) {
         int headVersion =
                 Traffic.number(String.valueOf(read.head().fields().first(Origin.VERSION)));
         String status = String.valueOf(read.head().fields().first("Cache-Status"));

@@ -10,6 +10,7 @@ import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.environment.EdgeClock;
@@ -31,6 +32,7 @@ import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -103,7 +105,12 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         SimUpstreams upstreams = new SimUpstreams(life, id);
         core =
                 new EdgeCore(
-                        new EdgeConfig(address(), AccessToken.of(TOKEN), Limits.DEFAULTS),
+                        new EdgeConfig(
+                                address(),
+                                AccessToken.of(TOKEN),
+                                life.plan().hasFilms()
+                                        ? new Limits(Map.of(Limit.MAX_BODY, Film.SLICE_BYTES))
+                                        : Limits.DEFAULTS),
                         new EdgeCore.Storage(
                                 new SlabConfig(
                                         disk.file(),

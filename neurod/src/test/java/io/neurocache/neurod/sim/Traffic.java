@@ -73,6 +73,10 @@ final class Traffic {
                     world.after(
                             (2 * plan.originMillis() + 50) * World.MILLI, () -> raceWithFills(key));
                 });
+        if (plan.hasFilms()) {
+            // Without a purge.
+            every(400, () -> life.origin().publish(anyPage().number()));
+        }
         every(700, () -> life.origin().setDown(random.chance(200)));
     }
 
@@ -141,13 +145,30 @@ final class Traffic {
         long losses = keptLosses;
         Fields fields =
                 Fields.of("Accept-Language", life.isCalm() || random.chance(700) ? "en" : "de");
+        boolean isFilm = life.origin().isFilm(key);
+        boolean isRange = isFilm && !life.isCalm() && random.chance(600);
+        int first = isRange ? Film.FRAME_BYTES * random.nextInt(Film.FRAMES) : 0;
+        int end =
+                isRange
+                        ? Math.min(Film.BYTES, first + Film.FRAME_BYTES * random.between(1, 400))
+                        : Film.BYTES;
+        if (isRange) {
+            fields = fields.toBuilder().add("Range", "bytes=" + first + "-" + (end - 1)).build();
+        }
         SimExchange exchange =
                 send(
                         node,
                         new RequestHead("GET", "https", Key.HOST, key.path(), fields),
                         "",
                         (head, body, causeIndex) -> {
-                            if (head.status() == 200 && !key.isUpload()) {
+                            if (isFilm && (head.status() == 200 || head.status() == 206)) {
+                                life.count("films");
+                                purges.servedFilm(
+                                        new PurgeRule.Read(node, key, startNanos, causeIndex, head),
+                                        body,
+                                        first,
+                                        end);
+                            } else if (head.status() == 200 && !key.isUpload()) {
                                 purges.served(
                                         new PurgeRule.Read(node, key, startNanos, causeIndex, head),
                                         body);

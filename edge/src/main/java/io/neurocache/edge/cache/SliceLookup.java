@@ -1,0 +1,280 @@
+package io.neurocache.edge.cache;
+
+import io.netty.channel.EventLoop;
+import io.neurocache.base.Budget;
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.fill.FillRequest;
+import io.neurocache.edge.fill.FillResult;
+import io.neurocache.edge.fill.StaleResponse;
+import io.neurocache.edge.fill.WaitingRequest;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.CacheControl;
+import io.neurocache.edge.rules.CacheStatus;
+import io.neurocache.edge.rules.Slice;
+import io.neurocache.edge.rules.Storability;
+import io.neurocache.edge.rules.VaryKey;
+import io.neurocache.edge.store.Pins;
+import io.neurocache.edge.store.SelectedResponse;
+import io.neurocache.edge.store.StoredHead;
+import io.neurocache.slab.Slab;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets one slice from the slab or by a fill, and holds it until it is closed. A slice is as good as
+ * the head that names it, so none of the checks of a {@link Lookup} apply.
+ *
+ * <p>Confined to the exchange's event loop, except the outcomes of a fill, which continue there.
+ */
+final class SliceLookup implements WaitingRequest {
+    final Slice slice;
+
+    /** The slice, complete or growing; null until it is done, and if it was not available. */
+    @Nullable SelectedResponse response;
+
+    /** Null unless a fill got it. */
+    @Nullable FillResult filled;
+
+    /** The head that an upstream sent, if that could not be stored as this slice. */
+    @Nullable ResponseHead rejected;
+
+    @Nullable OriginFailure failure;
+
+    private final Cache cache;
+    private final Exchange exchange;
+    private final CacheRequest request;
+    private Runnable onDone = () -> {};
+    private Runnable whenGone = () -> {};
+    private Pins.@Nullable Pin pin;
+    private int attempts;
+    private boolean hasWaitedForPrefetch;
+    private boolean isDone;
+    private volatile boolean isClosed;
+
+    /**
+     * Creates a lookup that the caller starts.
+     *
+     * @param request for the head
+     */
+    SliceLookup(Cache cache, Exchange exchange, CacheRequest request, Slice slice) {
+        this.cache = cache;
+        this.exchange = exchange;
+        this.request = request.ofSlice(slice);
+        this.slice = slice;
+        // The head must be evicted last, also after a long download: nothing else finds the slices.
+        long head =
+                cache.variants.acquire(
+                        request.key(), request.routeIdentity(), request.head().fields());
+        if (head != Slab.NONE) {
+            cache.store.touched(head);
+            cache.store.slab().release(head);
+        }
+    }
+
+    /** Sends the slice to the peer that has requested it. */
+    void servePeer() {
+        exchange.setListener(_ -> close());
+        start(() -> {
+            SelectedResponse found = response;
+            response = null;
+            close();
+            if (found != null) {
+                CacheStatus status =
+                        filled == null || filled.source().isPeerCache()
+                                ? new CacheStatus.Hit(0, "")
+                                : filled.status();
+                Responder.send(cache, exchange, request, found, status);
+            } else if (failure != null) {
+                cache.responses.originFailed(exchange, failure, failure.kind().status());
+            } else if (rejected != null && !slice.isIn(rejected)) {
+                // The peer then asks the origin, and sees for itself.
+                cache.responses.text(exchange, 502, "The origin has not sent the slice.");
+            } else {
+                cache.responses.unavailable(exchange, "This edge cannot store the slice.");
+            }
+        });
+    }
+
+    /** Runs an action when it is done, which may be within this call, unless it is closed. */
+    void start(Runnable action) {
+        onDone = action;
+        long handle = cache.variants.acquire(key(), routeIdentity(), Fields.EMPTY);
+        StoredHead head = cache.headOrRelease(handle);
+        if (head != null) {
+            cache.scrubber.served(handle);
+            cache.store.served(handle);
+            done(SelectedResponse.published(cache.store, handle, head, Fields.EMPTY));
+        } else if (request.route() == null
+                || CacheControl.ofRequest(head().fields()).onlyIfCached()) {
+            done(null);
+        } else {
+            cache.fills.fetch(this);
+        }
+    }
+
+    private void done(@Nullable SelectedResponse found) {
+        response = found;
+        isDone = true;
+        if (isClosed) {
+            release();
+            return;
+        }
+        if (found != null) {
+            Object client = Budget.clientOf(exchange.visitor().address());
+            pin = found.body().pin(client, () -> exchange.execute(exchange::abort));
+        }
+        onDone.run();
+    }
+
+    boolean isDone() {
+        return isDone;
+    }
+
+    /** Releases the slice, or stops waiting for it. Its fill continues. */
+    void close() {
+        if (!isClosed) {
+            isClosed = true;
+            whenGone.run();
+            release();
+        }
+    }
+
+    private void release() {
+        if (pin != null) {
+            pin.close();
+        }
+        if (response != null) {
+            response.release();
+            response = null;
+        }
+    }
+
+    // ---- While it waits for a fill.
+
+    @Override
+    public String key() {
+        return request.key();
+    }
+
+    @Override
+    public long routeIdentity() {
+        return request.routeIdentity();
+    }
+
+    @Override
+    public RequestHead head() {
+        return request.head();
+    }
+
+    @Override
+    public Fields unkeyedFields() {
+        return head().fields();
+    }
+
+    @Override
+    public EventLoop eventLoop() {
+        return exchange.eventLoop();
+    }
+
+    /** Any fill will do, also without a lease. */
+    @Override
+    public long fillsAtArrival() {
+        return 0;
+    }
+
+    @Override
+    public int attempts() {
+        return attempts;
+    }
+
+    @Override
+    public void waitsForPrefetch() {
+        hasWaitedForPrefetch = true;
+    }
+
+    @Override
+    public boolean hasWaitedForPrefetch() {
+        return hasWaitedForPrefetch;
+    }
+
+    @Override
+    public @Nullable StaleResponse stale() {
+        return null;
+    }
+
+    @Override
+    public FillRequest toFetch() {
+        return request.toFetch(exchange.visitor(), cache.invalidator);
+    }
+
+    @Override
+    public void interim(ResponseHead head) {}
+
+    @Override
+    public void whenGone(Runnable action) {
+        whenGone = action;
+    }
+
+    @Override
+    public boolean isGone() {
+        return isClosed;
+    }
+
+    // ---- The outcomes of a fill.
+
+    @Override
+    public void serve(FillResult result) {
+        exchange.execute(() -> {
+            filled = result;
+            done(result.response());
+        });
+    }
+
+    @Override
+    public void retry() {
+        exchange.execute(() -> {
+            attempts++;
+            if (!isClosed) {
+                start(onDone);
+            }
+        });
+    }
+
+    @Override
+    public void retry(VaryKey vary) {
+        retry();
+    }
+
+    @Override
+    public void serveStale(int originStatus) {
+        retry();
+    }
+
+    @Override
+    public void forward() {
+        exchange.execute(() -> done(null));
+    }
+
+    @Override
+    public void fail(OriginFailure cause, boolean isPurged) {
+        exchange.execute(() -> {
+            failure = cause;
+            done(null);
+        });
+    }
+
+    @Override
+    public void cancel() {}
+
+    @Override
+    public @Nullable OriginListener pass(
+            ResponseHead head, OriginCall call, Runnable unwanted, Storability.Reason reason) {
+        rejected = head;
+        forward();
+        return null;
+    }
+}

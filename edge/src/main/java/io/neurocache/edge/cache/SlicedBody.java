@@ -1,0 +1,460 @@
+package io.neurocache.edge.cache;
+
+import io.netty.buffer.ByteBuf;
+import io.neurocache.base.Budget;
+import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.exchange.MissReason;
+import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.fill.FillResult;
+import io.neurocache.edge.http.Credentials;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.ByteRanges;
+import io.neurocache.edge.rules.CacheControl;
+import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.CacheStatus;
+import io.neurocache.edge.rules.ResponseTimes;
+import io.neurocache.edge.rules.Slice;
+import io.neurocache.edge.rules.Slices;
+import io.neurocache.edge.rules.Storability;
+import io.neurocache.edge.store.BodyReader;
+import io.neurocache.edge.store.Pins;
+import io.neurocache.edge.store.SelectedResponse;
+import io.neurocache.edge.store.StoredHead;
+import io.neurocache.edge.upstream.SliceTranslator;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The body of a response that is stored in {@link Slices}, for one client. It holds the slice that
+ * is being read and, if that had to be fetched, the next two of the requested range.
+ *
+ * <p>The response starts only when its first slice is there. So most problems are invisible:
+ *
+ * <pre>
+ * The slice is               Before the response              Later
+ * -------------------------  -------------------------------  ------------------------------------
+ * of another version         the head is purged; look again   the rest is relayed from a server
+ *                                                             that has this version, or it aborts
+ * the same, but the origin   look again, and fetch it whole:  the same
+ * has just sent the head     servers differ or ignore ranges
+ * not storable, or an error  the request is forwarded         the rest is relayed
+ * </pre>
+ *
+ * <p>Confined to the exchange's event loop.
+ */
+final class SlicedBody implements BodyReader {
+    private static final int MAX_HELD_SLICES = 3;
+
+    /** A request that has looked this often is forwarded. */
+    private static final int MAX_LOOKUPS = 4;
+
+    /** How often the rest is requested, in order to reach a server that has the version. */
+    private static final int MAX_RELAY_ATTEMPTS = 8;
+
+    /** The size of a relayed rest's queue above which the origin is paused. */
+    private static final int RELAY_BYTES = 64 << 10;
+
+    /** What an origin sends for a range of a file that was replaced or deleted. */
+    private static final Set<Integer> OF_OTHER_VERSIONS = Set.of(200, 206, 404, 410, 416);
+
+    private final Cache cache;
+    private final Exchange exchange;
+    private final CacheRequest request;
+    private final Slices slices;
+    private final CacheRequest toOrigin;
+    private final SelectedResponse whole;
+
+    /** The slice that is being read, and those after it. */
+    private final ArrayDeque<SliceLookup> held = new ArrayDeque<>(MAX_HELD_SLICES);
+
+    /** Of the first slice, once it is there. */
+    private @Nullable BodyReader reader;
+
+    private @Nullable Rest rest;
+    private Runnable onProgress = () -> {};
+    private boolean hasRead;
+    private boolean isSeeking;
+    private boolean isBroken;
+
+    /**
+     * Creates the body for a head.
+     *
+     * @param stored released by this call
+     */
+    SlicedBody(Cache cache, Exchange exchange, CacheRequest request, SelectedResponse stored) {
+        this.cache = cache;
+        this.exchange = exchange;
+        this.slices = Objects.requireNonNull(stored.head().slices());
+        byte[] meta = stored.head().withoutSlices();
+        stored.release();
+        StoredHead head = StoredHead.of(meta);
+        this.toOrigin = request.inCodingOf(head.fields());
+        this.request = request;
+        this.whole = SelectedResponse.growing(head, meta, this, slices.length());
+    }
+
+    /**
+     * Sends the response, or returns the request to its lookup.
+     *
+     * @param source of the head
+     */
+    void send(Lookup lookup, CacheStatus status, Outcome source) {
+        ByteRanges.Single part = Responder.firstPart(exchange, whole, cache.clock.millis());
+        if (part == null) {
+            Responder.send(cache, exchange, request, whole, status);
+            return;
+        }
+        follow(() -> {
+            SliceLookup first = hold(part.first(), part.last() + 1);
+            if (first.response != null) {
+                Responder.send(cache, exchange, request, whole, describe(first.filled, status));
+            } else if (first.isDone()) {
+                release();
+                withoutSlice(lookup, first, source);
+            } else {
+                exchange.setListener(_ -> release());
+            }
+        });
+    }
+
+    /** Counts a hit of the head as a miss if the first slice had to be fetched. */
+    private CacheStatus describe(@Nullable FillResult filled, CacheStatus ofHead) {
+        if (filled == null
+                || !(ofHead instanceof CacheStatus.Hit)
+                || !(filled.status() instanceof CacheStatus.Forwarded slice)) {
+            return ofHead;
+        }
+        exchange.missed(MissReason.FIRST);
+        exchange.describe(filled.outcome(), filled.source().address());
+        return new CacheStatus.Forwarded(
+                CacheStatus.Reason.PARTIAL, CacheStatus.NO_STATUS, slice.sharing(), slice.detail());
+    }
+
+    private void withoutSlice(Lookup lookup, SliceLookup first, Outcome source) {
+        if (first.failure != null) {
+            lookup.fail(first.failure, false);
+        } else if (isOnlyIfCached()) {
+            exchange.describe(Outcome.LOCAL, "");
+            cache.responses.onlyIfCached(exchange);
+        } else if (!isOtherVersion(first.slice, first.rejected)
+                || lookup.attempts() >= MAX_LOOKUPS) {
+            lookup.forward();
+        } else {
+            if (source == Outcome.MISS || source == Outcome.REVALIDATED) {
+                stopSlicing();
+            } else {
+                invalidate();
+            }
+            lookup.retry();
+        }
+    }
+
+    private boolean isOnlyIfCached() {
+        return CacheControl.ofRequest(request.head().fields()).onlyIfCached();
+    }
+
+    /** What the origin sends to one client alone says nothing about the shared response. */
+    private boolean isOtherVersion(Slice slice, @Nullable ResponseHead received) {
+        if (received == null
+                || slice.isIn(received)
+                || !OF_OTHER_VERSIONS.contains(received.status())) {
+            return false;
+        }
+        RequestHead sent = toOrigin.ofSlice(slice).head();
+        long now = cache.clock.millis();
+        return (Storability.mayCollapse(sent) && Credentials.find(sent.fields()) == null)
+                || Storability.decide(
+                                sent,
+                                new ResponseHead(200, received.fields()),
+                                new ResponseTimes(now, now),
+                                request.storePolicy())
+                        instanceof Storability.Store;
+    }
+
+    /** Purges the head on all nodes, or they would send it again. */
+    private void invalidate() {
+        if (isHeadStored()) {
+            String name = CacheKey.withoutScheme(CacheKey.unconditional(request.key()));
+            cache.invalidator.remove(exchange.eventLoop(), name);
+        }
+    }
+
+    private void stopSlicing() {
+        cache.fills.keepWhole(request.key());
+        if (isHeadStored()) {
+            cache.variants.remove(request.key());
+        }
+    }
+
+    /** Returns false if another request has already removed or replaced the head. */
+    private boolean isHeadStored() {
+        return slices.equals(cache.slices(request));
+    }
+
+    @Override
+    public void seek(long position, long end) {
+        if (isBroken
+                || (rest != null && rest.position == position && rest.range.last() >= position)) {
+            return;
+        }
+        closeRest();
+        SliceLookup first = hold(position, end);
+        SelectedResponse found = first.response;
+        // Bytes of a broken slice may have failed its checksum, so the client must see an abort.
+        if (found == null ? first.isDone() : !hasRead && found.body().state() == State.BROKEN) {
+            closeSlices();
+            isBroken = isOnlyIfCached();
+            if (!isBroken) {
+                Rest relayed = new Rest(new Slice(slices.id(), position, end - 1));
+                rest = relayed;
+                relayed.start(isOtherVersion(first.slice, first.rejected));
+            }
+        } else if (found != null && reader == null) {
+            reader = found.body();
+            isSeeking = true;
+            found.body().follow(this::progress);
+            isSeeking = false;
+        }
+    }
+
+    /** Returns the lookup of the slice with an offset, and releases those before it. */
+    private SliceLookup hold(long position, long end) {
+        Slice wanted = slices.at(position);
+        while (!held.isEmpty() && held.getFirst().slice.first() != wanted.first()) {
+            closeFirst();
+        }
+        if (held.isEmpty()) {
+            add(wanted);
+        }
+        SliceLookup first = held.getFirst();
+        while ((!first.isDone() || first.filled != null)
+                && held.size() < MAX_HELD_SLICES
+                && held.getLast().slice.last() + 1 < end) {
+            add(slices.at(held.getLast().slice.last() + 1));
+        }
+        return first;
+    }
+
+    private void add(Slice slice) {
+        held.add(new SliceLookup(cache, exchange, toOrigin, slice));
+        isSeeking = true;
+        held.getLast().start(this::progress);
+        isSeeking = false;
+    }
+
+    private void progress() {
+        if (!isSeeking) {
+            onProgress.run();
+        }
+    }
+
+    @Override
+    public long available() {
+        if (rest != null) {
+            return rest.received;
+        }
+        return reader == null ? 0 : held.getFirst().slice.first() + reader.available();
+    }
+
+    @Override
+    public State state() {
+        return isBroken || (reader != null && hasRead && reader.state() == State.BROKEN)
+                ? State.BROKEN
+                : State.GROWING;
+    }
+
+    @Override
+    public @Nullable ByteBuf read(long position, int maxBytes) {
+        if (rest != null) {
+            return rest.read(maxBytes);
+        }
+        hasRead = true;
+        return Objects.requireNonNull(reader)
+                .read(position - held.getFirst().slice.first(), maxBytes);
+    }
+
+    @Override
+    public OptionalInt checksum() {
+        return OptionalInt.empty();
+    }
+
+    @Override
+    public @Nullable ByteBuf takeWhole(int maxBytes) {
+        return null;
+    }
+
+    @Override
+    public void follow(Runnable action) {
+        onProgress = action;
+        action.run();
+    }
+
+    /** Each slice is charged for itself. */
+    @Override
+    public Pins.@Nullable Pin pin(Object client, Runnable onRevoked) {
+        return null;
+    }
+
+    @Override
+    public void release() {
+        isBroken = true;
+        onProgress = () -> {};
+        closeSlices();
+        closeRest();
+    }
+
+    private void closeSlices() {
+        while (!held.isEmpty()) {
+            closeFirst();
+        }
+    }
+
+    private void closeFirst() {
+        reader = null;
+        hasRead = false;
+        held.removeFirst().close();
+    }
+
+    private void closeRest() {
+        Rest relayed = rest;
+        rest = null;
+        if (relayed != null) {
+            relayed.cancel();
+            relayed.queue.forEach(ByteBuf::release);
+        }
+    }
+
+    /** The rest of a range from the origin, in one response that is not stored. */
+    private final class Rest implements OriginListener {
+        private final Slice range;
+        private final ArrayDeque<ByteBuf> queue = new ArrayDeque<>();
+        private @Nullable OriginCall call;
+        private boolean hasSeenOtherVersion;
+        private int attempts;
+
+        // Offsets in the whole body of the first byte in the queue, and after the last.
+        private long position;
+        private long received;
+
+        Rest(Slice range) {
+            this.range = range;
+            this.position = range.first();
+            this.received = position;
+        }
+
+        void start(boolean afterOtherVersion) {
+            hasSeenOtherVersion = afterOtherVersion;
+            attempts++;
+            RequestHead shared =
+                    cache.upstreams
+                            .requests()
+                            .shared(toOrigin.ofSlice(range).client(exchange.visitor()));
+            SliceTranslator translator = new SliceTranslator(range, shared, this);
+            Object client = Budget.clientOf(exchange.visitor().address());
+            OriginCall started =
+                    cache.upstreams
+                            .origins()
+                            .send(
+                                    exchange.eventLoop(),
+                                    request.group(),
+                                    translator.toOrigin(),
+                                    0,
+                                    new Caller(client, null, false, request.urls()),
+                                    translator);
+            call = started;
+            started.waitForClient();
+        }
+
+        @Override
+        public void head(ResponseHead response, long bodyLength) {
+            if (range.isIn(response)) {
+                if (hasSeenOtherVersion) {
+                    stopSlicing();
+                }
+                // If one of these fails, the exchange ends.
+                exchange.holdOriginConnection();
+                var _ = exchange.hold(2 * RELAY_BYTES);
+                return;
+            }
+            cancel();
+            if (!isOtherVersion(range, response)) {
+                abort();
+            } else if (attempts < MAX_RELAY_ATTEMPTS) {
+                start(true);
+            } else {
+                invalidate();
+                abort();
+            }
+        }
+
+        @Override
+        public void data(ByteBuf data) {
+            if (call == null || !data.isReadable()) {
+                data.release();
+                return;
+            }
+            received += data.readableBytes();
+            queue.add(data);
+            if (received - position > RELAY_BYTES) {
+                call.pause();
+            }
+            progress();
+        }
+
+        ByteBuf read(int maxBytes) {
+            ByteBuf first = queue.getFirst();
+            ByteBuf bytes = first.readRetainedSlice(Math.min(maxBytes, first.readableBytes()));
+            if (!first.isReadable()) {
+                queue.removeFirst().release();
+            }
+            position += bytes.readableBytes();
+            if (queue.isEmpty()) {
+                // Later: the call may deliver bytes at once, before these are written.
+                exchange.execute(this::resume);
+            }
+            return bytes;
+        }
+
+        private void resume() {
+            if (call != null && received - position <= RELAY_BYTES) {
+                call.resume();
+            }
+        }
+
+        @Override
+        public void end(Fields trailers) {
+            call = null;
+            if (received <= range.last()) {
+                abort();
+            }
+        }
+
+        @Override
+        public void failed(OriginFailure failure) {
+            cache.counters.originFailures.increment();
+            cache.recorder.originFailed(request, failure);
+            end(Fields.EMPTY);
+        }
+
+        private void abort() {
+            isBroken = true;
+            progress();
+        }
+
+        void cancel() {
+            if (call != null) {
+                call.cancel();
+                call = null;
+            }
+        }
+    }
+}

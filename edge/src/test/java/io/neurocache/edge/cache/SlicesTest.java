@@ -1,0 +1,385 @@
+package io.neurocache.edge.cache;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.Limit;
+import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.rules.Slices;
+import io.neurocache.edge.testing.Call;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeCluster;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.FileOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Large objects on one edge. Closing it checks that no slice is held and no call is left. */
+class SlicesTest {
+    private static final int MIB = 1 << 20;
+
+    /** With this {@code max-body}, it is the size of a slice. */
+    private static final int SLICE = 32 << 10;
+
+    private static final int LENGTH = 10 * SLICE + 7;
+    private static final String FILM = "/film.mp4";
+    private static final String URL = "//127.0.0.1:8080" + FILM;
+
+    @TempDir Path folder;
+    private final FileOrigin file = new FileOrigin(LENGTH);
+    private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(file));
+    private VirtualEdge rig;
+
+    private void start() throws IOException {
+        start(SLICE, 8 * MIB);
+    }
+
+    private void start(long maxBody, long slabBytes) throws IOException {
+        rig =
+                VirtualEdge.start(
+                        folder,
+                        EdgeRig.routes(origin.address()),
+                        new Limits(Map.of(Limit.MAX_BODY, maxBody)),
+                        slabBytes,
+                        edge -> new FakeCluster(edge::apply));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        try (origin) {
+            rig.close();
+        }
+    }
+
+    private HttpResponse<byte[]> get(String... fields) throws IOException {
+        return rig.begin("GET", FILM, "", fields).bytes();
+    }
+
+    private HttpResponse<byte[]> assertWhole(int version, String... fields) throws IOException {
+        HttpResponse<byte[]> response = get(fields);
+        assertEquals(200, response.statusCode());
+        assertArrayEquals(FileOrigin.bytes(version, 0, (int) file.length), response.body());
+        return response;
+    }
+
+    private HttpResponse<byte[]> assertRange(int version, long first, int count)
+            throws IOException {
+        HttpResponse<byte[]> response = get("Range", "bytes=" + first + "-" + (first + count - 1));
+        assertEquals(206, response.statusCode());
+        assertArrayEquals(FileOrigin.bytes(version, first, count), response.body());
+        return response;
+    }
+
+    private static String field(HttpResponse<?> response, String name) {
+        return response.headers().firstValue(name).orElse("");
+    }
+
+    private int requests() {
+        return origin.requests().size();
+    }
+
+    /** Runs an action when the origin gets the first request for a slice. */
+    private void atSlice(int index, Runnable action) {
+        AtomicInteger seen = new AtomicInteger();
+        file.before =
+                (request, _) -> {
+                    if (String.valueOf(request.field("Range"))
+                                    .startsWith("bytes=" + index * SLICE + "-")
+                            && seen.getAndIncrement() == 0) {
+                        action.run();
+                    }
+                };
+    }
+
+    @Test
+    void aColdRangeOfAHugeFileCostsItsSlicesOnce() throws Exception {
+        file.length = 5_000_000_000L;
+        start(256 * MIB, 64 * MIB);
+        for (int i = 0; i < 10; i++) {
+            assertRange(1, 4096L * MIB - 500, i == 0 ? 1_000_000 : 1_000);
+        }
+        assertEquals(3, requests());
+        assertTrue(file.sentBytes.get() < 5 * MIB, file.sentBytes.toString());
+    }
+
+    @Test
+    void anObjectLargerThanTheSlabIsServedAndItsEndStays() throws Exception {
+        file.length = 9 * MIB;
+        start(256 * MIB, 8 * MIB);
+        assertWhole(1);
+        int before = requests();
+        assertRange(1, file.length - 10, 10);
+        assertEquals(before, requests());
+    }
+
+    @Test
+    void theSecondDownloadIsAHitWithTheFieldsOfTheOrigin() throws Exception {
+        start();
+        assertWhole(1);
+        assertEquals(12, requests());
+        HttpResponse<byte[]> hit = assertWhole(1);
+        assertEquals(12, requests());
+        assertTrue(field(hit, "Cache-Status").startsWith("NeuroCache; hit"));
+        assertEquals("\"1\"", field(hit, "ETag"));
+        assertEquals("", field(hit, Slices.FIELD));
+        assertEquals(
+                LENGTH, Objects.requireNonNull(rig.edge().inspector().find("http:" + URL)).bytes());
+    }
+
+    @Test
+    void aMissingSliceCountsAsAMiss() throws Exception {
+        start();
+        assertRange(1, 0, 10);
+        assertEquals(
+                "NeuroCache; fwd=partial; stored",
+                field(assertRange(1, 5 * SLICE, 10), "Cache-Status"));
+    }
+
+    @Test
+    void requestsWithoutABodyFetchNoSlice() throws Exception {
+        start();
+        assertEquals(304, get("If-None-Match", "\"1\"").statusCode());
+        assertEquals("" + LENGTH, field(rig.send("HEAD", FILM, ""), "Content-Length"));
+        assertEquals(416, get("Range", "bytes=" + LENGTH + "-").statusCode());
+        assertEquals(504, get("Cache-Control", "only-if-cached").statusCode());
+        assertEquals(1, requests());
+    }
+
+    @Test
+    void suffixesMultipleRangesAndIfRangeWork() throws Exception {
+        start();
+        assertArrayEquals(FileOrigin.bytes(1, LENGTH - 9, 9), get("Range", "bytes=-9").body());
+        String parts =
+                new String(get("Range", "bytes=200000-200099,32760-32779").body(), ISO_8859_1);
+        int late = parts.indexOf(new String(FileOrigin.bytes(1, 200_000, 100), ISO_8859_1));
+        int early = parts.indexOf(new String(FileOrigin.bytes(1, 32_760, 20), ISO_8859_1));
+        assertTrue(0 < late && late < early, late + " " + early);
+        assertEquals(6, requests());
+        assertEquals(206, get("Range", "bytes=0-0", "If-Range", "\"1\"").statusCode());
+        assertWhole(1, "Range", "bytes=0-0", "If-Range", "\"0\"");
+    }
+
+    @Test
+    void concurrentDownloadsShareEachSlice() throws Exception {
+        file.before = (_, with) -> with.pause(Duration.ofMillis(10));
+        start();
+        List<Call> calls = List.of(rig.begin(FILM), rig.begin(FILM), rig.begin(FILM));
+        for (Call call : calls) {
+            assertArrayEquals(FileOrigin.bytes(1, 0, LENGTH), call.bytes().body());
+        }
+        assertEquals(12, requests());
+    }
+
+    @Test
+    void aClientThatStallsAndLeavesHoldsAndCostsAFewSlices() throws Exception {
+        file.length = 1_000 * SLICE;
+        CountDownLatch isStalled = new CountDownLatch(1);
+        file.before = (_, with) -> with.await(isStalled);
+        start();
+        Call call = rig.begin(FILM);
+        call.stopReading();
+        isStalled.countDown();
+        rig.pass(Duration.ofSeconds(2));
+        assertEquals(3 * SLICE, rig.edge().inspector().inUse().pinnedBytes());
+        int fetched = requests();
+        assertTrue(fetched < 20, "requests: " + fetched);
+        call.disconnect();
+        assertEquals(fetched, requests());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReplacementAbortsTheDownloadAndTheNextOneIsNew(boolean hasRanges) throws Exception {
+        atSlice(
+                6,
+                () -> {
+                    file.version = 2;
+                    file.hasRanges = hasRanges;
+                });
+        start();
+        Call call = rig.begin(FILM);
+        assertEquals(
+                new String(FileOrigin.bytes(1, 0, 4 * SLICE), ISO_8859_1), call.read(4 * SLICE));
+        assertThrows(IOException.class, call::bytes);
+        assertWhole(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 327687", "1, 327688", "2, 40000"})
+    void aSeekAfterAReplacementGetsTheNewVersion(int tag, int length) throws Exception {
+        start();
+        assertRange(1, 0, 10);
+        file.version = 2;
+        file.tag = () -> tag;
+        file.length = length;
+        if (length > 5 * SLICE) {
+            assertRange(2, 5 * SLICE, 10);
+        } else {
+            assertEquals(416, get("Range", "bytes=200000-").statusCode());
+        }
+        assertRange(2, 0, 10);
+        int before = requests();
+        assertRange(2, 0, 10);
+        assertEquals(before, requests());
+    }
+
+    @Test
+    void aDateIsAValidator() throws Exception {
+        String rest = "Cache-Control: max-age=60\r\nAccept-Ranges: bytes\r\n";
+        file.fields = "Last-Modified: Mon, 01 Dec 2025 00:00:0%d GMT\r\n" + rest;
+        start();
+        assertRange(1, 0, 10);
+        assertRange(1, 10, 10);
+        assertEquals(2, requests());
+        file.version = 2;
+        assertRange(2, 5 * SLICE, 10);
+    }
+
+    @Test
+    void aDownloadContinuesAtTheServerThatHasItsVersion() throws Exception {
+        AtomicInteger turn = new AtomicInteger();
+        atSlice(6, () -> file.tag = () -> turn.incrementAndGet() % 5 == 0 ? 1 : 9);
+        start();
+        assertWhole(1);
+        assertEquals(null, rig.edge().inspector().find("http:" + URL));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void ifServersDifferOrIgnoreRangesItIsStoredWhole(boolean hasRanges) throws Exception {
+        AtomicInteger turn = new AtomicInteger();
+        file.hasRanges = hasRanges;
+        file.tag = hasRanges ? turn::incrementAndGet : file.tag;
+        file.length = 8 * MIB + 1;
+        start(256 * MIB, 64 * MIB);
+        assertRange(1, 8 * MIB - 10, 10);
+        rig.pass(Duration.ofSeconds(5));
+        assertRange(1, 0, 10);
+        assertEquals(3, requests());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ETag: W/\"1\"\r\nAccept-Ranges: bytes",
+                "Accept-Ranges: bytes",
+                "ETag: \"1\"",
+                "NeuroCache-Slices: 00000000000000000000000000000000 9 9"
+            })
+    void withoutRangesOrAStrongValidatorNothingIsSliced(String fields) throws Exception {
+        file.fields = "Cache-Control: max-age=60\r\n" + fields + "\r\n";
+        start();
+        assertWhole(1);
+        assertEquals(1, requests());
+    }
+
+    @Test
+    void slicesThatMayNotBeStoredAreRelayed() throws Exception {
+        atSlice(4, () -> file.fields = "Cache-Control: private\r\nETag: \"%d\"\r\n");
+        start();
+        assertWhole(1);
+        assertTrue(field(assertRange(1, 9 * SLICE, 10), "Cache-Status").contains("fwd=uri-miss"));
+        assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("hit"));
+    }
+
+    @Test
+    void aPrivateVersionDoesNotPurgeTheSharedOne() throws Exception {
+        start();
+        assertRange(1, 0, 10);
+        file.version = 2;
+        file.fields = "Cache-Control: private\r\nETag: \"%d\"\r\n";
+        assertArrayEquals(
+                FileOrigin.bytes(2, 99_000, 1),
+                get("Range", "bytes=99000-99000", "Cookie", "user=a").body());
+        assertRange(1, 0, 10);
+    }
+
+    @Test
+    void eachVariantHasItsOwnSlices() throws Exception {
+        file.fields = file.fields.replace("Cache-Tag: films", "Vary: Accept-Language");
+        file.tag = () -> 1;
+        file.before =
+                (request, _) ->
+                        file.version = "de".equals(request.field("Accept-Language")) ? 2 : 1;
+        start();
+        for (int i = 0; i < 2; i++) {
+            assertWhole(1, "Accept-Language", "en");
+            assertWhole(2, "Accept-Language", "de");
+        }
+        assertEquals(24, requests());
+    }
+
+    @Test
+    void slicesAreRequestedInTheCodingOfTheirHead() throws Exception {
+        String plain = file.fields;
+        file.before =
+                (request, _) ->
+                        file.fields =
+                                plain
+                                        + (request.field("Accept-Encoding") == null
+                                                ? ""
+                                                : "Content-Encoding: gzip\r\n");
+        start();
+        assertRange(1, 0, 10);
+        assertEquals("", field(assertWhole(1, "Accept-Encoding", "gzip"), "Content-Encoding"));
+        assertEquals(12, requests());
+    }
+
+    @Test
+    void aValidationKeepsTheSlicesAndAFailureServesThemStale() throws Exception {
+        file.fields = file.fields.replace("60", "60, stale-if-error=600");
+        start();
+        assertRange(1, 0, 10);
+        rig.pass(Duration.ofSeconds(61));
+        assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("fwd-status=304"));
+        assertEquals(3, requests());
+        rig.pass(Duration.ofSeconds(61));
+        origin.close();
+        assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("unreachable"));
+        assertEquals(502, get("Range", "bytes=-1").statusCode());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"KEYS, " + URL, "PREFIX, //127.0.0.1:8080/f", "TAGS, films", "ALL,"})
+    void aPurgeCoversAllSlicesAlthoughTheValidatorStays(Purge.Target target, String name)
+            throws Exception {
+        file.tag = () -> 1;
+        start();
+        assertWhole(1);
+        file.version = 2;
+        rig.cluster()
+                .purge(new Purge(target, name == null ? List.of() : List.of(name), false), _ -> {});
+        assertWhole(2);
+    }
+
+    @Test
+    void aPrefetchGetsTheSlicesAndARestartKeepsThem() throws Exception {
+        start();
+        rig.edge().prefetch(List.of("http:" + URL));
+        rig.settle();
+        assertEquals(12, requests());
+        rig.close();
+        start();
+        assertFalse(field(assertWhole(1), "Cache-Status").contains("fwd"));
+        assertEquals(12, requests());
+    }
+}

@@ -1,0 +1,40 @@
+package io.neurocache.neurod.sim;
+
+import java.util.IntSummaryStatistics;
+import org.jspecify.annotations.Nullable;
+
+/** The body of a page that is stored in slices. Each frame has the version and its own offset. */
+final class Film {
+    static final int FRAME_BYTES = 16;
+    static final int FRAMES = 1_100;
+    static final int BYTES = FRAMES * FRAME_BYTES;
+
+    /** The {@code max-body} of runs with films. */
+    static final long SLICE_BYTES = 4096;
+
+    private static final int VERSION_DIGITS = 7;
+    private static final int BASE = 1_000_000;
+
+    private Film() {}
+
+    /** Returns the bytes between two offsets. */
+    static String part(int version, int first, int end) {
+        StringBuilder text = new StringBuilder();
+        for (int at = first - first % FRAME_BYTES; at < end; at += FRAME_BYTES) {
+            text.append(BASE + version).append(' ').append(BASE + at).append(' ');
+        }
+        return text.substring(first % FRAME_BYTES, first % FRAME_BYTES + end - first);
+    }
+
+    /** Returns the versions in whole frames; null unless these are the frames from an offset. */
+    static @Nullable IntSummaryStatistics versions(String body, int first) {
+        IntSummaryStatistics versions = new IntSummaryStatistics();
+        for (int at = 0; at + FRAME_BYTES <= body.length(); at += FRAME_BYTES) {
+            if (!body.startsWith(" " + (BASE + first + at) + " ", at + VERSION_DIGITS)) {
+                return null;
+            }
+            versions.accept(Integer.parseInt(body, at, at + VERSION_DIGITS, 10) - BASE);
+        }
+        return versions;
+    }
+}
