@@ -2,15 +2,16 @@ package io.neurocache.edge.upstream;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.neurocache.base.Sha256;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.http.BodyDigest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ReprDigest;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.zip.CRC32C;
@@ -30,7 +31,7 @@ public final class DigestVerifier implements OriginListener {
     private final String method;
     private final String source;
     private final OriginListener listener;
-    private final BodyDigest digest = new BodyDigest();
+    private final MessageDigest digest = Sha256.newDigest();
     private boolean compared;
     private @Nullable ReprDigest announced;
 
@@ -95,7 +96,9 @@ public final class DigestVerifier implements OriginListener {
     @Override
     public void data(ByteBuf data) {
         if (compared) {
-            digest.update(data.nioBuffers());
+            for (ByteBuffer each : data.nioBuffers()) {
+                digest.update(each);
+            }
         }
         if (peerMismatches != null) {
             for (ByteBuffer each : data.nioBuffers()) {
@@ -139,7 +142,7 @@ public final class DigestVerifier implements OriginListener {
     }
 
     private boolean differsFromDigest(Fields trailers) {
-        ReprDigest actual = digest.finish();
+        ReprDigest actual = ReprDigest.ofSha256(digest.digest());
         return differs(announced, actual) || differs(ReprDigest.of(trailers), actual);
     }
 

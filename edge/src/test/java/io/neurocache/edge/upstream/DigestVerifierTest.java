@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.neurocache.base.Sha256;
 import io.neurocache.edge.client.pool.RecordingListener;
-import io.neurocache.edge.http.BodyDigest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ReprDigest;
 import io.neurocache.edge.http.ResponseHead;
@@ -31,10 +31,9 @@ class DigestVerifierTest {
         return Unpooled.copiedBuffer(text, StandardCharsets.ISO_8859_1);
     }
 
-    private static ReprDigest digest(String text) {
-        BodyDigest digest = new BodyDigest();
-        digest.update(buffer(text).nioBuffer());
-        return digest.finish();
+    static ReprDigest digest(String text) {
+        return ReprDigest.ofSha256(
+                Sha256.newDigest().digest(text.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
     private void receive(String method, int status, Fields head, Fields trailers) {

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.netty.buffer.Unpooled;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.pool.FakeUpstream;
@@ -15,7 +14,6 @@ import io.neurocache.edge.client.pool.FakeUpstream.Behavior;
 import io.neurocache.edge.client.pool.FakeUpstream.Spec;
 import io.neurocache.edge.client.pool.PeerRig;
 import io.neurocache.edge.client.pool.RecordingListener;
-import io.neurocache.edge.http.BodyDigest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ReprDigest;
 import io.neurocache.edge.http.RequestHead;
@@ -178,9 +176,11 @@ class ResumingCallTest {
 
     @Test
     void resumesWithTheSameDigest() {
-        BodyDigest digest = new BodyDigest();
-        digest.update(Unpooled.copiedBuffer(BODY, StandardCharsets.ISO_8859_1).nioBuffer());
-        Fields marks = Fields.of(ReprDigest.NAME, DigestVerifierTest.fieldValue(digest.finish()));
+
+        Fields marks =
+                Fields.of(
+                        ReprDigest.NAME,
+                        DigestVerifierTest.fieldValue(DigestVerifierTest.digest(BODY)));
         source(Spec.failingUpstreams("a", 4), BODY, marks);
         source(Spec.honest("b"), BODY, marks);
         start();
@@ -191,7 +191,7 @@ class ResumingCallTest {
     @Test
     void doesNotResumeIfTagOrDigestDiffer() {
         String digest = DigestVerifierTest.fieldValue(ReprDigest.ofSha256(new byte[32]));
-        String other = DigestVerifierTest.fieldValue(new BodyDigest().finish());
+        String other = DigestVerifierTest.fieldValue(DigestVerifierTest.digest(""));
         source(
                 Spec.failingUpstreams("a", 4),
                 BODY,

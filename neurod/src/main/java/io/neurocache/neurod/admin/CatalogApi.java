@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -152,7 +151,7 @@ final class CatalogApi {
                 HexFormat.of().formatHex(entry.object().hash().array()),
                 TimeUnit.SECONDS.toMillis(entry.object().expires()),
                 entry.accessCount(),
-                Arrays.stream(entry.edges()).boxed().toList());
+                entry.edges());
     }
 
     /** Lists objects with their full keys, which may contain secrets. */

@@ -15,8 +15,7 @@ final class RequestScopes {
 
     /**
      * Returns the scope. Keys and snapshots contain tokens, private keys, the configuration and the
-     * data of applications, and the catalog has the secrets in URLs. So even reading them is for
-     * administrators.
+     * data of applications. So even reading them is for administrators.
      */
     static Scope of(Request request) {
         return switch (request) {
@@ -29,7 +28,6 @@ final class RequestScopes {
                     ServerRequest.Snapshot _,
                     ServerRequest.ReadSnapshot _,
                     ServerRequest.Finalize _,
-                    EdgeRequest.Entries _,
                     EdgeRequest.Drain _,
                     EdgeRequest.Prefetch _,
                     LeaseRequest.Fence _ ->

@@ -177,7 +177,7 @@ public final class CatalogReporter {
         for (CacheEntry entry : page) {
             String key = entry.key().text();
             if (!entry.isHeldBy(member)) {
-                if (isLeader && entry.edges().length == 0) {
+                if (isLeader && entry.edges().isEmpty()) {
                     markDue(key, UNLIST);
                 }
             } else if (isStored(entry)) {

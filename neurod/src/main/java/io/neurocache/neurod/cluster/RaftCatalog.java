@@ -5,17 +5,14 @@ import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.PlacedObject;
-import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.coherence.Cluster.Outcome;
 import io.neurocache.edge.coherence.Cluster.Reason;
 import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.raft.ByteString;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 
 /** The cluster's catalog of cached objects, as this node's Raft server has applied it. */
 public final class RaftCatalog implements ObjectCatalog {
@@ -42,9 +39,9 @@ public final class RaftCatalog implements ObjectCatalog {
 
         Content content =
                 new Content(object.size(), object.hash().buffer().getInt(), object.expires());
-        List<Integer> holders = Arrays.stream(entry.edges()).boxed().toList();
 
-        return new Known(entry.key().text(), content, holders, entry.putIndex(), entry.version());
+        return new Known(
+                entry.key().text(), content, entry.edges(), entry.putIndex(), entry.version());
     }
 
     /** Converts a stored object to its Raft representation. */
@@ -60,20 +57,15 @@ public final class RaftCatalog implements ObjectCatalog {
     public void supersede(
             Held held, long version, List<Integer> others, Consumer<Outcome> callback) {
         List<Long> members = others.stream().map(Long::valueOf).toList();
-        LongFunction<Request> request;
+        PlacedObject placed;
         try {
-            EdgeRequest.Supersede prototype =
-                    new EdgeRequest.Supersede(
-                            0, member, placed(held.key(), held.content(), 0), version, members);
-
-            request =
-                    id ->
-                            new EdgeRequest.Supersede(
-                                    id, member, prototype.placed(), version, members);
+            placed = placed(held.key(), held.content(), 0);
         } catch (IllegalArgumentException e) {
             callback.accept(new Outcome.Unknown(Reason.REJECTED, String.valueOf(e.getMessage())));
             return;
         }
-        cluster.sendToLeader(request, reply -> callback.accept(RaftCluster.outcome(reply)));
+        cluster.sendToLeader(
+                id -> new EdgeRequest.Supersede(id, member, placed, version, members),
+                reply -> callback.accept(RaftCluster.outcome(reply)));
     }
 }

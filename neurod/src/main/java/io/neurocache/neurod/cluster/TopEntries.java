@@ -59,7 +59,7 @@ public final class TopEntries {
     }
 
     private void add(CacheEntry entry) {
-        if (entry.edges().length > 0 && rank.applyAsDouble(entry) >= 0) {
+        if (!entry.edges().isEmpty() && rank.applyAsDouble(entry) >= 0) {
             best.add(entry);
         }
         if (best.size() > limit) {

@@ -6,13 +6,13 @@ import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.JoiningNode;
-import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCluster;
 import io.neurocache.neurod.cluster.RaftSettings;
+import io.neurocache.neurod.cluster.TopEntries;
 import io.neurocache.neurod.config.Identity;
 import io.neurocache.neurod.config.Identity.State;
 import io.neurocache.neurod.config.Settings;
@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -316,19 +317,12 @@ public final class Joiner implements AutoCloseable {
                     return "keys";
                 }
             }
-            ByteString after = ByteString.EMPTY;
-            while (true) {
-                Reply.Entries page =
-                        own.entries(
-                                ByteString.EMPTY, after, Limits.MAX_SCAN_ITEMS, Consistency.STALE);
-                if (page.entries().stream().anyMatch(each -> each.putIndex() > 0)) {
-                    return "uploads";
-                } else if (!page.more()) {
-                    return "";
-                }
-                after = page.entries().getLast().key();
-            }
         }
+        CompletableFuture<String> loss = new CompletableFuture<>();
+        new TopEntries(raft, 1, entry -> entry.putIndex() > 0 ? 0 : -1)
+                .find((uploads, isComplete) ->
+                        loss.complete(uploads.isEmpty() && isComplete ? "" : "uploads"));
+        return loss.join();
     }
 
     /** Publishes the addresses of this member, and stores those of the others. */

@@ -20,7 +20,7 @@ class RaftCatalogTest {
 
     /** A server whose catalog has every requested key, on members 1 and 3. */
     private static final class Server extends FakeClusterAccess {
-        private static CacheEntry entry(ByteString key, int... edges) {
+        private static CacheEntry entry(ByteString key, Integer... edges) {
             return new CacheEntry(
                     key,
                     new CacheObject(5, ByteString.wrap(HASH), 1_900_000_000),
@@ -28,7 +28,7 @@ class RaftCatalogTest {
                     7,
                     6,
                     81,
-                    edges);
+                    List.of(edges));
         }
 
         @Override

@@ -18,7 +18,7 @@ class TopEntriesTest {
 
     /** Each key is its number of hits. Odd ones have no edges. */
     private static CacheEntry entry(int number) {
-        int[] edges = number % 2 == 0 ? new int[] {1} : new int[0];
+        List<Integer> edges = number % 2 == 0 ? List.of(1) : List.of();
         return new CacheEntry(ByteString.utf8("" + number), OBJECT, number, 1, 0, 0, edges);
     }
 

@@ -47,7 +47,7 @@ class PopularObjectsTest {
                             0);
             long put = number == 3_499 ? 1 : 0;
             return new CacheEntry(
-                    ByteString.utf8("" + number), object, number, 1, put, put, new int[] {1});
+                    ByteString.utf8("" + number), object, number, 1, put, put, List.of(1));
         }
     }
 

@@ -173,7 +173,6 @@ class AccessIT {
             textBlock =
                     """
                     read  | "op":"status"
-                    admin | "op":"entries"
                     read  | "op":"get","key":"neurocache/config/nodes/1"
                     purge | "op":"purge","keys":["a"]
                     admin | "op":"get","key":"neurocache/tokens"

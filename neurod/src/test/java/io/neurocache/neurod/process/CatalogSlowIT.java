@@ -6,18 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply.CachedObject;
 import io.neurocache.cluster.admin.AdminReply.Listing;
 import io.neurocache.cluster.client.RaftClient;
-import io.neurocache.cluster.protocol.CacheEntry;
-import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.raft.ByteString;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,18 +58,18 @@ class CatalogSlowIT {
         assertEquals(
                 "{\"objects\":4,\"edges\":[1,2,3],\"complete\":true,\"missing_nodes\":[]}",
                 get(cluster, "/admin/purge?prefix=g/").replaceFirst("\"bytes\":\\d+,", ""));
-        assertEquals(2, entries(client).getLast().edges().length);
+        assertEquals(2, cluster.node(1).catalog().getLast().edges().size());
         assertTrue(
                 get(cluster, "/admin/explain?url=/cache/g/1")
                         .contains("{\"id\":3,\"stored\":true}"));
 
-        countsRequests(cluster, client);
+        countsRequests(cluster);
         client.purge(EdgeRequest.Purge.Target.KEYS, List.of(ByteString.utf8("g/1")), false);
         client.purge(EdgeRequest.Purge.Target.PREFIX, List.of(ByteString.utf8("g/2")), false);
         client.purge(EdgeRequest.Purge.Target.TAGS, List.of(ByteString.utf8("tag-g-3")), false);
         awaitListing(cluster, "prefix=g/", "g/0[1, 2, 3] []");
 
-        losesItsSlab(cluster, client);
+        losesItsSlab(cluster);
     }
 
     private static String get(NeurodCluster cluster, String path) {
@@ -101,13 +97,11 @@ class CatalogSlowIT {
                 + listing.missingNodes();
     }
 
-    private void countsRequests(NeurodCluster cluster, RaftClient client) throws Exception {
+    private void countsRequests(NeurodCluster cluster) throws Exception {
         for (int i = 0; i < 20; i++) {
             assertEquals(200, cluster.node(2).get("/cache/g/0").statusCode());
         }
-        cluster.await(
-                () -> entriesOrNone(client).stream().anyMatch(entry -> entry.accessCount() >= 20),
-                () -> "20 requests expected: " + entriesOrNone(client));
+
         cluster.await(
                 () ->
                         get(cluster, "/admin/top?prefix=g/&limit=1")
@@ -117,7 +111,7 @@ class CatalogSlowIT {
         assertTrue(object.matches(".*\"requests\":2\\d,\"edges\":\\[1,2,3].*"), object);
     }
 
-    private void losesItsSlab(NeurodCluster cluster, RaftClient client) throws Exception {
+    private void losesItsSlab(NeurodCluster cluster) throws Exception {
         cluster.node(0).kill();
         try (var files = Files.walk(folder.resolve("node-1").resolve("slab"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -126,14 +120,14 @@ class CatalogSlowIT {
         }
         awaitListing(cluster, "prefix=g/", "g/0[2, 3] [1]");
         assertTrue(get(cluster, "/admin/object?key=none").endsWith("[1] did not reply."));
-        awaitEdges(cluster, client, "{h0=[1], h1=[2]}");
+        awaitEdges(cluster, "{h0=[1], h1=[2]}");
         cluster.restart(0).awaitReady();
-        awaitEdges(cluster, client, "{h0=[], h1=[2]}");
+        awaitEdges(cluster, "{h0=[], h1=[2]}");
         // Another node restarts with its cache, and its catalog entries remain.
         cluster.node(1).kill();
         cluster.restart(1).awaitReady();
         put(cluster, 1, "h2");
-        awaitEdges(cluster, client, "{h0=[], h1=[2], h2=[2]}");
+        awaitEdges(cluster, "{h0=[], h1=[2], h2=[2]}");
     }
 
     private static void put(NeurodCluster cluster, int node, String key) throws Exception {
@@ -141,37 +135,22 @@ class CatalogSlowIT {
         assertEquals(201, cluster.node(node).put("/cache/" + key, body).statusCode());
     }
 
-    private static void awaitEdges(NeurodCluster cluster, RaftClient client, String edges) {
+    private static void awaitEdges(NeurodCluster cluster, String edges) {
         cluster.await(
-                () -> edges(client).equals(edges),
-                () -> edges + " expected, but found " + edges(client));
+                () -> edges(cluster).equals(edges),
+                () -> edges + " expected, but found " + edges(cluster));
     }
 
-    private static String edges(RaftClient client) {
-        Map<String, String> edges = new TreeMap<>();
-        for (CacheEntry entry : entriesOrNone(client)) {
-            String key = new String(entry.key().array(), UTF_8);
+    private static String edges(NeurodCluster cluster) {
+        Map<String, List<Integer>> edges = new TreeMap<>();
+        for (CachedObject entry : cluster.node(2).catalog()) {
             // Any edge may have the second copy of an upload, so only the first one is compared.
-            int first = key.equals("h0") ? 1 : 2;
-            if (key.startsWith("h")) {
-                edges.put(key, Arrays.toString(entry.restrictedTo(edge -> edge == first).edges()));
+            int first = entry.key().equals("h0") ? 1 : 2;
+            if (entry.key().startsWith("h")) {
+                edges.put(
+                        entry.key(), entry.edges().stream().filter(edge -> edge == first).toList());
             }
         }
         return edges.toString();
-    }
-
-    /** Reads the catalog within a condition. Returns an empty list if no node responds. */
-    private static List<CacheEntry> entriesOrNone(RaftClient client) {
-        try {
-            return entries(client);
-        } catch (IOException e) {
-            return List.of();
-        }
-    }
-
-    private static List<CacheEntry> entries(RaftClient client) throws IOException {
-        return new ArrayList<>(
-                client.entries(ByteString.EMPTY, ByteString.EMPTY, 100, Consistency.LINEARIZABLE)
-                        .entries());
     }
 }

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.client.RaftClient;
-import io.neurocache.cluster.protocol.CacheEntry;
-import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.Reply;
 import java.io.IOException;
@@ -73,7 +71,7 @@ class MembershipSlowIT {
             purge(client, "old");
             awaitGone(fourth, "/cache/old");
             client.promoteMember(4);
-            cluster.await(() -> isAt(client, "mine", 4), () -> "n4 has reported the object");
+            cluster.await(() -> isAt(cluster, "mine", 4), () -> "n4 has reported the object");
 
             // After a restart it has its cache, although nodes.yaml still has the role "joins".
             fourth.kill();
@@ -88,7 +86,7 @@ class MembershipSlowIT {
             again.await(() -> status(again, "/cache/mine") == 503, "the lease has expired");
             assertEquals(0, again.metric("held"));
             assertEquals(1, cluster.node(0).metric("held"));
-            assertTrue(!isAt(client, "mine", 4), "the catalog no longer lists n4");
+            cluster.await(() -> !isAt(cluster, "mine", 4), () -> "the catalog no longer lists n4");
             assertArrayEquals(BODY, cluster.node(1).get("/cache/mine").body());
             // n4 returns its lease, so this does not take an hour.
             cluster.node(0).awaitConfirmed("/purge/" + purge(client, "mine").index());
@@ -111,7 +109,7 @@ class MembershipSlowIT {
             assertArrayEquals(BODY, drained.get("/cache/a").body());
             awaitPut(cluster, drained, "/cache/b");
             // Uploads are the only objects for which peers still ask a drained edge.
-            cluster.await(() -> isAt(client, "b", 2), () -> "n2 has reported b");
+            cluster.await(() -> isAt(cluster, "b", 2), () -> "n2 has reported b");
 
             awaitFromPeer(cluster, cluster.node(0), "/cache/b");
             awaitFromPeer(cluster, cluster.node(2), "/cache/b");
@@ -167,20 +165,9 @@ class MembershipSlowIT {
                 path + " is on no edge");
     }
 
-    private static boolean isAt(RaftClient client, String key, int member) {
-        try {
-            return client
-                    .entries(name(key), name(""), 1, Consistency.LINEARIZABLE)
-                    .entries()
-                    .stream()
-                    .anyMatch(entry -> isAt(entry, member));
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
-    private static boolean isAt(CacheEntry entry, int member) {
-        return entry.isHeldBy(member);
+    private static boolean isAt(NeurodCluster cluster, String key, int member) {
+        return cluster.node(0).catalog().stream()
+                .anyMatch(each -> each.key().equals(key) && each.edges().contains(member));
     }
 
     private static boolean isKnown(RaftClient client, int member) {

@@ -1,9 +1,13 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply.CachedObject;
+import io.neurocache.cluster.admin.AdminReply.Top;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.raft.testing.Subprocess;
 import java.io.BufferedReader;
@@ -22,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -318,5 +323,14 @@ final class NeurodProcess implements AutoCloseable {
     public void close() {
         client.close();
         process.destroyForcibly();
+    }
+
+    /** Returns this node's copy of the catalog, ordered by key. */
+    List<CachedObject> catalog() {
+        Top top =
+                assertDoesNotThrow(() ->
+                        AdminJson.read(
+                                new String(get("/admin/top?limit=1000").body(), UTF_8), Top.class));
+        return top.objects().stream().sorted(Comparator.comparing(CachedObject::key)).toList();
     }
 }

@@ -3,16 +3,9 @@ package io.neurocache.neurod.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.cluster.client.RaftClient;
-import io.neurocache.cluster.protocol.CacheEntry;
-import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.edge.testing.FakeOrigin;
-import io.neurocache.raft.ByteString;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,14 +25,13 @@ class WarmStartSlowIT {
                                 "--origins",
                                 NeurodProcess.origins(folder, origin.address()).toString(),
                                 "--prefetch-budget",
-                                "25%");
-                RaftClient client = cluster.client(Duration.ofSeconds(20))) {
+                                "25%")) {
             for (int i = 0; i < 5; i++) {
                 assertEquals(200, cluster.node(0).get(PATH).statusCode());
             }
             cluster.await(
-                    () -> entries(client).stream().anyMatch(entry -> entry.accessCount() > 1),
-                    () -> "a popular object in " + entries(client));
+                    () -> cluster.node(1).catalog().stream().anyMatch(each -> each.requests() > 1),
+                    () -> "a popular object in " + cluster.node(1).catalog());
             int fetches = origin.requests().size();
 
             assertEquals(0, cluster.node(1).stop());
@@ -51,16 +43,6 @@ class WarmStartSlowIT {
             String status = empty.get(PATH).headers().firstValue("Cache-Status").orElseThrow();
             assertTrue(status.contains("; hit") || status.contains("; collapsed"), status);
             assertEquals(fetches, origin.requests().size());
-        }
-    }
-
-    /** Reads the catalog within a condition. Returns an empty list if no node responds. */
-    private static List<CacheEntry> entries(RaftClient client) {
-        try {
-            return client.entries(ByteString.EMPTY, ByteString.EMPTY, 10, Consistency.LINEARIZABLE)
-                    .entries();
-        } catch (IOException e) {
-            return List.of();
         }
     }
 }

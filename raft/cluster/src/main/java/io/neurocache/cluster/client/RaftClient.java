@@ -155,20 +155,6 @@ public final class RaftClient implements AutoCloseable {
                 .index();
     }
 
-    /**
-     * Reads a page of catalog entries of cached objects, in key order.
-     *
-     * @param prefix only keys with this prefix; empty for all
-     * @param after only keys after this one; empty for all
-     * @param limit 1 to {@link io.neurocache.cluster.protocol.Limits#MAX_SCAN_ITEMS}; the page may
-     *     be shorter
-     */
-    public Reply.Entries entries(ByteString prefix, ByteString after, int limit, Consistency read)
-            throws IOException {
-        return call(
-                Reply.Entries.class, id -> new EdgeRequest.Entries(id, prefix, after, limit, read));
-    }
-
     /** Returns the status of the first server that responds. */
     public NodeStatus status() throws IOException {
         return call(Reply.Status.class, ServerRequest.Status::new).status();

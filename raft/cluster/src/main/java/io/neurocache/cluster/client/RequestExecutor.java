@@ -1,7 +1,6 @@
 package io.neurocache.cluster.client;
 
 import io.neurocache.cluster.client.RaftClientException.Reason;
-import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.MemberRequest;
@@ -283,7 +282,6 @@ final class RequestExecutor implements AutoCloseable {
             return switch (request) {
                 case KvRequest.Get _,
                         KvRequest.Scan _,
-                        EdgeRequest.Entries _,
                         LeaseRequest.Pending _,
                         ServerRequest.Status _,
                         ServerRequest.Members _,

@@ -1,16 +1,15 @@
 package io.neurocache.cluster.protocol;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.Default;
-import io.neurocache.raft.wire.Encoded;
-import java.util.Arrays;
-import java.util.function.IntPredicate;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * The cluster's information about an upload or a frequently requested object. Immutable, as long as
- * nothing writes to its array; safe from any thread.
+ * The cluster's information about an upload or a frequently requested object.
  *
  * @param key the cache key
  * @param object size, hash and expiry
@@ -21,54 +20,24 @@ import java.util.function.IntPredicate;
  * @param version that of the upload; 0 if there was none
  * @param edges the ids of the members that hold it, ascending; at most {@value #MAX_EDGES}
  */
-@SuppressWarnings("ArrayRecordComponent") // compared by hand below
 public record CacheEntry(
         ByteString key,
-        CacheObject object,
-        long accessCount,
+        @JsonUnwrapped CacheObject object,
+        @JsonProperty("count") long accessCount,
         long index,
-        long putIndex,
-        long version,
-        int[] edges) {
+        @JsonProperty("put") @Default long putIndex,
+        @Default long version,
+        List<Integer> edges) {
     /** Further edges displace others. */
     public static final int MAX_EDGES = 64;
 
-    /** The fields of an entry in replies and snapshots. */
-    record Format(
-            ByteString key,
-            long size,
-            @Encoded(Encoded.As.HEX) ByteString hash,
-            long expires,
-            long count,
-            @Default long put,
-            @Default long version,
-            int[] edges,
-            long index) {}
-
-    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-    static CacheEntry of(Format json) {
-        CacheObject object = new CacheObject(json.size, json.hash, json.expires);
-        return new CacheEntry(
-                json.key, object, json.count, json.index, json.put, json.version, json.edges);
-    }
-
-    @JsonValue
-    Format format() {
-        return new Format(
-                key,
-                object.size(),
-                object.hash(),
-                object.expires(),
-                accessCount,
-                putIndex,
-                version,
-                edges,
-                index);
+    public CacheEntry {
+        edges = List.copyOf(edges);
     }
 
     /** Creates an entry for an object that no edge holds yet. */
     public static CacheEntry unknown(ByteString key, CacheObject object) {
-        return new CacheEntry(key, object, 0, 0, 0, 0, new int[0]);
+        return new CacheEntry(key, object, 0, 0, 0, 0, List.of());
     }
 
     /** Creates an entry for an upload that has just been committed. */
@@ -76,7 +45,7 @@ public record CacheEntry(
         PlacedObject placed = upload.placed();
         CacheEntry entry =
                 new CacheEntry(
-                        placed.key(), placed.object(), 0, at, at, upload.version(), new int[0]);
+                        placed.key(), placed.object(), 0, at, at, upload.version(), List.of());
         for (long member : upload.members()) {
             entry = entry.placed(placed.object(), (int) member, 0, at);
         }
@@ -85,7 +54,7 @@ public record CacheEntry(
 
     /** Returns whether a member's edge holds the object. */
     public boolean isHeldBy(int member) {
-        return Arrays.binarySearch(edges, member) >= 0;
+        return edges.contains(member);
     }
 
     /**
@@ -98,45 +67,18 @@ public record CacheEntry(
                 key, now, accessCount + hits, at, putIndex, version, including(member));
     }
 
-    private int[] including(int member) {
+    private List<Integer> including(int member) {
         if (isHeldBy(member)) {
             return edges;
         }
         // Ids increase as servers are replaced, so the lowest one has most likely left.
-        int from = Math.max(0, edges.length + 1 - MAX_EDGES);
-        int[] more = Arrays.copyOfRange(edges, from, edges.length + 1);
-        more[more.length - 1] = member;
-        Arrays.sort(more);
-        return more;
+        Stream<Integer> rest = edges.stream().skip(Math.max(0, edges.size() + 1 - MAX_EDGES));
+        return Stream.concat(rest, Stream.of(member)).sorted().toList();
     }
 
     /** Returns a copy with only those members that match; it may be empty. */
-    public CacheEntry restrictedTo(IntPredicate members) {
-        int[] held = Arrays.stream(edges).filter(members).toArray();
-        return held.length == edges.length
-                ? this
-                : new CacheEntry(key, object, accessCount, index, putIndex, version, held);
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof CacheEntry entry
-                && key.equals(entry.key)
-                && object.equals(entry.object)
-                && accessCount == entry.accessCount
-                && index == entry.index
-                && putIndex == entry.putIndex
-                && version == entry.version
-                && Arrays.equals(edges, entry.edges);
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * key.hashCode() + (int) index;
-    }
-
-    @Override
-    public String toString() {
-        return key + " " + object + " at " + Arrays.toString(edges) + " since " + index;
+    public CacheEntry restrictedTo(Predicate<Integer> members) {
+        List<Integer> held = edges.stream().filter(members).toList();
+        return new CacheEntry(key, object, accessCount, index, putIndex, version, held);
     }
 }

@@ -2,6 +2,7 @@ package io.neurocache.cluster.protocol;
 
 import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.Encoded;
 
 /**
  * Size, hash and expiry of a cached object.
@@ -10,7 +11,7 @@ import io.neurocache.raft.ByteString;
  * @param hash the CRC-32C of its body, {@value #HASH_BYTES} bytes
  * @param expires when it becomes stale, in seconds since 1970
  */
-public record CacheObject(long size, ByteString hash, long expires) {
+public record CacheObject(long size, @Encoded(Encoded.As.HEX) ByteString hash, long expires) {
     /** The size of a hash in bytes. */
     public static final int HASH_BYTES = Integer.BYTES;
 

@@ -14,11 +14,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A request about the edges of the members and the objects in their caches. */
-public sealed interface EdgeRequest extends Request {
-
-    /** A request that goes through the log. */
-    sealed interface EdgeWrite extends EdgeRequest, Request.Write {}
+/** A write about the edges of the members and the objects in their caches. */
+public sealed interface EdgeRequest extends Request, Request.Write {
 
     /**
      * Purges cached objects on every edge.
@@ -31,7 +28,7 @@ public sealed interface EdgeRequest extends Request {
      */
     @JsonTypeName("purge")
     record Purge(long id, Target target, List<ByteString> names, boolean isSoft, long nonce)
-            implements EdgeWrite {
+            implements EdgeRequest {
         public Purge {
             Limits.checkNotNegative("nonce", nonce);
             int min = target == Target.ALL ? 0 : 1;
@@ -115,7 +112,7 @@ public sealed interface EdgeRequest extends Request {
     @JsonTypeName("place")
     record Place(
             long id, int member, long applied, List<PlacedObject> placed, List<ByteString> removed)
-            implements EdgeWrite, Request.ServerWrite {
+            implements EdgeRequest, Request.ServerWrite {
         public Place {
             Limits.checkMember(member);
             Limits.checkNotNegative("applied", applied);
@@ -137,7 +134,7 @@ public sealed interface EdgeRequest extends Request {
     @JsonTypeName("supersede")
     record Supersede(
             long id, int member, PlacedObject placed, long version, @Default List<Long> members)
-            implements EdgeWrite, Request.ServerWrite {
+            implements EdgeRequest, Request.ServerWrite {
         public Supersede {
             Limits.checkMember(member);
 
@@ -154,7 +151,7 @@ public sealed interface EdgeRequest extends Request {
     /** Announces the address and public keys of a member's edge; servers only. Idempotent. */
     @JsonTypeName("announce")
     record Announce(long id, @JsonUnwrapped EdgeIdentity identity)
-            implements EdgeWrite, Request.ServerWrite {
+            implements EdgeRequest, Request.ServerWrite {
         public Announce {
             Limits.checkAddress("edge", identity.address());
         }
@@ -173,7 +170,7 @@ public sealed interface EdgeRequest extends Request {
      */
     @JsonTypeName("drain")
     record Drain(long id, int member, @JsonProperty("draining") @Default boolean isDrained)
-            implements EdgeWrite {
+            implements EdgeRequest {
         public Drain {
             Limits.checkMember(member);
         }
@@ -187,32 +184,12 @@ public sealed interface EdgeRequest extends Request {
      */
     @JsonTypeName("prefetch")
     record Prefetch(long id, List<ByteString> keys, @Default List<Long> members)
-            implements EdgeWrite {
+            implements EdgeRequest {
         public Prefetch {
             keys =
                     Limits.checkList(
                             "keys", keys, 1, Limits.MAX_PURGE_NAMES, Limits::checkPurgeName);
             members = Limits.checkMembers(members);
-        }
-    }
-
-    /**
-     * Reads catalog entries of cached objects in key order.
-     *
-     * @param prefix only keys with this prefix; empty for all
-     * @param after only keys after this one; empty for all
-     * @param limit the maximum number of entries, up to {@link Limits#MAX_SCAN_ITEMS}
-     */
-    @JsonTypeName("entries")
-    record Entries(
-            long id,
-            @Default ByteString prefix,
-            @Default ByteString after,
-            @Default("" + Limits.DEFAULT_SCAN_ITEMS) int limit,
-            @Default("\"linearizable\"") Consistency read)
-            implements EdgeRequest {
-        public Entries {
-            Limits.checkPage(prefix, after, limit, Limits::checkPurgeName);
         }
     }
 }

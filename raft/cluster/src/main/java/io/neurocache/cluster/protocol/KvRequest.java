@@ -88,7 +88,7 @@ public sealed interface KvRequest extends Request {
             @Default("\"linearizable\"") Consistency read)
             implements KvRequest {
         public Scan {
-            Limits.checkPage(prefix, after, limit, Limits::checkKey);
+            Limits.checkPage(prefix, after, limit);
         }
     }
 }

@@ -84,9 +84,8 @@ public final class Limits {
     }
 
     /** Checks the bounds of a page, which are keys or empty, and its size. */
-    static void checkPage(
-            ByteString prefix, ByteString after, int limit, Consumer<ByteString> checkKey) {
-        Stream.of(prefix, after).filter(bound -> bound.length() > 0).forEach(checkKey);
+    static void checkPage(ByteString prefix, ByteString after, int limit) {
+        Stream.of(prefix, after).filter(bound -> bound.length() > 0).forEach(Limits::checkKey);
         checkRange("limit", limit, 1, MAX_SCAN_ITEMS);
     }
 

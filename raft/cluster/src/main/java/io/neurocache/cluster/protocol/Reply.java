@@ -64,13 +64,6 @@ public sealed interface Reply {
      */
     record Leased(long index) implements Reply {}
 
-    /** A page of catalog entries; {@code more} if others follow. */
-    record Entries(List<CacheEntry> entries, boolean more) implements Reply {
-        public Entries {
-            entries = List.copyOf(entries);
-        }
-    }
-
     /**
      * The value of a key.
      *

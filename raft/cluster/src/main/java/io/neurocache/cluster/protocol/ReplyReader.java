@@ -23,7 +23,6 @@ public final class ReplyReader {
             List.of(
                     Map.entry("found", Reply.Purged.class),
                     Map.entry("items", Reply.Scanned.class),
-                    Map.entry("entries", Reply.Entries.class),
                     Map.entry("member", Reply.Joined.class),
                     Map.entry("members", Reply.Members.class),
                     Map.entry("status", Reply.Status.class),

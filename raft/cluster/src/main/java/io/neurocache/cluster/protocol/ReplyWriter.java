@@ -27,12 +27,7 @@ public final class ReplyWriter {
                 index(sink, index);
             }
             case Reply.Scanned scanned -> scanned(ok(sink, id), scanned);
-            case Reply.Purged _,
-                    Reply.Entries _,
-                    Reply.Piece _,
-                    Reply.Status _,
-                    Reply.Members _,
-                    Reply.Joined _ ->
+            case Reply.Purged _, Reply.Piece _, Reply.Status _, Reply.Members _, Reply.Joined _ ->
                     JsonRecords.endWith(reply, ok(sink, id));
             case Reply.Failed(ErrorCode code, String message) ->
                     new ErrorReply(code, message).write(id, sink);

@@ -190,7 +190,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         switch (pendingRequest.request()) {
             case KvRequest.Get get -> read(pendingRequest, get.read());
             case KvRequest.Scan scan -> read(pendingRequest, scan.read());
-            case EdgeRequest.Entries entries -> read(pendingRequest, entries.read());
+
             case LeaseRequest.Pending _ -> driver.read(pendingRequest);
             case ServerRequest.Status _ -> pendingRequest.reply(status.reply());
             case ServerRequest.Members _ ->
@@ -209,7 +209,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
                                             pendingRequest.reply(
                                                     new Reply.Piece(read.data(), read.done())),
                                     pendingRequest::failed);
-            case KvRequest.KeyWrite _, EdgeRequest.EdgeWrite _, LeaseRequest _ ->
+            case KvRequest.KeyWrite _, EdgeRequest _, LeaseRequest _ ->
                     throw new IllegalArgumentException("served by the callers");
         }
     }
@@ -241,7 +241,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         return switch (request) {
             case KvRequest.Get get -> state.kv().get(get, index);
             case KvRequest.Scan scan -> state.kv().scan(scan, index);
-            case EdgeRequest.Entries entries -> state.kv().entries(entries, index);
+
             case LeaseRequest.Renew renew -> caches.grant(renew, index);
             case LeaseRequest.Pending purge ->
                     caches.pending(purge.index(), index, driver.nanoTime());
@@ -253,7 +253,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
             case MemberRequest _ -> new Reply.Done();
             case ServerRequest.Snapshot _ -> new Reply.Written(index);
             case KvRequest.KeyWrite _,
-                    EdgeRequest.EdgeWrite _,
+                    EdgeRequest _,
                     LeaseRequest _,
                     ServerRequest.Status _,
                     ServerRequest.Members _,

@@ -17,9 +17,7 @@ import org.jspecify.annotations.Nullable;
  * limits their number. The others are hints, and each edge limits how many it lists.
  */
 final class Catalog {
-
     private final KvTable table;
-
     private Configuration members = Configuration.EMPTY;
     private long count;
 
@@ -45,7 +43,6 @@ final class Catalog {
     /** Restores the state of another catalog over the same table. */
     void resume(Position position) {
         count = position.count;
-
         clearedAt = position.clearedAt;
     }
 
@@ -81,19 +78,10 @@ final class Catalog {
         return cell == null ? null : entry(cell);
     }
 
-    /**
-     * Visits entries in key order, restricted to keys with the prefix and after {@code after}. Both
-     * may be empty. Stops when the visitor returns false.
-     */
-    void scan(ByteString prefix, ByteString after, Predicate<CacheEntry> visitor) {
+    /** Visits the entries after a key, which is empty for all, until the visitor returns false. */
+    void scan(ByteString after, Predicate<CacheEntry> visitor) {
         ByteString start = after.length() == 0 ? ByteString.EMPTY : CatalogCells.key(after);
-        table.scan(
-                CatalogCells.prefix(prefix),
-                start,
-                cell -> {
-                    CacheEntry entry = entry(cell);
-                    return !CatalogCells.startsWith(entry.key(), prefix) || visitor.test(entry);
-                });
+        table.scan(CatalogCells.PREFIX, start, cell -> visitor.test(entry(cell)));
     }
 
     /**
@@ -114,7 +102,7 @@ final class Catalog {
         }
         CacheObject object = placed.object();
         if (known == null
-                || known.edges().length == 0
+                || known.edges().isEmpty()
                 || (known.putIndex() > 0 && !isSameBody(known.object(), object))) {
             known = CacheEntry.unknown(placed.key(), object);
         }
@@ -140,7 +128,7 @@ final class Catalog {
         CacheEntry known = get(key);
         if (known != null && known.putIndex() <= applied) {
             CacheEntry rest = known.restrictedTo(edge -> edge != member);
-            if (rest.edges().length == 0) {
+            if (rest.edges().isEmpty()) {
                 drop(CatalogCells.key(key));
             } else {
                 table.put(CatalogCells.cell(rest));
@@ -164,7 +152,6 @@ final class Catalog {
     private void put(CacheEntry entry) {
         KvEntry cell = CatalogCells.cell(entry);
         boolean isNew = table.get(cell.key()) == null;
-
         table.put(cell);
         count += isNew ? 1 : 0;
     }

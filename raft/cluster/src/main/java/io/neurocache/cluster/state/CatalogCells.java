@@ -7,7 +7,9 @@ import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.raft.ByteString;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Encodes catalog entries as cells in the table of keys. Their keys start with a control character,
@@ -15,9 +17,8 @@ import java.util.Arrays;
  *
  * <pre>
  * key     0x01, then the cache key; if that is too long, its start and its SHA-256
- * value   size (8), hash (4), expires (8), access count (8),  number of edges (1; the
- *         highest bit is set after a PUT, whose index (8) and version (8) follow), ids of the edges (4 each), then
- *         the full cache key if it is too long for the table
+ * value   size (8), hash (4), expires (8), access count (8),  index and version of the PUT (8
+ *         each), number of edges (1), their ids (4 each), then the full cache key if it is too long for the table
  * </pre>
  *
  * Stateless; safe from any thread.
@@ -36,10 +37,7 @@ final class CatalogCells {
     private static final int DIGEST_BYTES = 32;
     private static final int KEY_PREFIX_BYTES = MAX_BYTES - 1 - DIGEST_BYTES;
 
-    /** A flag in the byte that holds the number of edges. */
-    private static final int IS_PUT = 0x80;
-
-    private static final int FIXED_BYTES = 3 * Long.BYTES + CacheObject.HASH_BYTES + 1;
+    private static final int FIXED_BYTES = 5 * Long.BYTES + CacheObject.HASH_BYTES + 1;
 
     private CatalogCells() {}
 
@@ -55,14 +53,6 @@ final class CatalogCells {
         ByteBuffer key = ByteBuffer.allocate(MAX_BYTES);
         key.put(MARK).put(cacheKey.backing(), cacheKey.offset(), KEY_PREFIX_BYTES);
         return ByteString.wrap(key.put(digest(cacheKey)).array());
-    }
-
-    /** Returns the common prefix of the matching cells; other cells may have it too. */
-    static ByteString prefix(ByteString ofCacheKey) {
-        int length = Math.min(ofCacheKey.length(), KEY_PREFIX_BYTES);
-        ByteBuffer prefix = ByteBuffer.allocate(1 + length);
-        prefix.put(MARK).put(ofCacheKey.backing(), ofCacheKey.offset(), length);
-        return ByteString.wrap(prefix.array());
     }
 
     static boolean startsWith(ByteString key, ByteString prefix) {
@@ -90,22 +80,16 @@ final class CatalogCells {
     }
 
     static KvEntry cell(CacheEntry entry) {
-        int[] edges = entry.edges();
-        Check.invariant(edges.length < IS_PUT, "too many edges in a catalog entry", edges.length);
+        List<Integer> edges = entry.edges();
+        Check.invariant(edges.size() <= CacheEntry.MAX_EDGES, "too many edges", edges.size());
         int keyBytes = fits(entry.key()) ? 0 : entry.key().length();
-        boolean isPut = entry.putIndex() > 0;
-        int variableBytes = (isPut ? 2 * Long.BYTES : 0) + Integer.BYTES * edges.length + keyBytes;
-        ByteBuffer value = ByteBuffer.allocate(FIXED_BYTES + variableBytes);
+        ByteBuffer value =
+                ByteBuffer.allocate(FIXED_BYTES + Integer.BYTES * edges.size() + keyBytes);
         value.putLong(entry.object().size()).put(entry.object().hash().buffer());
         value.putLong(entry.object().expires());
         value.putLong(entry.accessCount());
-        value.put((byte) (isPut ? edges.length | IS_PUT : edges.length));
-        if (isPut) {
-            value.putLong(entry.putIndex()).putLong(entry.version());
-        }
-        for (int edge : edges) {
-            value.putInt(edge);
-        }
+        value.putLong(entry.putIndex()).putLong(entry.version()).put((byte) edges.size());
+        edges.forEach(value::putInt);
         if (keyBytes > 0) {
             value.put(entry.key().buffer());
         }
@@ -121,12 +105,11 @@ final class CatalogCells {
         long expires = value.getLong();
         long accessCount = value.getLong();
 
-        int count = Byte.toUnsignedInt(value.get());
-        long putIndex = (count & IS_PUT) != 0 ? value.getLong() : 0;
-        long version = (count & IS_PUT) != 0 ? value.getLong() : 0;
-        int[] edges = new int[count & ~IS_PUT];
-        for (int i = 0; i < edges.length; i++) {
-            edges[i] = value.getInt();
+        long putIndex = value.getLong();
+        long version = value.getLong();
+        List<Integer> edges = new ArrayList<>();
+        for (int left = value.get(); left > 0; left--) {
+            edges.add(value.getInt());
         }
         byte[] fullKey = new byte[value.remaining()];
         value.get(fullKey);

@@ -144,7 +144,7 @@ public final class KvStateMachine {
     /** Returns the catalog entry of a cached object, or null if no edge is listed for it. */
     public @Nullable CacheEntry cacheEntry(ByteString key) {
         CacheEntry entry = catalog.get(key);
-        return entry == null || entry.edges().length == 0 ? null : entry;
+        return entry == null || entry.edges().isEmpty() ? null : entry;
     }
 
     /**
@@ -154,7 +154,7 @@ public final class KvStateMachine {
      * @param after only keys after this one; empty for all
      */
     public void cacheEntries(ByteString after, Predicate<CacheEntry> visitor) {
-        catalog.scan(ByteString.EMPTY, after, visitor);
+        catalog.scan(after, visitor);
     }
 
     /** Returns the number of client sessions. */
@@ -246,7 +246,7 @@ public final class KvStateMachine {
     private KvResult apply(long index, Request request) {
         return switch (request) {
             case KvRequest.KeyWrite write -> applyOnce(index, write);
-            case EdgeRequest.EdgeWrite write -> apply(index, write);
+            case EdgeRequest write -> apply(index, write);
             case LeaseRequest.Register register -> edges.register(index, register);
             case LeaseRequest.Fence fence -> edges.fence(index, fence.member(), catalog.members());
             case ServerRequest.Finalize(long _, int version) -> {
@@ -257,7 +257,7 @@ public final class KvStateMachine {
         };
     }
 
-    private KvResult apply(long index, EdgeRequest.EdgeWrite request) {
+    private KvResult apply(long index, EdgeRequest request) {
         return switch (request) {
             case EdgeRequest.Purge purge ->
                     purgeOnce(index, writeId(purge), purge, () -> catalog.purge(index, purge));
@@ -378,16 +378,6 @@ public final class KvStateMachine {
     public Reply scan(KvRequest.Scan scan, long readIndex) {
         Check.state(appliedIndex >= readIndex, "the read index has not been applied");
         return ScanPage.ofKeys(table, scan);
-    }
-
-    /**
-     * Reads catalog entries, up to the request's limit and about {@link ScanPage#MAX_BYTES}.
-     *
-     * @param readIndex as for {@link #get}
-     */
-    public Reply.Entries entries(EdgeRequest.Entries request, long readIndex) {
-        Check.state(appliedIndex >= readIndex, "the read index has not been applied");
-        return ScanPage.ofEntries(catalog, request);
     }
 
     /**

@@ -230,9 +230,11 @@ final class SnapshotReader {
         if (entry.putIndex() != 0 || entry.version() != 0) {
             checked(entry.putIndex());
         }
-        for (int i = 1; i < entry.edges().length; i++) {
-            Check.argument(entry.edges()[i] > entry.edges()[i - 1], "edges are out of order");
+        for (int i = 1; i < entry.edges().size(); i++) {
+            Check.argument(
+                    entry.edges().get(i) > entry.edges().get(i - 1), "edges are out of order");
         }
+        Check.argument(entry.edges().size() <= CacheEntry.MAX_EDGES, "too many edges");
         put(CatalogCells.cell(entry));
     }
 

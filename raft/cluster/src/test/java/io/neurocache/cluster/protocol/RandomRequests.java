@@ -47,7 +47,6 @@ public final class RandomRequests {
                     Map.entry("cas", "key expect value client? seq?"),
                     Map.entry("get", "key read?"),
                     Map.entry("scan", "prefix? after? limit? keysOnly? read?"),
-                    Map.entry("entries", "prefix? after? limit? read?"),
                     Map.entry("purge", "target soft?"),
                     Map.entry("prefetch", "keys members?"),
                     Map.entry("drain", "member draining?"),

@@ -10,7 +10,6 @@ import io.neurocache.raft.HardState;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.WireException;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,31 +57,6 @@ class ReplyTest {
         wire(
                 "{\"id\":3,\"ok\":true,\"index\":17,\"found\":false}",
                 new Reply.Purged(17, false, List.of()));
-    }
-
-    @Test
-    void entriesReplyListsCachedObjects() throws WireException {
-        String hash = "0f".repeat(4);
-        CacheObject object = new CacheObject(5, ByteString.wrap(HexFormat.of().parseHex(hash)), 60);
-        wire(
-                "{\"id\":3,\"ok\":true,\"entries\":[{\"key\":\"a\",\"size\":5,\"hash\":\""
-                        + hash
-                        + "\",\"expires\":60,\"count\":7,\"put\":5,\"version\":81,\"edges\":[1,3],\"index\":8}],"
-                        + "\"more\":false}",
-                new Reply.Entries(
-                        List.of(
-                                new CacheEntry(
-                                        ByteString.utf8("a"),
-                                        object,
-                                        7,
-                                        8,
-                                        5,
-                                        81,
-                                        new int[] {1, 3})),
-                        false));
-        wire(
-                "{\"id\":3,\"ok\":true,\"entries\":[],\"more\":true}",
-                new Reply.Entries(List.of(), true));
     }
 
     @Test

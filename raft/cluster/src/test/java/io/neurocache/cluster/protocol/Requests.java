@@ -131,13 +131,6 @@ public final class Requests {
         Arbitrary<Request> others =
                 Arbitraries.oneOf(
                         purges(),
-                        Combinators.combine(
-                                        ids(),
-                                        parts,
-                                        parts,
-                                        Arbitraries.integers().between(1, 10_000),
-                                        read)
-                                .as(EdgeRequest.Entries::new),
                         placed(),
                         toldByServers(),
                         Combinators.combine(

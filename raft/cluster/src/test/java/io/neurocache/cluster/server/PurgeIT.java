@@ -1,6 +1,5 @@
 package io.neurocache.cluster.server;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -278,7 +277,7 @@ class PurgeIT {
         assertEquals(ErrorCode.UNAUTHORIZED, ((Reply.Failed) rejected).code());
         servers.settle();
         for (int id = 1; id <= 3; id++) {
-            assertArrayEquals(new int[] {follower}, located(id, "a").edges());
+            assertEquals(List.of(follower), located(id, "a").edges());
             assertNull(located(id, "b"));
         }
         try (Client client = servers.client(servers.leader())) {
@@ -309,7 +308,7 @@ class PurgeIT {
         // The reply comes when every edge has applied it, so all servers know it by then.
         for (int id = 1; id <= 3; id++) {
             assertEquals(object, located(id, "a").object());
-            assertArrayEquals(new int[] {leader}, located(id, "a").edges());
+            assertEquals(List.of(leader), located(id, "a").edges());
             assertEquals(
                     EdgeRequest.Purge.Target.KEYS,
                     caches.get(id).purges.get(done.index()).target());

@@ -309,7 +309,6 @@ final class Servers implements AutoCloseable {
                     Reply.Written _,
                     Reply.Purged _,
                     Reply.Leased _,
-                    Reply.Entries _,
                     Reply.Found _,
                     Reply.Scanned _,
                     Reply.Status _,

@@ -4,8 +4,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.util.concurrent.Future;
+import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.Consistency;
-import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.cluster.protocol.Reply;
@@ -28,6 +28,7 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -49,14 +50,6 @@ public final class SimulatedServer {
                     ByteString.EMPTY,
                     Limits.MAX_SCAN_ITEMS,
                     false,
-                    Consistency.STALE);
-
-    private static final EdgeRequest.Entries ALL_OBJECTS =
-            new EdgeRequest.Entries(
-                    0,
-                    ByteString.EMPTY,
-                    ByteString.EMPTY,
-                    Limits.MAX_SCAN_ITEMS,
                     Consistency.STALE);
 
     private final ClusterServer server;
@@ -262,7 +255,8 @@ public final class SimulatedServer {
                     out);
         }
         int keys = kv.scan(ALL_KEYS, 0).hashCode();
-        int objects = kv.entries(ALL_OBJECTS, 0).hashCode();
-        return (crc.getValue() * 31 + keys) * 31 + objects;
+        List<CacheEntry> objects = new ArrayList<>();
+        kv.cacheEntries(ByteString.EMPTY, objects::add);
+        return (crc.getValue() * 31 + keys) * 31 + objects.hashCode();
     }
 }

@@ -1,7 +1,6 @@
 package io.neurocache.cluster.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -18,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -66,17 +66,16 @@ class CatalogTest {
         return Objects.requireNonNull(catalog.get(ByteString.utf8(key)), key);
     }
 
-    private int[] edges(String key) {
+    private List<Integer> edges(String key) {
         CacheEntry entry = catalog.get(ByteString.utf8(key));
-        return entry == null ? new int[0] : entry.edges();
+        return entry == null ? List.of() : entry.edges();
     }
 
-    private List<String> keys(String prefix, String after) {
+    private List<String> keys(String after) {
         List<String> keys = new ArrayList<>();
         catalog.scan(
-                ByteString.utf8(prefix),
                 ByteString.utf8(after),
-                entry -> entry.edges().length == 0 || keys.add(text(entry.key())));
+                entry -> entry.edges().isEmpty() || keys.add(text(entry.key())));
         return keys;
     }
 
@@ -89,10 +88,10 @@ class CatalogTest {
         place(1, 3, 1, "a");
         place(2, 1, 1, "a", "b");
         place(3, 1, 1, "a");
-        assertArrayEquals(new int[] {1, 3}, edges("a"));
+        assertEquals(List.of(1, 3), edges("a"));
         remove(4, 2, "a");
         remove(5, 3, "a");
-        assertArrayEquals(new int[] {1}, edges("a"));
+        assertEquals(List.of(1), edges("a"));
         remove(6, 1, "a");
         assertNull(catalog.get(ByteString.utf8("a")));
         assertEquals(1, catalog.count());
@@ -104,7 +103,7 @@ class CatalogTest {
         place(1, 1, 1, "a");
         place(3, 2, 2, "a");
         CacheEntry entry = entry("a");
-        assertArrayEquals(new int[] {1, 2}, entry.edges());
+        assertEquals(List.of(1, 2), entry.edges());
         assertEquals(2, entry.accessCount());
         assertEquals(object(2), entry.object());
     }
@@ -119,11 +118,11 @@ class CatalogTest {
         place(8, 2, 4, 1, "a");
         tellGone(9, 1, 5, "a");
         assertEquals(object(2), entry("a").object());
-        assertArrayEquals(new int[] {1}, edges("a"));
+        assertEquals(List.of(1), edges("a"));
         // Later observations count.
         place(10, 2, 6, 2, "a");
         tellGone(11, 1, 6, "a");
-        assertArrayEquals(new int[] {2}, edges("a"));
+        assertEquals(List.of(2), edges("a"));
         place(12, 1, 11, 3, "a");
         assertEquals(object(3), entry("a").object());
         assertEquals(0, entry("a").putIndex(), "it was not put");
@@ -133,7 +132,7 @@ class CatalogTest {
     void ignoresEvenTheSameBodySeenBeforeAPut() {
         put(3, 1, 1, "a");
         place(4, 2, 1, 1, "a");
-        assertArrayEquals(new int[] {1}, edges("a"));
+        assertEquals(List.of(1), edges("a"));
     }
 
     @Test
@@ -141,7 +140,7 @@ class CatalogTest {
         PlacedObject placed = new PlacedObject(ByteString.utf8("a"), object(1), 1);
         catalog.supersede(3, new EdgeRequest.Supersede(0, 3, placed, 81, List.of(2L)));
         place(4, 1, 1, "a");
-        assertArrayEquals(new int[] {1, 2, 3}, edges("a"));
+        assertEquals(List.of(1, 2, 3), edges("a"));
         assertEquals(81, entry("a").version());
         assertEquals(3, entry("a").putIndex());
     }
@@ -168,7 +167,7 @@ class CatalogTest {
     void acceptsReportsWithoutAppliedIndex() {
         put(3, 1, 1, "a");
         place(4, 2, Long.MAX_VALUE, 2, "a");
-        assertArrayEquals(new int[] {2}, edges("a"));
+        assertEquals(List.of(2), edges("a"));
     }
 
     @Test
@@ -176,7 +175,7 @@ class CatalogTest {
         String longOne = "x".repeat(5000);
         put(3, 1, 1, longOne);
         place(4, 7, 1, longOne);
-        assertArrayEquals(new int[] {1, 7}, edges(longOne));
+        assertEquals(List.of(1, 7), edges(longOne));
         assertEquals(3, entry(longOne).putIndex());
         assertEquals(ByteString.utf8(longOne), entry(longOne).key());
         assertEquals(1, catalog.count());
@@ -196,15 +195,15 @@ class CatalogTest {
         place(1, 1, 1, "a", "b", "c");
         List<ByteString> a = List.of(ByteString.utf8("a"));
         catalog.purge(2, new EdgeRequest.Purge(0, EdgeRequest.Purge.Target.KEYS, a, true));
-        assertEquals(List.of("a", "b", "c"), keys("", ""));
+        assertEquals(List.of("a", "b", "c"), keys(""));
         catalog.purge(3, new EdgeRequest.Purge(0, EdgeRequest.Purge.Target.KEYS, a, false));
-        assertEquals(List.of("b", "c"), keys("", ""));
+        assertEquals(List.of("b", "c"), keys(""));
         catalog.purge(4, new EdgeRequest.Purge(0, EdgeRequest.Purge.Target.ALL, List.of(), false));
-        assertEquals(List.of(), keys("", ""));
-        assertArrayEquals(new int[0], edges("b"));
+        assertEquals(List.of(), keys(""));
+        assertEquals(List.of(), edges("b"));
         place(5, 2, 1, "b");
-        assertEquals(List.of("b"), keys("", ""));
-        assertArrayEquals(new int[] {2}, edges("b"));
+        assertEquals(List.of("b"), keys(""));
+        assertEquals(List.of(2), edges("b"));
         assertEquals(1, entry("b").accessCount());
         assertEquals(2, catalog.count());
         // Any member may remove an entry without edges.
@@ -218,15 +217,12 @@ class CatalogTest {
         String longOne = "x".repeat(5000);
         String other = "x".repeat(4999) + "y";
         place(1, 1, 1, longOne, other, "x", "w", "xa");
-        assertArrayEquals(new int[] {1}, edges(longOne));
-        assertArrayEquals(new int[] {1}, edges(other));
+        assertEquals(List.of(1), edges(longOne));
+        assertEquals(List.of(1), edges(other));
         assertNull(catalog.get(ByteString.utf8("x".repeat(4998))));
         assertEquals(5, catalog.count());
-        assertEquals(List.of(longOne), keys(longOne, ""));
-        assertEquals(4, keys("x", "").size());
-        assertEquals(
-                List.of("x", "xa"), keys("x", "").stream().filter(k -> k.length() < 9).toList());
-        assertEquals(List.of("xa"), keys("", "x").stream().filter(k -> k.length() < 9).toList());
+        assertEquals(Set.of(longOne, other), Set.copyOf(keys("xa")));
+        assertEquals(List.of("xa"), keys("x").stream().filter(k -> k.length() < 9).toList());
     }
 
     private static void placeLogo(Rig rig, int member) {
@@ -235,7 +231,7 @@ class CatalogTest {
                         .formatted(member, "00".repeat(4)));
     }
 
-    private static int[] edgesOfLogo(Rig rig) {
+    private static List<Integer> edgesOfLogo(Rig rig) {
         return Objects.requireNonNull(rig.machine.cacheEntry(ByteString.utf8("logo"))).edges();
     }
 
@@ -245,13 +241,13 @@ class CatalogTest {
         rig.reconfigure(Configuration.of(List.of(7, 8, 9)));
         placeLogo(rig, 8);
         placeLogo(rig, 9);
-        assertArrayEquals(new int[] {8, 9}, edgesOfLogo(rig));
+        assertEquals(List.of(8, 9), edgesOfLogo(rig));
 
         rig.reconfigure(Configuration.of(List.of(7, 9)));
-        assertArrayEquals(new int[] {9}, edgesOfLogo(rig));
+        assertEquals(List.of(9), edgesOfLogo(rig));
         placeLogo(rig, 7);
         rig.reconfigure(Configuration.of(List.of(7, 8, 9)));
-        assertArrayEquals(new int[] {7, 9}, edgesOfLogo(rig), "who comes back holds nothing");
+        assertEquals(List.of(7, 9), edgesOfLogo(rig), "who comes back holds nothing");
     }
 
     @Test
@@ -260,10 +256,10 @@ class CatalogTest {
         for (int member = 1; member <= 300; member++) {
             placeLogo(rig, member);
         }
-        int[] latest = IntStream.rangeClosed(237, 300).toArray();
-        assertArrayEquals(latest, edgesOfLogo(rig));
+        List<Integer> latest = IntStream.rangeClosed(237, 300).boxed().toList();
+        assertEquals(latest, edgesOfLogo(rig));
         rig.reconfigure(Configuration.of(List.of(300)));
-        assertArrayEquals(new int[] {300}, edgesOfLogo(Rig.restored(rig.snapshot())));
+        assertEquals(List.of(300), edgesOfLogo(Rig.restored(rig.snapshot())));
     }
 
     @Test

@@ -80,9 +80,9 @@ class SnapshotTest {
             ],
             "catalog":{"count":3,"clearedAt":7},
             "entries":[
-            {"key":"img/a","size":5,"hash":"0f0f0f0f","expires":60,"count":3,"edges":[1,2],"index":10},
-            {"key":"img/b","size":6,"hash":"0f0f0f0f","expires":61,"count":0,"edges":[1],"index":8},
-            {"key":"img/c","size":7,"hash":"0f0f0f0f","expires":62,"count":0,"put":14,"version":81,"edges":[2],"index":14}
+            {"key":"img/a","size":5,"hash":"0f0f0f0f","expires":60,"count":3,"index":10,"edges":[1,2]},
+            {"key":"img/b","size":6,"hash":"0f0f0f0f","expires":61,"count":0,"index":8,"edges":[1]},
+            {"key":"img/c","size":7,"hash":"0f0f0f0f","expires":62,"count":0,"index":14,"put":14,"version":81,"edges":[2]}
             ],
             "keys":[
             {"key":"alpha","value":"123","index":1},
@@ -178,7 +178,7 @@ class SnapshotTest {
                 "[1,2]; [2,1]",
                 "[1,2]; [1,\"2\"]",
                 "0f0f; 0f",
-                "\"edges\":[1],\"index\":8; \"edges\":[1],\"index\":15",
+                "\"count\":0,\"index\":8; \"count\":0,\"index\":15",
                 "\"put\":14; \"put\":15",
                 "\"put\":14; \"put\":0",
                 "\"put\":14; \"put\":\"14\"",
