@@ -208,7 +208,8 @@ export interface MemberLine {
      * Id of the event in the journal of the reporting node, if another node serves it.
      */
     src?: number;
-    op: "add" | "promote" | "demote" | "remove";
+    op: "add" | "promote" | "demote" | "move" | "remove";
+    zone?: string;
     id: number;
     addr: string;
 }
@@ -675,6 +676,7 @@ export interface NodeView {
     id: number;
     raft: string;
     edge: string;
+    zone?: string;
     kind: "voter" | "learner" | "leaving";
     /**
      * Whether the serving node can reach it; null if unknown.

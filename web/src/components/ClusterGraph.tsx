@@ -1,7 +1,7 @@
 import { type KeyboardEvent, useMemo } from "react";
 import { countdown } from "../domain/countdown";
 import { nodeName } from "../domain/format";
-import { type GraphLayout, layoutGraph, NARROW, WIDE } from "../domain/graphLayout";
+import { type GraphLayout, layoutZones, NARROW, WIDE } from "../domain/graphLayout";
 import { originNames, shortOrigin } from "../domain/routes";
 import { type ClusterState, displayedRole } from "../domain/state";
 import { useLocation, useView } from "../store/hooks";
@@ -26,6 +26,7 @@ export function ClusterGraph() {
             <div className="graph" data-testid="graph">
                 <svg viewBox={`0 0 ${layout.width} ${layout.height}`} role="group">
                     <title>Cluster members and messages</title>
+                    <Zones layout={layout} />
                     <GraphEdges state={state} layout={layout} showsRates={reducesMotion} />
                     <Origins layout={layout} />
                     {state.nodes.map((node) => {
@@ -54,18 +55,24 @@ export function ClusterGraph() {
 
 /** Recomputes the layout only when the set of members or origins changes. */
 function useLayout(state: ClusterState): GraphLayout {
-    const ids = state.nodes.map((node) => node.id).join(",");
+    const members = JSON.stringify(state.nodes.map(({ id, zone }) => ({ id, zone })));
     const origins = originNames(state.origins).slice(0, MAX_ORIGINS).join("\n");
     const size = useNarrow() ? NARROW : WIDE;
     return useMemo(
-        () =>
-            layoutGraph(
-                ids === "" ? [] : ids.split(",").map(Number),
-                origins === "" ? [] : origins.split("\n"),
-                size,
-            ),
-        [ids, origins, size],
+        () => layoutZones(JSON.parse(members), origins === "" ? [] : origins.split("\n"), size),
+        [members, origins, size],
     );
+}
+
+function Zones({ layout }: { layout: GraphLayout }) {
+    return [...layout.zones].map(([name, frame]) => (
+        <g key={name} className="zone">
+            <rect {...frame} rx="10" />
+            <text x={frame.x + 12} y={frame.y + 19}>
+                {shortened(name || "default")}
+            </text>
+        </g>
+    ));
 }
 
 function onNodeKey(event: KeyboardEvent<SVGGElement>, id: number, ids: readonly number[]): void {

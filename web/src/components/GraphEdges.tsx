@@ -1,6 +1,12 @@
 import { rate } from "../domain/format";
 import type { GraphLayout, Point } from "../domain/graphLayout";
-import { type ClusterState, type Link, linkKey, type NodeState } from "../domain/state";
+import {
+    appendStretch,
+    type ClusterState,
+    type Link,
+    linkKey,
+    type NodeState,
+} from "../domain/state";
 
 /** An edge is marked as waiting after three missing heartbeat reports, which come once per second. */
 const WAITING_MS = 3_000;
@@ -20,6 +26,9 @@ export function GraphEdges({ state, layout, showsRates }: EdgesProps) {
                 const to = layout.nodes.get(b.id);
                 if (from === undefined || to === undefined) return null;
                 const link = state.links[linkKey(a.id, b.id)] ?? state.links[linkKey(b.id, a.id)];
+                // Between zones, lines without traffic would hide the groups.
+                const isUsed = link?.from === state.leader || isPartitioned(a, b);
+                if (a.zone !== b.zone && !isUsed) return null;
                 return (
                     <Edge
                         key={`${a.id}-${b.id}`}
@@ -28,6 +37,7 @@ export function GraphEdges({ state, layout, showsRates }: EdgesProps) {
                         link={link !== undefined && link.from === state.leader ? link : undefined}
                         isPartitioned={isPartitioned(a, b)}
                         now={state.t}
+                        waitingMs={WAITING_MS * appendStretch(state, link?.to ?? 0)}
                         showsRate={showsRates}
                     />
                 );
@@ -52,12 +62,13 @@ interface EdgeProps {
     link: Link | undefined;
     isPartitioned: boolean;
     now: number;
+    waitingMs: number;
     showsRate: boolean;
 }
 
-function Edge({ from, to, link, isPartitioned, now, showsRate }: EdgeProps) {
+function Edge({ from, to, link, isPartitioned, now, waitingMs, showsRate }: EdgeProps) {
     const isWaiting =
-        link !== undefined && (now - link.t > WAITING_MS || now - link.progressAt > WAITING_MS);
+        link !== undefined && (now - link.t > waitingMs || now - link.progressAt > waitingMs);
     const width = link === undefined ? 1 : 1.5 + Math.min(4, Math.log2(1 + link.rate) * 0.8);
     const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
     const kind = `${link === undefined ? "" : " flow"}${isWaiting ? " waiting" : ""}`;

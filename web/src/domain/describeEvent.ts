@@ -110,6 +110,7 @@ function member(event: EventOf<"member">): string {
     if (event.op === "add") return `${name} joined as a learner at ${event.addr}`;
     if (event.op === "promote") return `${name} was promoted to voter`;
     if (event.op === "demote") return `${name} became a learner`;
+    if (event.op === "move") return `${name} is in zone ${event.zone ?? "default"}`;
     return `${name} left the cluster`;
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { layoutGraph, NARROW, type Point, WIDE } from "./graphLayout";
+import { layoutGraph, layoutZones, NARROW, type Point, WIDE } from "./graphLayout";
 
 const ORIGINS = ["http://a:1", "http://b:1", "http://c:1", "http://d:1"];
 
@@ -52,4 +52,18 @@ test("origins do not overlap members", () => {
             expect(apart).toBeGreaterThan(layout.nodeRadius + 20);
         }
     }
+});
+
+test.each([2, 3, 4, 7])("puts each member into the frame of its zone, of %i zones", (count) => {
+    const members = Array.from({ length: 30 }, (_, id) => ({ id, zone: `z${id % count}` }));
+    const layout = layoutZones(members, ["http://a"]);
+    for (const { id, zone } of members) {
+        const { x, y } = layout.nodes.get(id) ?? { x: 0, y: 0 };
+        const around = [...layout.zones].filter(
+            ([, f]) => x > f.x && x < f.x + f.width && y > f.y && y < f.y + f.height,
+        );
+        expect(around.map(([name]) => name)).toEqual([zone]);
+        expect(y).toBeLessThan(layout.height);
+    }
+    expect(new Set([...layout.nodes.values()].map(({ x, y }) => `${x},${y}`)).size).toBe(30);
 });

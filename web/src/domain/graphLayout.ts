@@ -1,4 +1,5 @@
 import { forceCollide, forceSimulation, forceX, forceY, type SimulationNodeDatum } from "d3-force";
+import { byZone } from "./state";
 
 export interface Point {
     x: number;
@@ -11,6 +12,8 @@ export interface GraphLayout {
     nodeRadius: number;
     nodes: ReadonlyMap<number, Point>;
     origins: ReadonlyMap<string, Point>;
+    /** The frame around each zone; none if there is only one. */
+    zones: ReadonlyMap<string, Point & GraphSize>;
 }
 
 /** Size in SVG units; the graph is scaled to the available space. */
@@ -51,6 +54,69 @@ export function layoutGraph(
         nodeRadius,
         nodes,
         origins: placeOrigins(origins, nodes, nodeRadius, size),
+        zones: new Map(),
+    };
+}
+
+const ZONED_RADIUS = 24;
+/** Origins stay together, so that none seems to belong to a zone. */
+const ORIGIN_STEP = 110;
+const ZONE_GAP = 12;
+const ZONE_TITLE = 22;
+/** The space of a member in a zone, with its label. */
+const CELL: GraphSize = { width: 84, height: 94 };
+
+/** Gives each zone a frame with a grid of its members, below a row of the origins. Grows downwards. */
+export function layoutZones(
+    members: readonly { id: number; zone: string }[],
+    origins: readonly string[],
+    size = WIDE,
+): GraphLayout {
+    const groups = byZone(members);
+    if (groups.length < 2)
+        return layoutGraph(
+            members.map((member) => member.id),
+            origins,
+            size,
+        );
+    const columns = Math.min(groups.length === 4 ? 2 : groups.length, Math.floor(size.width / 200));
+    const width = (size.width - ZONE_GAP) / columns - ZONE_GAP;
+    const perRow = Math.floor(width / CELL.width);
+    const nodes = new Map<number, Point>();
+    const zones = new Map<string, Point & GraphSize>();
+    let y = origins.length > 0 ? 60 : ZONE_GAP;
+    for (let first = 0; first < groups.length; first += columns) {
+        const row = groups.slice(first, first + columns);
+        const most = Math.max(...row.map(([, inZone]) => inZone.length));
+        const height = ZONE_TITLE + Math.ceil(most / perRow) * CELL.height + ZONE_GAP;
+        for (const [column, [name, inZone]] of row.entries()) {
+            const x = ZONE_GAP + column * (width + ZONE_GAP);
+            zones.set(name, { x, y, width, height });
+            for (const [i, { id }] of inZone.entries()) {
+                const line = Math.floor(i / perRow);
+                const inLine = Math.min(perRow, inZone.length - line * perRow);
+                nodes.set(id, {
+                    x: x + (width * ((i % perRow) + 0.5)) / inLine,
+                    y: y + ZONE_TITLE + (line + 0.5) * CELL.height,
+                });
+            }
+        }
+        y += height + ZONE_GAP;
+    }
+    const step = Math.min(ORIGIN_STEP, size.width / origins.length);
+    const spread = [...origins]
+        .sort()
+        .map((name, i): [string, Point] => [
+            name,
+            { x: size.width / 2 + step * (i - (origins.length - 1) / 2), y: 20 },
+        ]);
+    return {
+        width: size.width,
+        height: y,
+        nodeRadius: ZONED_RADIUS,
+        nodes,
+        zones,
+        origins: new Map(spread),
     };
 }
 

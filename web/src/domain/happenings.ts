@@ -86,7 +86,8 @@ function purgeNote({ index }: EventOf<"purge">, events: readonly WireEvent[]): s
         : `${count(objects)} ${objects === 1 ? "object" : "objects"} on ${edges}`;
 }
 
-function memberText({ op, id }: EventOf<"member">): string {
+function memberText({ op, id, zone }: EventOf<"member">): string {
+    if (op === "move") return `${nodeName(id)} is in zone ${zone ?? "default"}`;
     if (op === "add") return `${nodeName(id)} joined`;
     if (op === "demote") return `${nodeName(id)} became a learner`;
     return op === "promote" ? `${nodeName(id)} became a voter` : `${nodeName(id)} left the cluster`;

@@ -118,3 +118,10 @@ function deepFreeze<T>(value: T): T {
     }
     return value;
 }
+
+test("a member moves to a zone, and back to the default one", () => {
+    const move = { op: "move", id: 4, addr: "a:1" } as const;
+    const moved = foldAll([event("member", { ...move, zone: "syd" })]);
+    expect(moved.nodes.map((node) => node.zone)).toEqual(["syd"]);
+    expect(foldAll([event("member", move)], moved).nodes[0]?.zone).toBe("");
+});

@@ -1,6 +1,7 @@
 import type { EventOf, WireEvent } from "../api/wire";
 import type { NodeView } from "../api/wire.gen";
 import {
+    appendStretch,
     type ClusterState,
     EMPTY_SLAB,
     type Link,
@@ -105,6 +106,7 @@ function fromView(view: NodeView, known: NodeState | undefined, t: number): Node
     return {
         ...before,
         ...facts,
+        zone: zoneOf(view),
         electionMs: electionMs(election_ms) ?? before.electionMs,
         downSince: view.up === false ? (before.downSince ?? t) : null,
         metrics: stats ?? before.metrics,
@@ -123,6 +125,11 @@ function withNode(state: ClusterState, id: number, change: Partial<NodeState>): 
 }
 
 /** Validates an optional field, which the parser does not check. */
+function zoneOf({ zone }: { zone?: unknown }): string {
+    return typeof zone === "string" ? zone : "";
+}
+
+/** Validates an optional field, too. */
 function electionMs(value: unknown): number | null {
     return typeof value === "number" && value > 0 ? value : null;
 }
@@ -159,7 +166,7 @@ function updateLink(state: ClusterState, event: EventOf<"append">): ClusterState
     const key = linkKey(event.from, event.to);
     const before = state.links[key];
     const seconds = event.entries > 0 ? ENTRIES_SECONDS : HEARTBEAT_SECONDS;
-    const rate = event.n / seconds;
+    const rate = event.n / seconds / appendStretch(state, event.to);
     const leaderCommit = nodeOf(state, event.from)?.commit ?? 0;
     const isAcknowledged =
         before === undefined || event.match > before.match || event.match >= leaderCommit;
@@ -179,7 +186,13 @@ function changeMember(state: ClusterState, event: EventOf<"member">): ClusterSta
     switch (event.op) {
         case "add":
         case "demote":
-            return withNode(state, event.id, { raft: event.addr, kind: "learner" });
+            return withNode(state, event.id, {
+                raft: event.addr,
+                kind: "learner",
+                zone: zoneOf(event),
+            });
+        case "move":
+            return withNode(state, event.id, { zone: zoneOf(event) });
         case "promote":
             return withNode(state, event.id, { raft: event.addr, kind: "voter" });
         case "remove":

@@ -17,6 +17,8 @@ export interface NodeState {
     id: number;
     raft: string;
     edge: string;
+    /** Empty for the default zone. */
+    zone: string;
     kind: NodeView["kind"];
     /** Whether the serving node can reach it; null if unknown. */
     up: boolean | null;
@@ -98,6 +100,7 @@ export function unknownNode(id: number): NodeState {
         id,
         raft: "",
         edge: "",
+        zone: "",
         kind: "voter",
         up: null,
         downSince: null,
@@ -136,4 +139,16 @@ export function linkKey(from: number, to: number): string {
 
 export function nodeOf(state: ClusterState, id: number): NodeState | undefined {
     return state.nodes.find((node) => node.id === id);
+}
+
+/** Returns the nodes of each zone, in order of the zones' names. */
+export function byZone<T extends { zone: string }>(nodes: readonly T[]): [string, T[]][] {
+    const zones = [...new Set(nodes.map((node) => node.zone))].sort();
+    return zones.map((zone) => [zone, nodes.filter((node) => node.zone === zone)]);
+}
+
+/** Returns by which factor a node's append events are rarer than those of a voter. */
+export function appendStretch(state: ClusterState, id: number): number {
+    const learners = state.nodes.filter((node) => node.kind === "learner");
+    return learners.some((node) => node.id === id) ? learners.length : 1;
 }

@@ -15,7 +15,7 @@ import { Empty } from "../components/PanelState";
 import { TableScroll } from "../components/TableScroll";
 import { ago, bytes, count, duration, NO_DATA, nodeName } from "../domain/format";
 import { metric } from "../domain/metrics";
-import { type ClusterState, displayedRole, type NodeState } from "../domain/state";
+import { byZone, type ClusterState, displayedRole, type NodeState } from "../domain/state";
 import { useCanModify, useDisplayedTime, useLocation, useView } from "../store/hooks";
 import { selectNode } from "../store/location";
 
@@ -82,11 +82,29 @@ function MemberTable({ onAction }: { onAction: (action: Action) => void }) {
                         ) : null}
                     </tr>
                 </thead>
-                <tbody>
-                    {state.nodes.map((node) => (
-                        <MemberRow key={node.id} node={node} state={state} onAction={onAction} />
-                    ))}
-                </tbody>
+                {byZone(state.nodes).map(([zone, nodes], _, zones) => (
+                    <tbody key={zone}>
+                        {zone !== "" || zones.length > 1 ? (
+                            <tr>
+                                <th
+                                    scope="rowgroup"
+                                    className="soft"
+                                    colSpan={COLUMNS.length + (canModify ? 1 : 0)}
+                                >
+                                    Zone {zone || "default"}
+                                </th>
+                            </tr>
+                        ) : null}
+                        {nodes.map((node) => (
+                            <MemberRow
+                                key={node.id}
+                                node={node}
+                                state={state}
+                                onAction={onAction}
+                            />
+                        ))}
+                    </tbody>
+                ))}
             </table>
         </TableScroll>
     );

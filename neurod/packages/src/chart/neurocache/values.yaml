@@ -16,6 +16,10 @@ image:
 # "helm template", such as Argo CD, need it: they would create another secret each time.
 existingSecret: ""
 
+# The label of a pod that names its zone. Kubernetes 1.35 copies this one and topology.kubernetes.io/region from the
+# host. Pods without the label form one zone.
+zoneLabel: topology.kubernetes.io/zone
+
 # The size of the cache. The volume needs about 1Gi more.
 slabSize: 1g
 storage:

@@ -62,6 +62,9 @@ spec:
             - { name: NEURO_ORIGINS, value: /etc/neurocache/config/origins.yaml }
             {{- end }}
             - { name: NEURO_SLAB_SIZE, value: {{ .Values.slabSize }} }
+            {{- if and .Values.zoneLabel (not (hasKey .Values.env "NEURO_ZONE")) }}
+            - { name: NEURO_ZONE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['{{ .Values.zoneLabel }}']" } } }
+            {{- end }}
             {{- range $name, $value := .Values.env }}
             - { name: {{ $name }}, value: {{ quote $value }} }
             {{- end }}

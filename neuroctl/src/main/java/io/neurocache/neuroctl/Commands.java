@@ -25,6 +25,7 @@ import io.neurocache.neuroctl.cluster.ClusterMembersCommand;
 import io.neurocache.neuroctl.cluster.ClusterPromoteCommand;
 import io.neurocache.neuroctl.cluster.ClusterRemoveCommand;
 import io.neurocache.neuroctl.cluster.ClusterTransferLeaderCommand;
+import io.neurocache.neuroctl.cluster.DnsCommand;
 import io.neurocache.neuroctl.cluster.InviteCommand;
 import io.neurocache.neuroctl.cluster.JoinCommand;
 import io.neurocache.neuroctl.cluster.LeaveCommand;
@@ -114,6 +115,7 @@ final class Commands {
                                     InviteCommand.class,
                                     JoinCommand.class,
                                     LeaveCommand.class,
+                                    DnsCommand.class,
                                     ClusterMembersCommand.class,
                                     ClusterAddCommand.class,
                                     ClusterDrainCommand.class,

@@ -16,6 +16,7 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
+import io.neurocache.edge.upstream.PeerSet;
 import io.neurocache.neurod.accesslog.AccessLog;
 import io.neurocache.neurod.acme.CertificateManager;
 import io.neurocache.neurod.admin.OperatorHandler;
@@ -27,6 +28,7 @@ import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
 import io.neurocache.neurod.cluster.RaftSettings;
+import io.neurocache.neurod.cluster.Shields;
 import io.neurocache.neurod.config.AccessLogSettings;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;
@@ -103,6 +105,7 @@ final class Node implements AutoCloseable {
     private final Models models = new Models();
     private final EvictionManager eviction;
     private final EdgeMembership membership;
+    private final Shields shields;
     private final RingObserver requests;
     private final Closers parts = new Closers();
 
@@ -162,7 +165,11 @@ final class Node implements AutoCloseable {
             open.add("edge", this::closeEdge);
             isCold = edge.recovery().objects() == 0;
 
-            membership = new EdgeMembership(raft, settings.id(), edge::replacePeers);
+            shields = new Shields(raft, settings.id(), Shields::connectMicros);
+            open.add("shields", shields::close);
+            var place = new PeerSet.Place(settings.zone(), settings.slabBytes());
+            membership =
+                    new EdgeMembership(raft, settings.id(), place, shields, edge::replacePeers);
 
             // Applies the purges that the slab has missed.
             tokens = new ClusterTokens(raft, edge.accessControl());
@@ -219,8 +226,7 @@ final class Node implements AutoCloseable {
             edge.accessControl().tokens().replaceLocal(AccessToken.of(localToken));
             data.writeAddress(edge.address(), localToken);
             var reporter =
-                    new CatalogReporter(
-                            raft, cluster, settings.id(), () -> membership.members().size(), edge);
+                    new CatalogReporter(raft, cluster, settings.id(), membership::zoneSize, edge);
             reporter.start();
             prediction.followCluster();
 
@@ -413,6 +419,7 @@ final class Node implements AutoCloseable {
         }
         metrics.health().opened();
         operators.ready(this::obstacle);
+        shields.tick(membership.zones(), edge.routes());
         warmFromPeers();
     }
 
@@ -464,6 +471,7 @@ final class Node implements AutoCloseable {
         recordVersion();
         tokens.refresh();
         eviction.saveIfDue();
+        shields.tick(membership.zones(), edge.routes());
         warmFromPeers();
     }
 

@@ -123,6 +123,12 @@ public final class RouteKey<T> {
                     .byDefault(0)
                     .scope(Scope.OWN_ORIGIN);
 
+    /** The zone that asks the origin for all others, or {@link Zones#AUTO} or {@link Zones#OFF}. */
+    public static final RouteKey<String> SHIELD =
+            scalar("shield", text -> Zones.isName(text) ? Zones.parse(text) : text)
+                    .byDefault(Zones.AUTO)
+                    .scope(Scope.OWN_ORIGIN);
+
     /** When to use HTTP/2. */
     public static final RouteKey<Http2> HTTP2 =
             scalar("http2", text -> Units.parseOnOrOff(text) ? Http2.ON : Http2.OFF)

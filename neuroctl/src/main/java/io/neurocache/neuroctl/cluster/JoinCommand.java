@@ -32,6 +32,9 @@ public final class JoinCommand implements Action {
             description = "Where the cluster reaches this node.")
     String address = "";
 
+    @Option(names = "--zone", paramLabel = "NAME", description = "The location of this node.")
+    String zone = "";
+
     @Option(names = "--force", description = "Join even if this node has sites, keys or peers.")
     boolean isForced;
 
@@ -41,7 +44,15 @@ public final class JoinCommand implements Action {
     public void run(Io io) throws IOException {
         EdgeClient node = edge.localClient(io);
         Map<String, ?> request =
-                Map.of("invitation", invitation, "address", address, "force", isForced);
+                Map.of(
+                        "invitation",
+                        invitation,
+                        "address",
+                        address,
+                        "zone",
+                        zone,
+                        "force",
+                        isForced);
         int id = post(node, "/admin/join", request).path("node").asInt();
         awaitReady(node, io);
         io.result(Map.of("node", id), "this node is n" + id + " of the cluster, and ready");

@@ -30,8 +30,9 @@ import java.util.stream.Collectors;
  * The state of the cluster, as reported by each member.
  *
  * @param behind names of the members that respond but lag behind the leader
+ * @param zones those of the members that have one, by name
  */
-record Health(List<Node> nodes, List<String> behind) {
+record Health(List<Node> nodes, List<String> behind, Map<String, String> zones) {
     /** How long a member may take to apply what the leader had committed at the first look. */
     private static final long CATCH_UP_NANOS = 1_000_000_000L;
 
@@ -155,7 +156,7 @@ record Health(List<Node> nodes, List<String> behind) {
 
     /** Creates a report in which no member lags. */
     Health(List<Node> nodes) {
-        this(nodes, List.of());
+        this(nodes, List.of(), Map.of());
     }
 
     /**
@@ -188,7 +189,12 @@ record Health(List<Node> nodes, List<String> behind) {
         }
         Health health = new Health(nodes);
         Optional<NodeStatus> leader = health.leader();
-        return leader.isEmpty() ? health : new Health(nodes, behind(nodes, leader.get(), io));
+        Map<String, String> zones = new LinkedHashMap<>();
+        members.stream()
+                .filter(member -> !member.zone().isEmpty())
+                .forEach(member -> zones.put("n" + member.id(), member.zone()));
+        return new Health(
+                nodes, leader.isEmpty() ? List.of() : behind(nodes, leader.get(), io), zones);
     }
 
     /** Marks members as unreachable whose address now belongs to another member. */

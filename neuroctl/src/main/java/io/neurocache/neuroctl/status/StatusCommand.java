@@ -1,11 +1,15 @@
 package io.neurocache.neuroctl.status;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,6 +40,7 @@ public final class StatusCommand implements Action {
 
     private record Report(
             List<Record> nodes,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> zones,
             List<EdgeMetrics.Problem> problems,
             boolean healthy,
             String health) {}
@@ -68,14 +73,26 @@ public final class StatusCommand implements Action {
                     health.nodes().stream()
                             .map(node -> node.json(earlier.edgeOf(node.address())))
                             .toList();
-            io.object(new Report(nodes, health.problems(), health.isHealthy(), health.summary()));
+            io.object(
+                    new Report(
+                            nodes,
+                            health.zones(),
+                            health.problems(),
+                            health.isHealthy(),
+                            health.summary()));
             return;
         }
-        io.out()
-                .table(
-                        HEADER,
-                        health.nodes(),
-                        node -> node.row(health.commit(), earlier.edgeOf(node.address())));
+        List<String> header = new ArrayList<>(HEADER);
+        List<List<String>> rows = new ArrayList<>();
+        for (Health.Node node : health.nodes()) {
+            rows.add(new ArrayList<>(node.row(health.commit(), earlier.edgeOf(node.address()))));
+        }
+        if (!health.zones().isEmpty()) {
+            header.add(1, "ZONE");
+            rows.forEach(row -> row.add(1, health.zones().getOrDefault(row.getFirst(), "-")));
+            rows.sort(Comparator.comparing(row -> row.get(1)));
+        }
+        io.out().table(header, rows, row -> row);
         io.out().line(health.summary());
         for (EdgeMetrics.Problem problem : health.problems()) {
             io.out().line(problem.severity() + ": " + problem.message() + " " + problem.hint());

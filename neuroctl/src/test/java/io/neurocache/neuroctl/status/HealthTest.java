@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.neuroctl.command.Json;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -94,7 +95,7 @@ public class HealthTest {
     @Test
     void aLaggingMemberIsNamed() {
         List<Health.Node> nodes = List.of(up(1, "leader"), up(2, "follower"), up(3, "follower"));
-        Health health = new Health(nodes, List.of("n3"));
+        Health health = new Health(nodes, List.of("n3"), Map.of());
         assertFalse(health.isHealthy());
         assertEquals("Degraded: n3 lagging behind the leader, quorum intact", health.summary());
     }
@@ -182,7 +183,8 @@ public class HealthTest {
     void aNodeThatLostItsDataIsNamedAndNeitherDownNorLagging() {
         Health.Node leader = reporting(1, "leader", 1, "node-down:n2", "replica-lagging:n2");
         Health.Node lost = reporting(2, NodeStatus.LOST_DISK, 0, "lost-disk", "no-leader");
-        Health health = new Health(List.of(leader, lost, up(3, "follower")), List.of("n2"));
+        Health health =
+                new Health(List.of(leader, lost, up(3, "follower")), List.of("n2"), Map.of());
         assertEquals("Degraded: n2 rejected after losing data, quorum intact", health.summary());
         assertEquals(List.of("n2: lost-disk"), messages(health));
     }
@@ -223,7 +225,8 @@ public class HealthTest {
     @Test
     void aNodeThatIsNoMemberDoesNotLag() {
         Health health =
-                new Health(List.of(restored(1), reporting(2, "follower", 0)), List.of("n2"));
+                new Health(
+                        List.of(restored(1), reporting(2, "follower", 0)), List.of("n2"), Map.of());
         assertEquals("Degraded: n2 not in the cluster of n1, quorum intact", health.summary());
         assertEquals(List.of("n1: only-member"), messages(health));
     }

@@ -15,7 +15,9 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -26,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the edges of the cluster, as Raft has applied them, and announces this one. An
- * announcement has this edge's address and key fingerprints and is repeated until the cluster has
- * it.
+ * announcement has this edge's address, key fingerprints and place, and is repeated until the
+ * cluster has it.
  *
  * <p>{@link #updateEdges} and {@link #leaseGranted} are called on Raft's event loop; the rest is
  * safe from any thread.
@@ -37,6 +39,8 @@ public final class EdgeMembership {
 
     private final ClusterAccess cluster;
     private final int member;
+    private final PeerSet.Place place;
+    private final PeerSet.Shields shields;
     private final Consumer<PeerSet> peers;
     private final AtomicBoolean isAnnouncing = new AtomicBoolean();
     private volatile List<KnownEdge> edges = List.of();
@@ -47,10 +51,18 @@ public final class EdgeMembership {
     /**
      * Creates the membership of one member's edge.
      *
+     * @param place its zone, and the size of its cache in bytes
      * @param peers gets the other edges that are available, now and after every change; must not
      *     block
      */
-    public EdgeMembership(ClusterAccess cluster, int member, Consumer<PeerSet> peers) {
+    public EdgeMembership(
+            ClusterAccess cluster,
+            int member,
+            PeerSet.Place place,
+            PeerSet.Shields shields,
+            Consumer<PeerSet> peers) {
+        this.place = place;
+        this.shields = shields;
         this.cluster = cluster;
         this.member = member;
         this.peers = peers;
@@ -62,6 +74,23 @@ public final class EdgeMembership {
         SortedSet<Integer> members = new TreeSet<>(List.of(member));
         edges.forEach(edge -> members.add(edge.member()));
         return members;
+    }
+
+    /** Returns the ids of the edges in service, in order, by their zones. */
+    public SortedMap<String, List<Integer>> zones() {
+        SortedMap<String, List<Integer>> zones = new TreeMap<>();
+        for (KnownEdge each : edges) {
+            if (each.isAvailable()) {
+                zones.computeIfAbsent(each.identity().zone(), _ -> new ArrayList<>())
+                        .add(each.member());
+            }
+        }
+        return zones;
+    }
+
+    /** Returns how many edges of this zone are in service; at least 1. */
+    public int zoneSize() {
+        return zones().getOrDefault(place.zone(), List.of(member)).size();
     }
 
     /** Announces this edge's address and keys to the cluster. */
@@ -104,7 +133,14 @@ public final class EdgeMembership {
     }
 
     private void announce(String address, List<ByteString> fingerprints) {
-        own = new EdgeIdentity(member, address, fingerprints, isShuttingDown);
+        own =
+                new EdgeIdentity(
+                        member,
+                        address,
+                        fingerprints,
+                        isShuttingDown,
+                        place.zone(),
+                        place.weight());
         announce();
     }
 
@@ -149,15 +185,22 @@ public final class EdgeMembership {
         List<PeerSet.Peer> others = new ArrayList<>();
         List<PeerSet.Peer> drained = new ArrayList<>();
         Set<KeyFingerprint> keys = new HashSet<>();
+        // All edges must agree on the owners, so the log counts for this one, too.
+        PeerSet.Place logged = place;
         for (KnownEdge each : edges) {
+            PeerSet.Place its =
+                    new PeerSet.Place(
+                            each.identity().zone(),
+                            each.isAvailable() ? each.identity().cacheBytes() : 0);
+            logged = each.member() == member ? its : logged;
             PeerAddress address = each.member() == member ? null : address(each.identity());
             if (address != null) {
                 keys.addAll(address.accepted());
                 (each.isAvailable() ? others : drained)
-                        .add(new PeerSet.Peer(each.member(), address));
+                        .add(new PeerSet.Peer(each.member(), address, its));
             }
         }
-        peers.accept(new PeerSet(member, others, keys, clusterId, drained));
+        peers.accept(new PeerSet(member, others, keys, clusterId, drained, logged, shields));
     }
 
     private static @Nullable PeerAddress address(EdgeIdentity edge) {

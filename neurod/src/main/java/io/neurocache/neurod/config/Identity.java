@@ -20,9 +20,16 @@ import org.jspecify.annotations.Nullable;
  * @param peers the Raft addresses of the other members, as last seen
  * @param vote while it waits, its vote for the founder of a new cluster; else empty
  * @param reset present until the data of the previous identity is deleted
+ * @param zone the zone that it was given when it joined, or empty
  */
 public record Identity(
-        State state, int id, String host, List<String> peers, String vote, @Nullable Reset reset) {
+        State state,
+        int id,
+        String host,
+        List<String> peers,
+        String vote,
+        @Nullable Reset reset,
+        String zone) {
     /** The id of a waiting node. No member gets it, so no leader sends it a log. */
     public static final int WAITING_ID = Nodes.MAX_ID;
 
@@ -53,6 +60,17 @@ public record Identity(
         peers = List.copyOf(peers);
     }
 
+    /** Creates an identity without a zone. */
+    public Identity(
+            State state,
+            int id,
+            String host,
+            List<String> peers,
+            String vote,
+            @Nullable Reset reset) {
+        this(state, id, host, peers, vote, reset, "");
+    }
+
     /** Returns the identity of a node without the file. */
     static Identity first(int id) {
         return new Identity(State.FOUNDER, id, "", List.of(), "", null);
@@ -80,16 +98,29 @@ public record Identity(
 
     /** Returns this node without its data, looking for its cluster. */
     public Identity waiting() {
-        return new Identity(State.WAITING, WAITING_ID, host, peers, "", new Reset(0, ""));
+        return new Identity(State.WAITING, WAITING_ID, host, peers, "", new Reset(0, ""), zone);
     }
 
     /** Returns this node as the only member of a new cluster. */
     public Identity founding() {
-        return new Identity(State.FOUNDER, 1, host, List.of(), "", new Reset(0, ""));
+        return new Identity(State.FOUNDER, 1, host, List.of(), "", new Reset(0, ""), zone);
     }
 
     /** Returns a copy without a reset. */
     public Identity with(String newHost, List<String> newPeers, String newVote) {
-        return new Identity(state, id, newHost, newPeers, newVote, null);
+        return new Identity(state, id, newHost, newPeers, newVote, null, zone);
+    }
+
+    /** Returns this node as a new member, which keeps its zone unless another is given. */
+    public Identity joined(
+            int newId, String newHost, List<String> newPeers, Reset data, String newZone) {
+        return new Identity(
+                State.JOINED,
+                newId,
+                newHost,
+                newPeers,
+                "",
+                data,
+                newZone.isEmpty() ? zone : newZone);
     }
 }

@@ -25,8 +25,9 @@ public record Nodes(List<Member> list, Map<Limit, Long> limits, Timing timing) {
      * @param edge the address of its HTTP edge; null in the short form, where {@code --edge-listen}
      *     sets it
      * @param role its role when the cluster is bootstrapped
+     * @param zone empty if the file names none
      */
-    public record Member(int id, HostPort raft, @Nullable HostPort edge, Role role) {}
+    public record Member(int id, HostPort raft, @Nullable HostPort edge, Role role, String zone) {}
 
     /**
      * A node's role when the cluster is bootstrapped. Later changes go through the cluster itself.

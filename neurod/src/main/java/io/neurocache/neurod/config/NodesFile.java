@@ -2,6 +2,7 @@ package io.neurocache.neurod.config;
 
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limit;
+import io.neurocache.edge.config.Zones;
 import io.neurocache.raft.Configuration;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
@@ -19,7 +21,7 @@ import org.yaml.snakeyaml.nodes.Node;
  */
 public final class NodesFile {
     private static final List<String> FILE_KEYS = List.of("nodes", "limits", "timing");
-    private static final List<String> NODE_KEYS = List.of("id", "raft", "edge", "role");
+    private static final List<String> NODE_KEYS = List.of("id", "raft", "edge", "role", "zone");
     private static final int MAX_NODES = Configuration.MAX_MEMBERS;
 
     private final List<Nodes.Member> members = new ArrayList<>();
@@ -74,6 +76,13 @@ public final class NodesFile {
         }
         if (members.size() > MAX_NODES) {
             mapping.addAtValue("nodes", "nodes must contain at most " + MAX_NODES + " nodes");
+        } else if (members.stream().filter(each -> each.role() == Nodes.Role.VOTER).count()
+                > Configuration.MAX_VOTERS) {
+            mapping.addAtValue(
+                    "nodes",
+                    "at most "
+                            + Configuration.MAX_VOTERS
+                            + " nodes can vote; give the others \"role: learner\"");
         }
     }
 
@@ -87,7 +96,7 @@ public final class NodesFile {
             }
             HostPort raft = mapping.string(key, NodesFile::address);
             if (id != 0 && raft != null) {
-                add(mapping, key, key, new Nodes.Member(id, raft, null, Nodes.Role.VOTER));
+                add(mapping, key, key, new Nodes.Member(id, raft, null, Nodes.Role.VOTER, ""));
             }
         }
     }
@@ -100,8 +109,9 @@ public final class NodesFile {
         HostPort edge = mapping.string("edge", NodesFile::address);
         Nodes.Role configured = mapping.string("role", Values.oneOf(Nodes.Role.class));
         Nodes.Role role = configured == null ? Nodes.Role.VOTER : configured;
+        String zone = Objects.requireNonNullElse(mapping.scalar("zone", Zones::parse), "");
         if (mapping.isValid() && id != null && raft != null) {
-            add(mapping, "id", "raft", new Nodes.Member(id, raft, edge, role));
+            add(mapping, "id", "raft", new Nodes.Member(id, raft, edge, role, zone));
         }
     }
 

@@ -85,9 +85,7 @@ public final class Options {
         @Option(
                 names = "--data-dir",
                 paramLabel = "DIR",
-                description =
-                        "Data directory. Default: ~/.local/state/neurocache/<id>, or under"
-                                + " $XDG_STATE_HOME.")
+                description = "Default: neurocache/<id> in $XDG_STATE_HOME or ~/.local/state.")
         Value dataDir = Value.NONE;
 
         @Option(
@@ -99,9 +97,7 @@ public final class Options {
         @Option(
                 names = "--raft-listen",
                 paramLabel = "HOST:PORT",
-                description =
-                        "Listen address for Raft; mTLS unless it is a loopback address. Default:"
-                                + " from --config, else 127.0.0.1:7000.")
+                description = "mTLS unless on loopback. Default: from --config, or 127.0.0.1:7000.")
         Value raftListen = Value.NONE;
 
         @Option(
@@ -109,6 +105,12 @@ public final class Options {
                 paramLabel = "HOST",
                 description = "Where other nodes reach this one. Default: detected.")
         Value advertise = Value.NONE;
+
+        @Option(
+                names = "--zone",
+                paramLabel = "NAME",
+                description = "The location that it shares with near nodes. Default: one for all.")
+        Value zone = Value.NONE;
 
         @Option(
                 names = "--join",
@@ -337,6 +339,11 @@ public final class Options {
     /** Returns an environment variable, or "" if it is not set. */
     String environment(String variable) {
         return environment.getOrDefault(variable, "");
+    }
+
+    /** Returns whether a flag or variable sets the zone. */
+    public boolean hasZone() {
+        return node.zone.text() != null;
     }
 
     public boolean isCheck() {

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * of precedence.
  *
  * @param id this node's id
+ * @param zone its zone; empty for the default zone
  * @param dataDirectory the data directory
  * @param slabBytes size of the cache
  * @param eviction the eviction policy
@@ -58,6 +59,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Settings(
         int id,
+        String zone,
         Path dataDirectory,
         long slabBytes,
         Eviction eviction,
@@ -222,6 +224,7 @@ public record Settings(
     public String describe() {
         StringBuilder line = new StringBuilder();
         line.append("id=").append(id);
+        line.append(zone.isEmpty() ? "" : " zone=" + zone);
         line.append(" data-dir=").append(dataDirectory);
         line.append(" slab-size=").append(Units.formatSize(slabBytes));
         line.append(" eviction=").append(eviction.label());

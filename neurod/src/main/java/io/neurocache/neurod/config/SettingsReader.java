@@ -1,13 +1,14 @@
 package io.neurocache.neurod.config;
 
 import io.neurocache.base.Suggestion;
+import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Units;
+import io.neurocache.edge.config.Zones;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.predict.eviction.PolicyKind;
-import io.neurocache.raft.Configuration;
 import io.neurocache.raft.auth.SecurityFiles;
 import io.neurocache.raft.auth.TlsFiles;
 import java.io.IOException;
@@ -77,6 +78,7 @@ final class SettingsReader {
         Settings settings =
                 new Settings(
                         nodesFile == null ? join.identity().id() : id,
+                        zone(nodes.find(id), join.identity()),
                         dataDirectory,
                         slabBytes,
                         eviction,
@@ -127,7 +129,7 @@ final class SettingsReader {
                         node.expect,
                         text ->
                                 Values.parse(
-                                        Limit.Unit.COUNT, 1, Configuration.MAX_MEMBERS - 1, text),
+                                        Limit.Unit.COUNT, 1, ClientConfig.MAX_ENDPOINTS - 1, text),
                         0L);
         if (name != null && (node.config.text() != null || security.tls() != null)) {
             configErrors.add(node.join.source(), "cannot be used with --config or --raft-tls-cert");
@@ -145,6 +147,11 @@ final class SettingsReader {
         }
         return new JoinSettings(
                 name, (int) expect, value(node.advertise, JoinSettings::parseHost, ""), identity);
+    }
+
+    private String zone(Nodes.@Nullable Member listed, Identity identity) {
+        return value(
+                options.node.zone, Zones::parse, listed == null ? identity.zone() : listed.zone());
     }
 
     private CacheObjective objective(Eviction eviction) {

@@ -119,6 +119,7 @@ final class NodeView {
                 member.raft(),
                 member.edge(),
                 member.kind(),
+                member.zone(),
                 electionMillis,
                 isUp,
                 version,

@@ -5,6 +5,7 @@ import io.neurocache.neurod.events.journal.Event;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBus;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.Configuration;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Fields;
 import io.neurocache.raft.wire.JsonRecords;
@@ -19,6 +20,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,8 +56,8 @@ final class PeerEventSync {
     /** Leaves room in a frame for the escaping of quotes. */
     private static final int MAX_BYTES = 64 << 10;
 
-    /** Messages that wait to be processed. Further ones are dropped and requested again. */
-    private static final int MAX_INBOX = 64;
+    /** A request and a reply of each node may wait. Further ones are dropped and sent again. */
+    private static final int MAX_INBOX = 2 * Configuration.MAX_MEMBERS;
 
     /** Requests only events from now on. */
     private static final long FROM_NOW = -1;
@@ -150,7 +152,7 @@ final class PeerEventSync {
     /** Processes messages, sends requests and replies, and detects nodes that are down. */
     void tick(long nowNanos) {
         List<Reply.Member> known = members.get();
-        peers.keySet().removeIf(id -> known.stream().noneMatch(each -> each.id() == id));
+        peers.keySet().retainAll(known.stream().map(Reply.Member::id).collect(Collectors.toSet()));
         for (Reply.Member member : known) {
             if (member.id() != self) {
                 peers.computeIfAbsent(member.id(), id -> addPeer(id, nowNanos)).address =

@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +30,7 @@ final class RaftEvents {
     private final int self;
     private final Consumer<EventBody> publisher;
     private final Map<Integer, AppendCounts> appends = new HashMap<>();
-    private SortedMap<Integer, Reply.Member> members = new TreeMap<>();
+    private volatile SortedMap<Integer, Reply.Member> members = new TreeMap<>();
     private final Supplier<Duration> electionTimeout;
     private long electionTerm;
     private boolean isPreElection;
@@ -128,18 +130,20 @@ final class RaftEvents {
             known.forEach((id, member) -> {
                 Reply.Member before = members.get(id);
                 if (before == null) {
-                    member("add", id, member.raft());
+                    member("add", member);
                 } else if (before.kind() == Reply.MemberKind.LEARNER
                         && member.kind() == Reply.MemberKind.VOTER) {
-                    member("promote", id, member.raft());
+                    member("promote", member);
                 } else if (before.kind() != Reply.MemberKind.LEARNER
                         && member.kind() == Reply.MemberKind.LEARNER) {
-                    member("demote", id, member.raft());
+                    member("demote", member);
+                } else if (!before.zone().equals(member.zone())) {
+                    member("move", member);
                 }
             });
             members.forEach((id, member) -> {
                 if (!known.containsKey(id)) {
-                    member("remove", id, member.raft());
+                    member("remove", member);
                 }
             });
         }
@@ -151,17 +155,29 @@ final class RaftEvents {
         publisher.accept(new EventBody.Annotation(text));
     }
 
-    private void member(String op, int id, String address) {
-        publisher.accept(new EventBody.Member(op, id, address));
+    private void member(String op, Reply.Member member) {
+        publisher.accept(new EventBody.Member(op, member.id(), member.raft(), member.zone()));
     }
 
     /** Publishes the summaries and the progress of this node. */
     void tick(long nowNanos, NodeStatus now) {
         Map<Integer, Long> matches = new HashMap<>();
         now.peers().forEach(peer -> matches.put(peer.id(), peer.match()));
+        // Each event goes to every node. So all learners together get as many as one voter.
+        Set<Integer> learners =
+                members.values().stream()
+                        .filter(member -> member.kind() == Reply.MemberKind.LEARNER)
+                        .map(Reply.Member::id)
+                        .collect(Collectors.toSet());
         synchronized (appends) {
-            appends.forEach(
-                    (to, sum) -> publishAppends(to, sum, matches.getOrDefault(to, 0L), nowNanos));
+            appends.forEach((to, sum) -> {
+                long interval =
+                        (sum.entries > 0 ? SUM_NANOS : HEARTBEAT_NANOS)
+                                * (learners.contains(to) ? learners.size() : 1);
+                if (sum.messages > 0 && nowNanos - sum.publishedNanos >= interval) {
+                    publishAppends(to, sum, matches.getOrDefault(to, 0L), nowNanos);
+                }
+            });
         }
         var commit = new EventBody.Commit(now.commit(), now.applied(), now.term(), role(now));
         if (!commit.equals(lastCommit)) {
@@ -179,10 +195,7 @@ final class RaftEvents {
     }
 
     private void publishAppends(int to, AppendCounts counts, long match, long nowNanos) {
-        long after = counts.entries > 0 ? SUM_NANOS : HEARTBEAT_NANOS;
-        if (counts.messages == 0 || nowNanos - counts.publishedNanos < after) {
-            return;
-        }
+
         publisher.accept(
                 new EventBody.Append(
                         self, to, counts.messages, counts.entries, counts.bytes, match));

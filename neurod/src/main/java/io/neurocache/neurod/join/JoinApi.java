@@ -7,6 +7,7 @@ import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.edge.config.Units;
+import io.neurocache.edge.config.Zones;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.neurod.cluster.ClusterStore;
@@ -50,7 +51,8 @@ public final class JoinApi {
     private final BlockingRequests requests = new BlockingRequests("join-api", MAX_REQUESTS);
 
     /** The fields of all three requests. */
-    private record Body(String ttl, int uses, String invitation, String address, boolean force) {}
+    private record Body(
+            String ttl, int uses, String invitation, String address, String zone, boolean force) {}
 
     /** Creates the API, and lets the Raft port redeem invitations. */
     public JoinApi(Joiner joiner) {
@@ -150,6 +152,11 @@ public final class JoinApi {
         rejectIf(
                 settings.raftSecurity().secret() != null,
                 "This node has --raft-secret-file: start it with --join HOST instead.");
+        boolean hasOtherZone =
+                !body.zone.isEmpty() && !Zones.parse(body.zone).equals(settings.zone());
+        rejectIf(
+                hasOtherZone && settings.options().hasZone(),
+                "This node has --zone " + settings.zone() + ": change it there.");
         boolean isMember = !joiner.isWaiting() && !joiner.cluster.isRemoved();
         boolean isOwn = joiner.secret().authority().hash().startsWith(invitation.authority());
         // Hosts from one disk image have the same secret, but each has a cluster of its own.
@@ -157,6 +164,7 @@ public final class JoinApi {
                 && isOwn
                 && (joiner.edges.members().size() > 1 || invitations.contains(invitation.secret()))
                 && isListedAt(invitation.server())) {
+            rejectIf(hasOtherZone, "This node is a member already: restart it with --zone.");
             return settings.id();
         }
         String loss = body.force ? "" : joiner.loss(isMember);
@@ -179,7 +187,7 @@ public final class JoinApi {
         PortSecurity security = PortSecurity.ofOperator(SharedSecret.of(secret.lines().toList()));
         Identity.Reset reset =
                 new Identity.Reset(joiner.random.nextLong(1, Long.MAX_VALUE), secret);
-        return joiner.join(List.of(server), security, host, reset);
+        return joiner.join(List.of(server), security, host, body.zone, reset);
     }
 
     /** A node keeps its secret and its list of members after its removal, and after a recovery. */

@@ -221,6 +221,7 @@ public final class Joiner implements AutoCloseable {
                     members,
                     raft.security(),
                     identity.host(),
+                    "",
                     new Identity.Reset(raft.directoryId(), ""));
             return;
         }
@@ -240,15 +241,19 @@ public final class Joiner implements AutoCloseable {
     }
 
     /** Becomes a new member of a cluster, and commits the switch. Returns the new id. */
-    int join(List<Endpoint> servers, PortSecurity security, String host, Identity.Reset reset)
+    int join(
+            List<Endpoint> servers,
+            PortSecurity security,
+            String host,
+            String zone,
+            Identity.Reset reset)
             throws IOException {
         JoiningNode self = describe(reset.directoryId(), RaftSettings.host(settings, host), 0, 0);
         Reply.Joined joined;
         try (RaftClient client = new RaftClient(new ClientConfig(servers, TIMEOUT, security))) {
             joined = client.join(self);
         }
-        update(_ ->
-                new Identity(State.JOINED, joined.member(), host, peers(joined, self), "", reset));
+        update(old -> old.joined(joined.member(), host, peers(joined, self), reset, zone));
         LOG.info(
                 "joined a cluster as n{}; its members are rejected until the restart",
                 joined.member());

@@ -16,6 +16,7 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -29,7 +30,8 @@ class EdgeMembershipTest {
     private final List<Consumer<Reply>> callbacks = new ArrayList<>();
     private final List<PeerSet> peerSets = new ArrayList<>();
     private final EdgeMembership edgeMembership =
-            new EdgeMembership(new Leader(), 2, peerSets::add);
+            new EdgeMembership(
+                    new Leader(), 2, PeerSet.Place.DEFAULT, PeerSet.Shields.NONE, peerSets::add);
 
     private final class Leader extends FakeClusterAccess {
         @Override
@@ -45,7 +47,7 @@ class EdgeMembershipTest {
 
     private static EdgeIdentity edge(int member, String address, boolean isDraining) {
         return new EdgeIdentity(
-                member, address, List.of(ByteString.wrap(new byte[32])), isDraining);
+                member, address, List.of(ByteString.wrap(new byte[32])), isDraining, "", 1);
     }
 
     private void reply(Reply reply) {
@@ -85,6 +87,39 @@ class EdgeMembershipTest {
         reply(new Reply.Written(9));
         edgeMembership.announce(ADDRESS, Set.of(KEY));
         assertTrue(announced.getLast().isDraining(), "a new certificate does not end draining");
+    }
+
+    private static KnownEdge placed(int member, String zone, boolean isDrained) {
+        List<ByteString> keys = List.of(ByteString.wrap(new byte[32]));
+        return new KnownEdge(
+                new EdgeIdentity(member, "h:" + member, keys, false, zone, 100L * member),
+                isDrained);
+    }
+
+    @Test
+    void placesAreAnnouncedAndThoseInTheLogCount() {
+        var membership =
+                new EdgeMembership(
+                        new Leader(), 2, new PeerSet.Place("syd", 999), _ -> "fra", peerSets::add);
+        membership.announce(ADDRESS, Set.of(KEY));
+        assertEquals("syd", announced.getLast().zone());
+        assertEquals(999, announced.getLast().cacheBytes());
+
+        membership.updateEdges(
+                List.of(
+                        placed(1, "fra", false),
+                        placed(2, "syd", false),
+                        placed(3, "syd", false),
+                        placed(4, "sin", true)));
+        assertEquals(new PeerSet.Place("syd", 200), peerSets.getLast().place());
+        assertEquals(
+                List.of(new PeerSet.Place("fra", 100), new PeerSet.Place("syd", 300)),
+                peerSets.getLast().others().stream().map(PeerSet.Peer::place).toList());
+        assertEquals(Map.of("fra", List.of(1), "syd", List.of(2, 3)), membership.zones());
+        assertEquals(2, membership.zoneSize());
+
+        membership.updateEdges(List.of(placed(2, "syd", true)));
+        assertEquals(0, peerSets.getLast().place().weight(), "a drained edge owns no keys");
     }
 
     @Test

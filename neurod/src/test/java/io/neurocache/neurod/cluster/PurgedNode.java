@@ -21,6 +21,7 @@ import io.neurocache.edge.store.StoredHead.Provenance;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.edge.testing.LruPolicy;
+import io.neurocache.edge.upstream.PeerSet;
 import io.neurocache.raft.ByteString;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
@@ -71,7 +72,11 @@ final class PurgedNode implements LocalCache, AutoCloseable {
         objects = new StoredObjects(store, cluster.activePurges(), counters, 8, environment);
         updates =
                 new CacheUpdates(
-                        cluster, new EdgeMembership(access, 1, _ -> {}), this, (_, _, _) -> {});
+                        cluster,
+                        new EdgeMembership(
+                                access, 1, PeerSet.Place.DEFAULT, PeerSet.Shields.NONE, _ -> {}),
+                        this,
+                        (_, _, _) -> {});
         updates.opened(directoryId, machine.appliedIndex());
         updates.restored(machine.appliedIndex(), machine.purges());
     }

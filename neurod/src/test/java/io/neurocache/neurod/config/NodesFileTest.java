@@ -47,7 +47,7 @@ final class NodesFileTest {
 
         assertEquals(3, nodes.list().size());
         assertEquals(
-                new Nodes.Member(2, local(7001), local(8081), Nodes.Role.VOTER), nodes.find(2));
+                new Nodes.Member(2, local(7001), local(8081), Nodes.Role.VOTER, ""), nodes.find(2));
         assertNull(nodes.find(4));
     }
 
@@ -61,8 +61,8 @@ final class NodesFileTest {
     void theShortFormHasOnlyRaftAddresses(String text) throws Exception {
         assertEquals(
                 List.of(
-                        new Nodes.Member(1, local(7000), null, Nodes.Role.VOTER),
-                        new Nodes.Member(2, local(7001), null, Nodes.Role.VOTER)),
+                        new Nodes.Member(1, local(7000), null, Nodes.Role.VOTER, ""),
+                        new Nodes.Member(2, local(7001), null, Nodes.Role.VOTER, "")),
                 read(text).list());
     }
 
@@ -85,6 +85,37 @@ final class NodesFileTest {
         assertEquals(
                 List.of("nodes.yaml:1:8: at least one node must be a voter"),
                 errors("nodes: [{ id: 1, raft: '127.0.0.1:7000', role: learner }]"));
+    }
+
+    @Test
+    void readsZones() throws Exception {
+        assertEquals(
+                "eu-west-1a",
+                read("nodes: [{ id: 1, raft: 'h:1', zone: eu-west-1a }]").list().getFirst().zone());
+        for (String name : List.of("auto", "off", "'a b'", "''", "a".repeat(64))) {
+            assertTrue(
+                    errors("nodes: [{ id: 1, raft: 'h:1', zone: " + name + " }]")
+                            .getFirst()
+                            .contains("a zone has 1 to 63"),
+                    name);
+        }
+    }
+
+    private static String list(int voters, int learners) {
+        StringBuilder text = new StringBuilder("nodes:\n");
+        for (int id = 1; id <= voters + learners; id++) {
+            text.append(
+                    "  - { id: %d, raft: 'h:%d', role: %s }\n"
+                            .formatted(id, id, id <= voters ? "voter" : "learner"));
+        }
+        return text.toString();
+    }
+
+    @Test
+    void limitsTheNumberOfNodesAndOfVoters() throws Exception {
+        assertEquals(256, read(list(64, 192)).list().size());
+        assertTrue(errors(list(3, 254)).getFirst().contains("at most 256 nodes"));
+        assertTrue(errors(list(65, 0)).getFirst().contains("at most 64 nodes can vote"));
     }
 
     @Test

@@ -54,6 +54,21 @@ final class SettingsTest {
     }
 
     @Test
+    void theZoneComesFromTheOptionOrNodesYamlOrTheJoin() throws Exception {
+        flag("--data-dir", directory.toString());
+        assertEquals("", read().zone());
+        new Identity(Identity.State.JOINED, 2, "", List.of(), "", null, "sin").write(directory);
+        assertEquals("sin", read().zone());
+        flag(
+                "--config",
+                file("nodes.yaml", "nodes: [{ id: 1, raft: '127.0.0.1:1', zone: fra }]")
+                        .toString());
+        assertEquals("fra", read().zone());
+        environment.put("NEURO_ZONE", "syd");
+        assertEquals("syd", read().zone());
+    }
+
+    @Test
     void joinNeedsASecretAndTakesThePortOfRaft() throws Exception {
         flag("--expect", "3");
         assertEquals(List.of("--expect: requires --join"), errors());

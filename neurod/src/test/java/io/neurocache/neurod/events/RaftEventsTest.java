@@ -12,9 +12,11 @@ import io.neurocache.raft.Payload;
 import io.neurocache.raft.SnapshotMeta;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftEventsTest {
     private static final long MILLI_NANOS = 1_000_000;
@@ -200,6 +202,35 @@ class RaftEventsTest {
                         "annotation \"text\":\"why\"",
                         "member \"op\":\"demote\",\"id\":2,\"addr\":\"h2:7000\""),
                 recorder.drainText());
+    }
+
+    @Test
+    void aNewZoneIsPublished() {
+        events.members(List.of(member(2, Reply.MemberKind.VOTER)), false);
+        events.members(
+                List.of(new Reply.Member(2, "h2:7000", "", Reply.MemberKind.VOTER, false, "syd")),
+                true);
+        assertEquals(
+                List.of("member \"op\":\"move\",\"id\":2,\"addr\":\"h2:7000\",\"zone\":\"syd\""),
+                recorder.drainText());
+    }
+
+    /** Each event is sent to every node, so their number must not grow with the cluster. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10, 250})
+    void theHeartbeatsOfAllLearnersMakeOneEventPerSecond(int learners) {
+        List<Reply.Member> members =
+                IntStream.range(0, learners)
+                        .mapToObj(i -> member(2 + i, Reply.MemberKind.LEARNER))
+                        .toList();
+        events.members(members, false);
+        for (int second = 1; second <= 250; second++) {
+            members.forEach(each -> events.sent(append(each.id(), 0)));
+            events.tick(second * 1000L * MILLI_NANOS, status("leader", 1));
+        }
+        assertEquals(
+                250,
+                recorder.drain().stream().filter(each -> each.type().equals("append")).count());
     }
 
     @Test

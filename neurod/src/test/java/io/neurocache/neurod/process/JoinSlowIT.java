@@ -13,6 +13,7 @@ import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.GuestClient;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.Consistency;
+import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
@@ -112,6 +113,48 @@ class JoinSlowIT {
     }
 
     @Test
+    void visitorsGetTheNearestZoneThatIsInService() throws Exception {
+        Gdnsd.assumeInstalled();
+        NeurodProcess syd = host("syd", "--zone=syd");
+        NeurodProcess sin = host("sin");
+        nodes.forEach(NeurodProcess::awaitReady);
+        neuroctl(sin, 0, "join", invite(syd, "1h"), "--zone", "sin");
+        try (RaftClient client = client("syd", "127.0.0.1", syd.raftPort())) {
+            syd.await(
+                    () ->
+                            assertDoesNotThrow(client::members).stream()
+                                    .map(Reply.Member::zone)
+                                    .toList()
+                                    .equals(List.of("syd", "sin")),
+                    "the log has both zones");
+            String status = neuroctl(syd, 0, "status");
+            assertTrue(status.matches("(?s)NODE +ZONE .*\nn2 +sin .*\nn1 +syd .*"), status);
+            String config =
+                    neuroctl(
+                            syd,
+                            0,
+                            "dns",
+                            "--geoip=City.mmdb",
+                            "--at=syd=-33.9,151.2",
+                            "--at=sin=1.3,103.8",
+                            "--address=2=127.0.0.2");
+
+            try (Gdnsd dns = new Gdnsd(folder.resolve("dns"), config)) {
+                syd.await(
+                        () -> dns.resolve(Gdnsd.IN_SYDNEY).equals(List.of("127.0.0.1")),
+                        "Sydney gets Sydney");
+                syd.await(
+                        () -> dns.resolve(Gdnsd.IN_JAKARTA).equals(List.of("127.0.0.2")),
+                        "Jakarta gets Singapore");
+                neuroctl(syd, 0, "cluster", "drain", "1");
+                syd.await(
+                        () -> dns.resolve(Gdnsd.IN_SYDNEY).equals(List.of("127.0.0.2")),
+                        "Sydney gets Singapore");
+            }
+        }
+    }
+
+    @Test
     void aHostFromTheSameImageJoins() throws Exception {
         for (String name : List.of("a", "b", "c")) {
             Files.createDirectory(folder.resolve(name));
@@ -204,11 +247,11 @@ class JoinSlowIT {
         assertTrue(status.contains("Single node"), status);
     }
 
-    private NeurodProcess host(String name) throws IOException {
-        return launch(
-                name,
-                "--raft-listen=0.0.0.0:" + FreePorts.next(),
-                "--edge-listen=0.0.0.0:" + FreePorts.next());
+    private NeurodProcess host(String name, String... options) throws IOException {
+        List<String> all = new ArrayList<>(List.of(options));
+        all.add("--raft-listen=0.0.0.0:" + FreePorts.next());
+        all.add("--edge-listen=0.0.0.0:" + FreePorts.next());
+        return launch(name, all.toArray(String[]::new));
     }
 
     private NeurodProcess pod(String address, int port) throws IOException {

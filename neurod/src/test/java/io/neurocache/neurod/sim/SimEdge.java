@@ -22,6 +22,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.tls.PeerKey;
+import io.neurocache.edge.upstream.PeerSet;
 import io.neurocache.neurod.cluster.CacheUpdates;
 import io.neurocache.neurod.cluster.CatalogReporter;
 import io.neurocache.neurod.cluster.EdgeMembership;
@@ -125,7 +126,13 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                         EdgeObservers.NONE);
         disk.opened();
 
-        membership = new EdgeMembership(server, id, core::replacePeers);
+        membership =
+                new EdgeMembership(
+                        server,
+                        id,
+                        PeerSet.Place.DEFAULT,
+                        PeerSet.Shields.NONE,
+                        core::replacePeers);
         reporter = new CatalogReporter(server, cluster, id, () -> 1, core);
         listener =
                 new CacheUpdates(

@@ -40,7 +40,10 @@ public record Configuration(
         Joins joins) {
 
     /** The maximum number of members, which bounds every message and loop over them. */
-    public static final int MAX_MEMBERS = 64;
+    public static final int MAX_MEMBERS = 256;
+
+    /** The maximum number of voters, whose progress must fit into a page of the disk. */
+    public static final int MAX_VOTERS = 64;
 
     /** The configuration of a server that has not joined a cluster yet. */
     public static final Configuration EMPTY =
@@ -54,9 +57,9 @@ public record Configuration(
      * and every directory to a voter.
      */
     public Configuration {
-        voters = copy(voters);
-        outgoing = copy(outgoing);
-        learners = copy(learners);
+        voters = copy(voters, MAX_VOTERS);
+        outgoing = copy(outgoing, MAX_VOTERS);
+        learners = copy(learners, MAX_MEMBERS);
         for (int learner : learners) {
             if (voters.contains(learner)) {
                 throw new IllegalArgumentException("a learner cannot be a voter: " + learner);
@@ -234,12 +237,12 @@ public record Configuration(
         return ids.stream().map(id -> "n" + id).collect(Collectors.joining(", "));
     }
 
-    private static SortedSet<Integer> copy(SortedSet<Integer> members) {
-        if (members.size() > MAX_MEMBERS) {
+    private static SortedSet<Integer> copy(SortedSet<Integer> members, int max) {
+        if (members.size() > max) {
             throw new IllegalArgumentException(
                     "a cluster can have at most "
-                            + MAX_MEMBERS
-                            + " members, not "
+                            + max
+                            + " members of this kind, not "
                             + members.size());
         }
         for (int id : members) {

@@ -105,7 +105,7 @@ public record HardState(
      */
     public record Checkpoint(long commitIndex, List<Voter> voters) {
         /** A joint configuration has two sets of voters. */
-        public static final int MAX_VOTERS = 2 * Configuration.MAX_MEMBERS;
+        public static final int MAX_VOTERS = 2 * Configuration.MAX_VOTERS;
 
         /** The checkpoint of a new server. */
         public static final Checkpoint NONE = new Checkpoint(0, List.of());

@@ -59,11 +59,19 @@ class ConfigurationTest {
 
     @Test
     void numberOfMembersIsLimited() {
-        List<Integer> most = IntStream.rangeClosed(1, Configuration.MAX_MEMBERS).boxed().toList();
-        assertEquals(Configuration.MAX_MEMBERS, Configuration.of(most).all().size());
-        List<Integer> more =
-                IntStream.rangeClosed(1, Configuration.MAX_MEMBERS + 1).boxed().toList();
-        assertThrows(IllegalArgumentException.class, () -> Configuration.of(more));
+        Set<Integer> most = ids(Configuration.MAX_MEMBERS);
+        Configuration one = Configuration.of(List.of(1));
+        assertEquals(256, one.withRoles(ids(Configuration.MAX_VOTERS), most).all().size());
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> one.withRoles(ids(Configuration.MAX_VOTERS + 1), most));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> one.withRoles(ids(1), ids(Configuration.MAX_MEMBERS + 2)));
+    }
+
+    private static Set<Integer> ids(int count) {
+        return Set.copyOf(IntStream.rangeClosed(1, count).boxed().toList());
     }
 
     @Test

@@ -54,9 +54,9 @@ public sealed interface EventBody {
     @JsonTypeName("snap")
     record SnapshotTransfer(int from, int to, long bytes, String phase) implements EventBody {}
 
-    /** A member was added, promoted, demoted or removed. */
+    /** A member was added, promoted, demoted or removed, or has moved to a zone. */
     @JsonTypeName("member")
-    record Member(String op, int id, String addr) implements EventBody {}
+    record Member(String op, int id, String addr, @Default String zone) implements EventBody {}
 
     /** The node receives messages from another one. */
     @JsonTypeName("node-up")
@@ -177,6 +177,7 @@ public sealed interface EventBody {
             String raft,
             String edge,
             Reply.MemberKind kind,
+            @Default String zone,
             @JsonProperty("election_ms") @Default long electionMillis,
             @JsonSetter(nulls = Nulls.SET) @Nullable Boolean up,
             String version,

@@ -127,13 +127,20 @@ public sealed interface Reply {
      *
      * @param edge the address of its edge, or empty
      * @param isDrained whether its edge is drained
+     * @param zone that of its edge; empty for the default zone, and until it is announced
      */
     record Member(
             int id,
             String raft,
             @Default String edge,
             @JsonProperty("role") MemberKind kind,
-            @JsonProperty("draining") @Default boolean isDrained) {}
+            @JsonProperty("draining") @Default boolean isDrained,
+            @Default String zone) {
+        /** Creates a member in the default zone. */
+        public Member(int id, String raft, String edge, MemberKind kind, boolean isDrained) {
+            this(id, raft, edge, kind, isDrained, "");
+        }
+    }
 
     /** The role of a member in the configuration. */
     enum MemberKind {

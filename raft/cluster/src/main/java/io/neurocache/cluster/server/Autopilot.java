@@ -19,9 +19,11 @@ import java.util.stream.Collectors;
  *
  * <ul>
  *   <li>There are one, three or five voters. Each change goes from one such set to the next.
+ *   <li>Voters are near the leader, because every write waits for them. They are spread over as
+ *       many of the near zones as possible, so that the others outlast the loss of one.
  *   <li>A learner gets a vote once it is <em>stable</em>: it has kept up for some seconds.
- *   <li>A member is <em>lost</em> after a long absence, or when another member has its address.
- *       Only then does it lose its vote, so restarts change nothing.
+ *   <li>A member is <em>lost</em> after a long absence, or when another member has its address. Its
+ *       absence counts only then, so restarts change nothing.
  *   <li>Silence never takes a cluster from three voters to one, which would leave acknowledged
  *       writes on a single disk. A removal does.
  * </ul>
@@ -33,15 +35,24 @@ import java.util.stream.Collectors;
  *
  * @param members the leader's configuration, which is not joint
  * @param peers all other members
+ * @param zones those of the members that have announced one
  * @param maxAbsence the time after which a silent member is lost
  */
-record Autopilot(Configuration members, int leader, Map<Integer, Peer> peers, Duration maxAbsence) {
+record Autopilot(
+        Configuration members,
+        int leader,
+        Map<Integer, Peer> peers,
+        Map<Integer, String> zones,
+        Duration maxAbsence) {
     private static final int MAX_VOTERS = 5;
     private static final int MIN_REDUNDANT_VOTERS = 3;
     private static final Duration MAX_STABLE_TIME = Duration.ofSeconds(10);
 
     /** Round trips count in steps of this length, so that noise does not choose the voters. */
     private static final long DISTANCE_STEP_NANOS = 10_000_000;
+
+    /** Zones within this round trip are near. Twice as much for a voter, so that none flaps. */
+    private static final long NEAR_NANOS = 20_000_000;
 
     /** How a member keeps up with the leader. */
     enum State {
@@ -81,7 +92,9 @@ record Autopilot(Configuration members, int leader, Map<Integer, Peer> peers, Du
         List<Integer> lost = voters.stream().filter(this::isLost).toList();
         String reason =
                 lost.isEmpty()
-                        ? eligible.size() + " nodes are available"
+                        ? next.size() == voters.size()
+                                ? "they are nearer, or in more zones"
+                                : eligible.size() + " nodes are available"
                         : lost.stream().map(this::whyLost).collect(Collectors.joining(" and "));
         return Optional.of(
                 new Decision(
@@ -126,18 +139,25 @@ record Autopilot(Configuration members, int leader, Map<Integer, Peer> peers, Du
      */
     private Set<Integer> best(List<Integer> eligible) {
         int odd = eligible.size() % 2 == 1 ? eligible.size() : Math.max(0, eligible.size() - 1);
+        Set<Integer> chosen = new TreeSet<>();
         Comparator<Integer> order =
                 Comparator.<Integer, Boolean>comparing(id -> id != leader)
+                        .thenComparing(this::isFar)
+                        .thenComparingLong(id ->
+                                chosen.stream()
+                                        .filter(other -> zone(other).equals(zone(id)))
+                                        .count())
                         .thenComparing(id -> !members.isVoter(id))
                         .thenComparing(id -> is(id, State.AWAY))
                         .thenComparing(id -> members.voters().stream().noneMatch(sameAddress(id)))
-                        .thenComparingLong(this::distance)
+                        .thenComparingLong(id -> roundTripNanos(id) / DISTANCE_STEP_NANOS)
                         .thenComparingInt(id -> address(id).length())
                         .thenComparing(this::address);
-        return eligible.stream()
-                .sorted(order)
-                .limit(Math.min(odd, MAX_VOTERS))
-                .collect(Collectors.toCollection(TreeSet::new));
+        while (chosen.size() < Math.min(odd, MAX_VOTERS)) {
+            chosen.add(
+                    eligible.stream().filter(id -> !chosen.contains(id)).min(order).orElseThrow());
+        }
+        return chosen;
     }
 
     private Configuration withVoters(Set<Integer> voters) {
@@ -207,9 +227,18 @@ record Autopilot(Configuration members, int leader, Map<Integer, Peer> peers, Du
         return peer != null && peer.state() == state && peer.duration().compareTo(time) >= 0;
     }
 
-    private long distance(int id) {
+    private boolean isFar(int id) {
+        return !zone(id).equals(zone(leader))
+                && roundTripNanos(id) > (members.isVoter(id) ? 2 : 1) * NEAR_NANOS;
+    }
+
+    private String zone(int id) {
+        return zones.getOrDefault(id, "");
+    }
+
+    private long roundTripNanos(int id) {
         Peer peer = peers.get(id);
-        return peer == null ? 0 : peer.roundTripNanos() / DISTANCE_STEP_NANOS;
+        return peer == null ? 0 : peer.roundTripNanos();
     }
 
     private String address(int id) {

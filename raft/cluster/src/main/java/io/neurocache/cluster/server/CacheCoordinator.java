@@ -118,9 +118,14 @@ final class CacheCoordinator {
         }
     }
 
+    /** Returns whether entries have changed the edges since they were last reported. */
+    boolean hasNewEdges(KvStateMachine kv) {
+        return kv.edgesVersion() != reportedEdgesVersion;
+    }
+
     /** Reports the applied index to the cache, and the edges if entries have changed them. */
     void applied(KvStateMachine kv) {
-        if (kv.edgesVersion() != reportedEdgesVersion) {
+        if (hasNewEdges(kv)) {
             edgesChanged(kv);
         }
         if (cache != null) {

@@ -230,7 +230,9 @@ final class Membership {
         }
         observations = latest;
         observedNanos = nowNanos;
-        return new Autopilot(members, node.id(), peers, maxAbsence);
+        Map<Integer, String> zones = new HashMap<>();
+        state.kv().edges().forEach(edge -> zones.put(edge.member(), edge.identity().zone()));
+        return new Autopilot(members, node.id(), peers, zones, maxAbsence);
     }
 
     private Autopilot.State stateOf(int member) {

@@ -422,6 +422,9 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     public void applied() {
         version.applied();
         if (!driver.isStopped()) {
+            if (caches.hasNewEdges(kv())) {
+                listener.membersChanged(status.members());
+            }
             caches.applied(kv());
         }
     }
@@ -429,6 +432,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     @Override
     public void restored(SnapshotMeta snapshot) {
         caches.setStateMachine(kv(), driver.nanoTime());
+        listener.membersChanged(status.members());
     }
 
     // ---- Time and the cluster.

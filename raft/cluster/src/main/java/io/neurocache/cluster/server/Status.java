@@ -16,7 +16,6 @@ import io.neurocache.raft.server.VersionRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
@@ -142,33 +141,28 @@ final class Status {
 
     /** Returns the members, with their roles and addresses. */
     List<Reply.Member> members() {
-        Set<Integer> drained =
+        Map<Integer, KnownEdge> edges =
                 state.kv().edges().stream()
-                        .filter(KnownEdge::isDrained)
-                        .map(KnownEdge::member)
-                        .collect(Collectors.toSet());
+                        .collect(Collectors.toMap(KnownEdge::member, edge -> edge));
         SortedMap<Integer, MemberEndpoints> addresses = driver.addresses();
         List<Reply.Member> members = new ArrayList<>();
         for (int member : node.configuration().all()) {
             MemberEndpoints known = addresses.get(member);
             String raft = known == null ? "" : known.raft();
-            String edge =
-                    known == null || known.service().isEmpty()
-                            ? announcedEdge(member)
-                            : known.service();
+            String edge = known == null ? "" : known.service();
+            KnownEdge announced = edges.get(member);
             members.add(
-                    new Reply.Member(member, raft, edge, kind(member), drained.contains(member)));
+                    announced == null
+                            ? new Reply.Member(member, raft, edge, kind(member), false)
+                            : new Reply.Member(
+                                    member,
+                                    raft,
+                                    edge.isEmpty() ? announced.identity().address() : edge,
+                                    kind(member),
+                                    announced.isDrained(),
+                                    announced.identity().zone()));
         }
         return members;
-    }
-
-    /** Returns the address that a member's edge has announced; empty if it has not. */
-    private String announcedEdge(int member) {
-        return state.kv().edges().stream()
-                .filter(edge -> edge.member() == member)
-                .map(edge -> edge.identity().address())
-                .findFirst()
-                .orElse("");
     }
 
     private Reply.MemberKind kind(int member) {

@@ -47,7 +47,9 @@ public final class SnapshotWriter {
             String edge,
             @Encoded(Encoded.As.HEX) List<ByteString> fingerprints,
             @Default boolean draining,
-            @Default boolean drained) {
+            @Default boolean drained,
+            @Default String zone,
+            @Default("1") long cacheBytes) {
         static Edge of(EdgeTable.Announcement last) {
             EdgeIdentity edge = last.edge().identity();
             return new Edge(
@@ -56,11 +58,15 @@ public final class SnapshotWriter {
                     edge.address(),
                     edge.fingerprints(),
                     edge.isDraining(),
-                    last.edge().isDrained());
+                    last.edge().isDrained(),
+                    edge.zone(),
+                    edge.cacheBytes());
         }
 
         KnownEdge known() {
-            return new KnownEdge(new EdgeIdentity(member, edge, fingerprints, draining), drained);
+            return new KnownEdge(
+                    new EdgeIdentity(member, edge, fingerprints, draining, zone, cacheBytes),
+                    drained);
         }
     }
 

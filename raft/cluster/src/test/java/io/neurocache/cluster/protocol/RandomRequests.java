@@ -52,7 +52,7 @@ public final class RandomRequests {
                     Map.entry("drain", "member draining?"),
                     Map.entry("place", "member applied placed removed"),
                     Map.entry("supersede", "member placed"),
-                    Map.entry("announce", "member edge fingerprints draining?"),
+                    Map.entry("announce", "member edge fingerprints draining? zone? cache_bytes?"),
                     Map.entry("lease", "member holder applied found?"),
                     Map.entry("register", "member holder lease_ms stale_ms"),
                     Map.entry("fence", "member"),
@@ -103,7 +103,8 @@ public final class RandomRequests {
             case "value" -> any(() -> "\"\"", () -> "\"1\"", () -> text(3000));
             case "expect" -> any(() -> "null", () -> "\"1\"", () -> text(3000));
             case "client" -> any(() -> "\"c1\"", () -> "\"c2\"", () -> text(128));
-            case "seq" -> number(1);
+            case "zone" -> text(63);
+            case "seq", "cache_bytes" -> number(1);
             case "read" -> any(() -> "\"stale\"", () -> "\"linearizable\"");
             case "limit" -> any(() -> "1", () -> "10000");
             case "soft", "draining", "learner", "keysOnly" -> String.valueOf(random.nextBoolean());

@@ -97,7 +97,9 @@ public final class Requests {
                                 members,
                                 Arbitraries.of("h:1", "[::1]:65535"),
                                 hashes().list().ofMinSize(1).ofMaxSize(4),
-                                Arbitraries.of(true, false))
+                                Arbitraries.of(true, false),
+                                Arbitraries.of("", "syd"),
+                                Arbitraries.longs().greaterOrEqual(1))
                         .as(EdgeIdentity::new);
         return Arbitraries.oneOf(
                 Combinators.combine(

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The decisions of the leader n1, with the times of production. */
 class AutopilotTest {
     private final Map<Integer, Peer> peers = new HashMap<>();
+    private final Map<Integer, String> zones = new HashMap<>();
     private Configuration members = Configuration.of(List.of(1));
 
     /** Creates a cluster of stable nodes that have joined. Those with the lowest ids vote. */
@@ -48,7 +49,7 @@ class AutopilotTest {
     }
 
     private Autopilot autopilot() {
-        return new Autopilot(members, 1, peers, ClusterServerConfig.MAX_ABSENCE);
+        return new Autopilot(members, 1, peers, zones, ClusterServerConfig.MAX_ABSENCE);
     }
 
     private Decision assertDecides(String target) {
@@ -95,6 +96,64 @@ class AutopilotTest {
         assertDecides("voters n1, n3, n4; learners n2");
         peers.put(3, new Peer(State.CAUGHT_UP, Duration.ofSeconds(10), 80_000_000));
         assertDecides("voters n1, n2, n4; learners n3");
+    }
+
+    /** Puts nodes into a zone that has this round trip to the leader. */
+    private void zone(String name, int millis, int... ids) {
+        for (int id : ids) {
+            zones.put(id, name);
+            peers.computeIfPresent(
+                    id, (_, old) -> new Peer(old.state(), old.duration(), millis * 1_000_000L));
+        }
+    }
+
+    private void assertSettlesAt(String target) {
+        members = assertDecides(target).target();
+        assertNoChange();
+    }
+
+    @Test
+    void votersSpreadOverNearZonesSoThatNoneHasAMajority() {
+        cluster(5, 4);
+        zone("a", 0, 1, 2, 3, 4, 5);
+        zone("b", 2, 6, 7);
+        zone("c", 2, 8, 9);
+        assertEquals(
+                "the voters are now n1, n2, n6, n7, n8, because they are nearer, or in more zones",
+                autopilot().decide().orElseThrow().text());
+        assertSettlesAt("voters n1, n2, n6, n7, n8; learners n3, n4, n5, n9");
+        see(8, State.AWAY, 179);
+        assertNoChange();
+    }
+
+    @Test
+    void nearLearnersReplaceVotersOnOtherContinents() {
+        cluster(5, 4);
+        zone("fra", 0, 1, 6, 7, 8, 9);
+        zone("iad", 90, 2, 3);
+        zone("syd", 250, 4, 5);
+        assertSettlesAt("voters n1, n6, n7, n8, n9; learners n2, n3, n4, n5");
+    }
+
+    @Test
+    void aZoneAtTheLimitOfNearKeepsItsRole() {
+        cluster(5, 1);
+        zone("fra", 0, 1, 2, 3, 4, 5);
+        zone("lon", 21, 6);
+        assertNoChange();
+        zone("lon", 19, 6);
+        assertSettlesAt("voters n1, n2, n3, n4, n6; learners n5");
+        zone("lon", 39, 6);
+        assertNoChange();
+        zone("lon", 41, 6);
+        assertSettlesAt("voters n1, n2, n3, n4, n5; learners n6");
+    }
+
+    @Test
+    void withinAZoneRoundTripsMoveNoVote() {
+        cluster(5, 1);
+        zone("", 500, 2);
+        assertNoChange();
     }
 
     @Test

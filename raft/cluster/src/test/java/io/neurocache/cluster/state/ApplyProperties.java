@@ -49,7 +49,7 @@ class ApplyProperties {
     private static Configuration members(SplittableRandom random) {
         int first = 1 + random.nextInt(100);
         return Configuration.of(
-                IntStream.range(first, first + 1 + random.nextInt(Configuration.MAX_MEMBERS))
+                IntStream.range(first, first + 1 + random.nextInt(Configuration.MAX_VOTERS))
                         .boxed()
                         .toList());
     }

@@ -1,5 +1,6 @@
 package io.neurocache.raft.server;
 
+import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Effect;
 import io.neurocache.raft.Effect.StepDownCause;
@@ -45,6 +46,12 @@ public final class MemberChanges {
             new ErrorReply(
                     ErrorCode.INVALID_REQUEST,
                     "a cluster has at most " + Configuration.MAX_MEMBERS + " members");
+
+    private static final String TOO_MANY_VOTERS =
+            "a cluster has at most " + Configuration.MAX_VOTERS + " voters";
+
+    /** The header of a snapshot has 64 KiB for the whole configuration. */
+    private static final int MAX_ADDRESS_BYTES = 48 << 10;
 
     private static final ErrorReply NOT_CONFIRMED =
             new ErrorReply(ErrorCode.TIMEOUT, "the change was not confirmed in time");
@@ -151,6 +158,8 @@ public final class MemberChanges {
             reject(request, "n" + sameAddress.getAsInt() + " has this address");
         } else if (now.all().size() >= Configuration.MAX_MEMBERS) {
             request.failed(FULL);
+        } else if (!isLearner && now.voters().size() >= Configuration.MAX_VOTERS) {
+            reject(request, TOO_MANY_VOTERS);
         } else {
             int newVoter = isLearner ? HardState.NONE : member;
             // All addresses are included, as the new member does not know the others.
@@ -179,10 +188,12 @@ public final class MemberChanges {
     /** Makes a learner a voter. */
     public void promote(int member, Confirmation request) {
         Configuration now = members();
-        if (now.learners().contains(member)) {
-            begin(request, HardState.NONE, byOperator(now, member).withVoter(member));
-        } else {
+        if (!now.learners().contains(member)) {
             reject(request, "n" + member + " is not a learner");
+        } else if (now.voters().size() >= Configuration.MAX_VOTERS) {
+            reject(request, TOO_MANY_VOTERS);
+        } else {
+            begin(request, HardState.NONE, byOperator(now, member).withVoter(member));
         }
     }
 
@@ -240,6 +251,14 @@ public final class MemberChanges {
     private void begin(Confirmation request, int newVoter, Configuration target) {
         if (change != null) {
             request.failed(BUSY);
+            return;
+        }
+        int addressBytes =
+                target.addresses().values().stream()
+                        .mapToInt(each -> ByteString.utf8(each.raft() + each.service()).length())
+                        .sum();
+        if (addressBytes > MAX_ADDRESS_BYTES) {
+            reject(request, "the addresses of all members exceed 48 KiB; use shorter host names");
             return;
         }
         long id = nextId.getAsLong();

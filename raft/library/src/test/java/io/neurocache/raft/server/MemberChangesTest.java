@@ -8,19 +8,22 @@ import io.neurocache.raft.Effect;
 import io.neurocache.raft.Effect.StepDownCause;
 import io.neurocache.raft.Event;
 import io.neurocache.raft.HardState;
+import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.MemoryLog;
 import io.neurocache.raft.RaftConfig;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Transfers of leadership, as the leader sees them. */
+/** Changes of the members and transfers of leadership, as the leader sees them. */
 class MemberChangesTest {
     private final List<Event> events = new ArrayList<>();
     private final List<Outcome> outcomes = new ArrayList<>();
@@ -88,6 +91,30 @@ class MemberChangesTest {
         changes(joint).remove(2, new Outcome.Request(1, Long.MAX_VALUE, outcomes));
         assertEquals(
                 List.of(new Event.MembersRequested(lastId, Configuration.of(List.of(1)))), events);
+    }
+
+    @Test
+    void aChangeThatTheFilesCannotHoldIsRejected() {
+        List<Integer> voters = IntStream.rangeClosed(1, Configuration.MAX_VOTERS).boxed().toList();
+        Configuration full = Configuration.of(voters).withLearner(100);
+        MemberEndpoints longest =
+                new MemberEndpoints("\u00e4".repeat(250) + ":1", "\u00e4".repeat(250) + ":2");
+        Map<Integer, MemberEndpoints> addresses = new TreeMap<>();
+        voters.forEach(id -> addresses.put(id, longest));
+
+        changes(full).promote(100, new Outcome.Request(1, Long.MAX_VALUE, outcomes));
+        changes(full).add(101, longest, false, new Outcome.Request(2, Long.MAX_VALUE, outcomes));
+        changes(full)
+                .change(
+                        full.withAddresses(addresses),
+                        new Outcome.Request(3, Long.MAX_VALUE, outcomes));
+
+        outcomes.get(0).assertFailed(ErrorCode.INVALID_REQUEST, "at most 64 voters");
+        outcomes.get(1).assertFailed(ErrorCode.INVALID_REQUEST, "at most 64 voters");
+        outcomes.get(2).assertFailed(ErrorCode.INVALID_REQUEST, "use shorter host names");
+        assertEquals(List.of(), events);
+        changes(full).add(101, longest, true, new Outcome.Request(4, Long.MAX_VALUE, outcomes));
+        assertEquals(1, events.size(), "a learner is added");
     }
 
     @Test

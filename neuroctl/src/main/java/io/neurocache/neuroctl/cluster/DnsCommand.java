@@ -1,0 +1,196 @@
+package io.neurocache.neuroctl.cluster;
+
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.Io;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "dns",
+        header = "Print a configuration for gdnsd that sends visitors to a near, healthy node.",
+        footer = {
+            "neuroctl dns > /etc/gdnsd/config",
+            "neuroctl dns --geoip City.mmdb --at fra=50.1,8.7 --at syd=-33.9,151.2"
+        })
+public final class DnsCommand implements Action {
+    private static final Pattern COORDINATES =
+            Pattern.compile("(-?\\d{1,2}(?:\\.\\d+)?),(-?\\d{1,3}(?:\\.\\d+)?)");
+
+    @Option(
+            names = "--geoip",
+            paramLabel = "FILE",
+            description = "A City database on the DNS server, to locate visitors.")
+    String database = "";
+
+    @Option(
+            names = "--at",
+            paramLabel = "ZONE=LAT,LON",
+            description = "Where a zone is. Needed for each, with --geoip.")
+    Map<String, String> places = new TreeMap<>();
+
+    @Option(
+            names = "--address",
+            paramLabel = "ID=HOST[,HOST]",
+            description = "Public addresses of a node. Default: that of its edge.")
+    Map<String, String> hosts = new TreeMap<>();
+
+    @Override
+    public void run(Io io) throws IOException {
+        Map<String, List<Reply.Member>> zones = new TreeMap<>();
+        Set<String> unknown = new HashSet<>(hosts.keySet());
+        for (Reply.Member member : io.client().members()) {
+            unknown.remove(Integer.toString(member.id()));
+            if (member.edge().isEmpty()) {
+                throw CommandException.tryLater(
+                        "the edge of n" + member.id() + " is not known yet", "start or remove it");
+            }
+            String zone = member.zone().isEmpty() ? "default" : member.zone();
+            zones.computeIfAbsent(zone, _ -> new ArrayList<>()).add(member);
+        }
+        if (!unknown.isEmpty()) {
+            throw CommandException.usage(
+                    "--address: no member has the id " + unknown, "see neuroctl cluster members");
+        }
+        StringBuilder checks = new StringBuilder();
+        StringBuilder addresses = new StringBuilder();
+        for (var zone : zones.entrySet()) {
+            String check = "health-" + zone.getKey();
+            checks.append(check(check, port(zone.getKey(), zone.getValue())));
+            addresses.append(
+                    "\"%s\" => {\n  service_types => \"%s\"\n%s}\n"
+                            .formatted(zone.getKey(), check, addresses(zone.getValue()).indent(2)));
+        }
+        String config =
+                config(
+                        checks.toString().indent(2),
+                        map(zones.keySet()).indent(4),
+                        addresses.toString().indent(6));
+        if (io.format().isObject()) {
+            io.object(Map.of("config", config));
+        } else {
+            for (String line : config.lines().toList()) {
+                io.out().line(line);
+            }
+        }
+    }
+
+    private static String config(String checks, String map, String addresses) {
+        return """
+        # Printed by neuroctl dns. In the zone file of a site, write:
+        #   www 30 DYNA geoip!neurocache
+        service_types => {
+        %s}
+        plugins => { geoip => {
+          maps => { neurocache => {
+        %s  } }
+          resources => { neurocache => {
+            map => neurocache
+            # A zone gets visitors as long as one of its nodes is healthy.
+            up_thresh => 0.001
+            dcmap => {
+        %s    }
+          } }
+        } }\
+        """
+                .formatted(checks, map, addresses);
+    }
+
+    /** Two failed checks take less than the 7 s for which a stopping node still listens. */
+    private static String check(String name, int port) {
+        return """
+        "%s" => {
+          plugin => http_status, port => %d, url_path => /health
+          interval => 3, timeout => 2, down_thresh => 2, ok_thresh => 2, up_thresh => 2
+        }
+        """
+                .formatted(name, port);
+    }
+
+    /** Returns the port of {@code /health}, of which gdnsd takes one for each zone. */
+    private static int port(String zone, List<Reply.Member> members) throws CommandException {
+        List<Integer> ports =
+                members.stream()
+                        .map(each -> Endpoint.parse(each.edge()).port())
+                        .distinct()
+                        .toList();
+        if (ports.size() > 1) {
+            throw CommandException.failed(
+                    "the edges of zone " + zone + " have the ports " + ports,
+                    "give them the same port with --edge-listen");
+        }
+        return ports.getFirst();
+    }
+
+    private String addresses(List<Reply.Member> members) throws CommandException {
+        Map<String, String> families = new TreeMap<>();
+        for (Reply.Member member : members) {
+            String id = Integer.toString(member.id());
+            String own = Endpoint.parse(member.edge()).host();
+            for (String host : hosts.getOrDefault(id, own).split(",", -1)) {
+                for (InetAddress address : resolve(host, id)) {
+                    families.merge(
+                            address instanceof Inet4Address ? "addrs_v4" : "addrs_v6",
+                            address.getHostAddress(),
+                            (others, one) -> others + ", " + one);
+                }
+            }
+        }
+        return families.entrySet().stream()
+                .map(each -> each.getKey() + " => [ " + each.getValue() + " ]\n")
+                .collect(Collectors.joining());
+    }
+
+    private static InetAddress[] resolve(String host, String id) throws CommandException {
+        try {
+            if (!host.isEmpty()) {
+                return InetAddress.getAllByName(host);
+            }
+        } catch (UnknownHostException _) {
+            throw CommandException.failed(
+                    "cannot resolve " + host, "give the address with --address " + id + "=IP");
+        }
+        throw CommandException.usage("--address " + id + " has an empty host");
+    }
+
+    /** Returns how visitors are mapped to zones: by distance, if there are several. */
+    private String map(Set<String> zones) throws CommandException {
+        String names = "datacenters => [ \"" + String.join("\", \"", zones) + "\" ]\n";
+        if (zones.size() == 1) {
+            return names;
+        } else if (database.isEmpty() || !places.keySet().equals(zones)) {
+            throw CommandException.usage(
+                    "the cluster has the zones " + String.join(", ", zones),
+                    "give --geoip FILE, and --at ZONE=LAT,LON for each of them");
+        }
+        StringBuilder coordinates = new StringBuilder();
+        for (String zone : zones) {
+            Matcher at = COORDINATES.matcher(places.getOrDefault(zone, ""));
+            if (!at.matches()
+                    || Math.abs(Double.parseDouble(at.group(1))) > 90
+                    || Math.abs(Double.parseDouble(at.group(2))) > 180) {
+                throw CommandException.usage(
+                        "--at " + zone + " needs a latitude and a longitude, such as -33.9,151.2");
+            }
+            coordinates.append(
+                    "  \"%s\" => [ %s, %s ]\n".formatted(zone, at.group(1), at.group(2)));
+        }
+        return "%sgeoip2_db => \"%s\"\nauto_dc_coords => {\n%s}\n"
+                .formatted(names, database.replaceAll("[\"\\\\]", "\\\\$0"), coordinates);
+    }
+}

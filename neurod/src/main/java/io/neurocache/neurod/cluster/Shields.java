@@ -1,0 +1,304 @@
+package io.neurocache.neurod.cluster;
+
+import io.neurocache.cluster.protocol.Content;
+import io.neurocache.cluster.server.ClusterAccess;
+import io.neurocache.edge.address.HostPort;
+import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Zones;
+import io.neurocache.edge.upstream.PeerSet;
+import io.neurocache.raft.ByteString;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows the shield zone of each route. For {@code shield: auto}, the first nodes of each zone
+ * measure how long it takes to connect to the origins, and the leader chooses the nearest zone.
+ * Both results are in the key-value store, with a line for each origin:
+ *
+ * <pre>
+ * neurocache/connect-times/ZONE/RANK   HOST:PORT MICROSECONDS
+ * neurocache/shields                   HOST:PORT ZONE
+ * </pre>
+ *
+ * <p>A new shield starts cold, so jitter must not move it. A time is the shortest of the last
+ * minutes, and only a {@linkplain #isClearlyShorter clear} difference causes a write. With one zone
+ * nothing is measured, read or written.
+ *
+ * <p>{@link #zoneOf} is safe from any thread; {@link #tick} and {@link #close} are for one thread.
+ * {@link #measure} and {@link #choose} block, and each runs on one thread at a time.
+ */
+public final class Shields implements PeerSet.Shields, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Shields.class);
+
+    static final String CHOICES = "neurocache/shields";
+    private static final String TIMES = "neurocache/connect-times/";
+    private static final Pattern CHOICE = Pattern.compile("(?m)^(\\S+) (\\S*)$");
+    private static final Pattern TIME = Pattern.compile("(?m)^(\\S+) (\\d{1,9})$");
+
+    /** How many nodes of a zone measure, so that a node that is down does not matter. */
+    private static final int PROBERS = 3;
+
+    private static final int TRIES = 3;
+    private static final long INTERVAL_NANOS = 60_000_000_000L;
+
+    /** A longer time counts once this many rounds in a row have measured it. */
+    private static final int KEPT_ROUNDS = 3;
+
+    /** The timeout for connecting, and the time of an origin that cannot be reached. */
+    static final long UNREACHABLE_MICROS = 1_000_000;
+
+    private static final long MARGIN_MICROS = 5_000;
+    private static final int MARGIN_PARTS = 5;
+
+    /** For how many ticks the first choice for an origin waits for the times of all zones. */
+    static final int MAX_WAIT_TICKS = 3;
+
+    private final ClusterAccess cluster;
+    private final ClusterStore store;
+    private final int self;
+    private final ToLongFunction<HostPort> probe;
+
+    private volatile Map<String, String> chosen = Map.of();
+
+    // Of measure.
+    private final Deque<Map<String, Long>> rounds = new ArrayDeque<>();
+    private long measuredNanos;
+
+    // Of choose.
+    private int waitedTicks;
+
+    // Of tick.
+    final Map<String, Thread> tasks = new HashMap<>();
+    private Set<String> missingZones = Set.of();
+
+    private interface Task {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /** Creates the shields of a node. The probe is {@link #connectMicros}, except in tests. */
+    public Shields(ClusterAccess cluster, int self, ToLongFunction<HostPort> probe) {
+        this.cluster = cluster;
+        this.store = new ClusterStore(cluster);
+        this.self = self;
+        this.probe = probe;
+    }
+
+    @Override
+    public @Nullable String zoneOf(Route route) {
+        String shield = route.get(RouteKey.SHIELD);
+        Map<String, String> known = chosen;
+        if (shield.equals(Zones.AUTO) && !known.isEmpty()) {
+            return known.get(route.origins().getFirst().hostAndPort());
+        }
+        return Zones.isName(shield) ? shield : null;
+    }
+
+    /**
+     * Starts the work that is due, without waiting for it. Called every few seconds.
+     *
+     * @param zones the ids of the nodes in service
+     */
+    public void tick(SortedMap<String, List<Integer>> zones, Routes routes) {
+        if (zones.isEmpty()) {
+            return; // Not even this node has announced itself.
+        }
+        Set<String> missing =
+                routes.all().stream()
+                        .map(listed -> listed.route().get(RouteKey.SHIELD))
+                        .filter(shield -> Zones.isName(shield) && !zones.containsKey(shield))
+                        .collect(Collectors.toSet());
+
+        if (!missingZones.containsAll(missing)) {
+            LOG.warn("no node serves in the shield zones {}: each zone asks the origin", missing);
+        }
+        missingZones = missing;
+        if (zones.size() > 1) {
+            start("measure connect times", () -> measure(zones, routes, System.nanoTime()));
+            start("update the shields", () -> choose(zones));
+        }
+    }
+
+    private void start(String name, Task task) {
+        Thread last = tasks.get(name);
+        if (last == null || !last.isAlive()) {
+            tasks.put(name, Thread.ofVirtual().name("shields").start(() -> run(name, task)));
+        }
+    }
+
+    private static void run(String name, Task task) {
+        try {
+            task.run();
+        } catch (IOException e) {
+            LOG.debug("cannot {}, retrying: {}", name, e.getMessage());
+        } catch (InterruptedException _) {
+            LOG.debug("the node is closed");
+        }
+    }
+
+    /** Measures if it is this node's turn, and writes times that the cluster does not have. */
+    void measure(SortedMap<String, List<Integer>> zones, Routes routes, long nowNanos)
+            throws IOException, InterruptedException {
+        for (var zone : zones.entrySet()) {
+            int rank = zone.getValue().indexOf(self);
+            if (rank >= 0 && rank < PROBERS) {
+                report(TIMES + zone.getKey() + "/" + rank, shortestTimes(routes, nowNanos));
+            }
+        }
+    }
+
+    private Map<String, Long> shortestTimes(Routes routes, long nowNanos) {
+        if (rounds.isEmpty() || nowNanos - measuredNanos >= INTERVAL_NANOS) {
+            measuredNanos = nowNanos;
+            rounds.addFirst(new HashMap<>());
+        }
+        if (rounds.size() > KEPT_ROUNDS) {
+            rounds.removeLast();
+        }
+        Map<String, Long> times = new TreeMap<>();
+        for (Routes.Listed listed : routes.all()) {
+            Route route = listed.route();
+            if (route.origins().isEmpty() || !route.get(RouteKey.SHIELD).equals(Zones.AUTO)) {
+                continue;
+            }
+            OriginAddress first = route.origins().getFirst();
+            HostPort address = new HostPort(first.host(), first.port());
+            // Each node has its own origin at such an address, or at a Unix socket.
+            if (!address.isLoopback()) {
+                String name = first.hostAndPort();
+                rounds.getFirst().computeIfAbsent(name, _ -> probe.applyAsLong(address));
+                rounds.forEach(round ->
+                        times.merge(name, round.getOrDefault(name, UNREACHABLE_MICROS), Math::min));
+            }
+        }
+        return times;
+    }
+
+    /** Returns the shortest of some TCP handshakes, which does not include DNS. */
+    public static long connectMicros(HostPort origin) {
+        InetSocketAddress address = new InetSocketAddress(origin.host(), origin.port());
+        long shortest = UNREACHABLE_MICROS;
+        try {
+            for (int i = 0; i < TRIES; i++) {
+                try (Socket socket = new Socket()) {
+                    long start = System.nanoTime();
+                    socket.connect(address, (int) (UNREACHABLE_MICROS / 1000));
+                    shortest = Math.min(shortest, (System.nanoTime() - start) / 1000);
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot connect to {}: {}", origin, e.getMessage());
+        }
+        return shortest;
+    }
+
+    private void report(String key, Map<String, Long> times)
+            throws IOException, InterruptedException {
+        Map<String, Long> stored = parse(store.read(key), TIME, Long::valueOf);
+        boolean isChanged = !stored.keySet().equals(times.keySet());
+        for (var each : times.entrySet()) {
+            long now = each.getValue();
+            long before = stored.getOrDefault(each.getKey(), now);
+            isChanged |= isClearlyShorter(now, before) || isClearlyShorter(before, now);
+        }
+        if (isChanged) {
+            store.write(key, format(times));
+        }
+    }
+
+    /** Uses the choices in the log. The leader first brings them up to date. */
+    void choose(SortedMap<String, List<Integer>> zones) throws IOException, InterruptedException {
+        Content stored = store.read(CHOICES);
+        Map<String, String> current = parse(stored, CHOICE, zone -> zone);
+        if (cluster.status().leader() == self) {
+            Map<String, String> next = nearestZones(zones, current);
+            if (!next.equals(current) && store.replace(CHOICES, stored, format(next))) {
+                current = next;
+            }
+        }
+        current.forEach((origin, zone) -> {
+            if (!zone.equals(chosen.get(origin))) {
+                LOG.info("the shield of {} is the zone \"{}\"", origin, zone);
+            }
+        });
+        chosen = current;
+    }
+
+    private Map<String, String> nearestZones(
+            SortedMap<String, List<Integer>> zones, Map<String, String> current)
+            throws IOException, InterruptedException {
+        Map<String, Map<String, Long>> origins = new HashMap<>();
+        for (var zone : zones.entrySet()) {
+            for (int rank = 0; rank < Math.min(PROBERS, zone.getValue().size()); rank++) {
+                parse(store.read(TIMES + zone.getKey() + "/" + rank), TIME, Long::valueOf)
+                        .forEach((origin, micros) ->
+                                origins.computeIfAbsent(origin, _ -> new TreeMap<>())
+                                        .merge(zone.getKey(), micros, Math::min));
+            }
+        }
+        boolean isComplete = origins.values().stream().allMatch(t -> t.size() == zones.size());
+        waitedTicks = isComplete ? 0 : Math.min(waitedTicks, MAX_WAIT_TICKS) + 1;
+        Map<String, String> next = new TreeMap<>();
+        origins.forEach((origin, times) -> {
+            var best = Collections.min(times.entrySet(), Map.Entry.comparingByValue());
+            String old = current.get(origin);
+            Long oldMicros = old == null ? null : times.get(old);
+            boolean isKnown = times.size() == zones.size() || waitedTicks > MAX_WAIT_TICKS;
+            if (old != null && oldMicros != null && !isClearlyShorter(best.getValue(), oldMicros)) {
+                next.put(origin, old);
+            } else if (best.getValue() < UNREACHABLE_MICROS && (isKnown || old != null)) {
+                next.put(origin, best.getKey());
+            }
+        });
+        return next;
+    }
+
+    /** Returns whether a time is shorter than another by more than 5 ms, and by a fifth. */
+    private static boolean isClearlyShorter(long micros, long than) {
+        return than - micros > Math.max(MARGIN_MICROS, than / MARGIN_PARTS);
+    }
+
+    /** Skips other lines, because an operator can write any value. */
+    private static <V> Map<String, V> parse(
+            Content content, Pattern line, Function<String, V> value) {
+        Map<String, V> entries = new TreeMap<>();
+        if (content instanceof Content.Value(ByteString bytes)) {
+            line.matcher(bytes.text())
+                    .results()
+                    .forEach(each -> entries.put(each.group(1), value.apply(each.group(2))));
+        }
+        return entries;
+    }
+
+    private static ByteString format(Map<String, ?> entries) {
+        return ByteString.utf8(
+                entries.entrySet().stream()
+                        .map(each -> each.getKey() + " " + each.getValue() + "\n")
+                        .collect(Collectors.joining()));
+    }
+
+    /** Ends the work without waiting for it. */
+    @Override
+    public void close() {
+        tasks.values().forEach(Thread::interrupt);
+    }
+}
