@@ -165,7 +165,8 @@ class FillLivesTest {
             if (random.nextBoolean()) {
                 PeerAddress address =
                         new PeerAddress("peer", 443, Set.of(KeyFingerprint.ofBytes(new byte[32])));
-                PeerSet.Peer peer = new PeerSet.Peer(SimulatedUpstreams.PEER, address);
+                PeerSet.Peer peer =
+                        new PeerSet.Peer(SimulatedUpstreams.PEER, address, PeerSet.Place.DEFAULT);
                 core.replacePeers(new PeerSet(1, List.of(peer)));
             }
             handler =

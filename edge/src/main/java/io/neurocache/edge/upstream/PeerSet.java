@@ -68,12 +68,7 @@ public record PeerSet(
      *
      * @param member its id in the cluster
      */
-    public record Peer(int member, PeerAddress address, Place place) {
-        /** Creates a peer in the default place. */
-        public Peer(int member, PeerAddress address) {
-            this(member, address, Place.DEFAULT);
-        }
-    }
+    public record Peer(int member, PeerAddress address, Place place) {}
 
     /** Creates a set of edges that are all in service, in a cluster whose ID is unknown. */
     public PeerSet(int self, List<Peer> edges) {

@@ -60,8 +60,8 @@ class DamagedBodiesIT {
         other = startEdge("other");
         List<PeerSet.Peer> peers =
                 List.of(
-                        new PeerSet.Peer(1, holder.peerAddress()),
-                        new PeerSet.Peer(2, other.peerAddress()));
+                        new PeerSet.Peer(1, holder.peerAddress(), PeerSet.Place.DEFAULT),
+                        new PeerSet.Peer(2, other.peerAddress(), PeerSet.Place.DEFAULT));
         PeerSet ofHolder = new PeerSet(1, peers);
         holder.edge().replacePeers(ofHolder);
         other.edge().replacePeers(new PeerSet(2, peers));

@@ -76,7 +76,8 @@ class EqualRequestsProperties {
                             EdgeRig.SLAB_BYTES,
                             edge -> new FakeCluster(edge::apply),
                             cluster -> catalog.of(member, cluster)));
-            peers.add(new PeerSet.Peer(member, EDGES.getLast().peerAddress()));
+            peers.add(
+                    new PeerSet.Peer(member, EDGES.getLast().peerAddress(), PeerSet.Place.DEFAULT));
         }
         for (int member : List.of(1, 2)) {
             EDGES.get(member - 1).edge().replacePeers(new PeerSet(member, peers));

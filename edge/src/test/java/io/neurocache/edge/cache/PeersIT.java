@@ -76,7 +76,7 @@ class PeersIT {
                             EdgeRig.SLAB_BYTES,
                             edge -> new FakeCluster(edge::apply),
                             cluster -> directory.of(self, cluster)));
-            peers.add(new PeerSet.Peer(member, edge(member).peerAddress()));
+            peers.add(new PeerSet.Peer(member, edge(member).peerAddress(), PeerSet.Place.DEFAULT));
         }
         for (int member = 1; member <= EDGES; member++) {
             edge(member).edge().replacePeers(inCluster(member, peers));

@@ -19,7 +19,11 @@ class PeerSetTest {
         Set<KeyFingerprint> keys = Set.of(KeyFingerprint.ofBytes(new byte[32]));
         List<Peer> edges = new ArrayList<>();
         for (int member : members) {
-            edges.add(new Peer(member, new PeerAddress("127.0.0.1", 8000 + member, keys)));
+            edges.add(
+                    new Peer(
+                            member,
+                            new PeerAddress("127.0.0.1", 8000 + member, keys),
+                            PeerSet.Place.DEFAULT));
         }
         return edges;
     }

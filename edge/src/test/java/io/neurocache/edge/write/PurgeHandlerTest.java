@@ -564,7 +564,8 @@ class PurgeHandlerTest {
             var address =
                     new PeerAddress(
                             "n2.example.com", 8080, Set.of(KeyFingerprint.ofBytes(new byte[32])));
-            List<PeerSet.Peer> drained = List.of(new PeerSet.Peer(2, address));
+            List<PeerSet.Peer> drained =
+                    List.of(new PeerSet.Peer(2, address, PeerSet.Place.DEFAULT));
             rig.edge().replacePeers(new PeerSet(1, List.of(), Set.of(), 0, drained));
             rig.send("POST", "/page", "x");
             List<Purge> soon = rig.cluster().submitted();

@@ -57,7 +57,7 @@ class UploadCopiesIT {
                             cluster -> catalog.of(member, cluster));
             edges.add(rig);
             running.add(rig);
-            peers.add(new Peer(member, rig.peerAddress()));
+            peers.add(new Peer(member, rig.peerAddress(), PeerSet.Place.DEFAULT));
         }
         for (int member = 1; member <= edges.size(); member++) {
             edge(member).edge().replacePeers(new PeerSet(member, peers));
