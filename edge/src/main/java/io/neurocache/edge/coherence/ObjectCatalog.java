@@ -32,16 +32,13 @@ public interface ObjectCatalog {
             Held held, long version, List<Integer> others, Consumer<Cluster.Outcome> callback);
 
     /**
-     * The properties of an object's body.
+     * An object that this edge holds.
      *
-     * @param size in bytes
-     * @param checksum its CRC-32C
+     * @param size of its body in bytes
+     * @param checksum the CRC-32C of its body
      * @param expires when it becomes stale, in seconds since 1970; not negative
      */
-    record Content(long size, int checksum, long expires) {}
-
-    /** An object that this edge holds. */
-    record Held(String key, Content content) {}
+    record Held(String key, long size, int checksum, long expires) {}
 
     /**
      * An object in the catalog.
@@ -50,7 +47,7 @@ public interface ObjectCatalog {
      * @param putIndex the index of the log entry of the client's PUT; 0 if it was fetched
      * @param version that of the upload; 0 if it was fetched
      */
-    record Known(String key, Content content, List<Integer> holders, long putIndex, long version) {
+    record Known(String key, long expires, List<Integer> holders, long putIndex, long version) {
 
         /**
          * Returns whether it is an upload that has holders and has not expired. No origin replaces
@@ -58,7 +55,7 @@ public interface ObjectCatalog {
          */
         public boolean isUpload(long nowMillis) {
             // The expiry is rounded down twice.
-            return putIndex > 0 && !holders.isEmpty() && nowMillis / 1000 <= content.expires() + 1;
+            return putIndex > 0 && !holders.isEmpty() && nowMillis / 1000 <= expires + 1;
         }
     }
 }

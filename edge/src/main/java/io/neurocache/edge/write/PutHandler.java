@@ -3,7 +3,6 @@ package io.neurocache.edge.write;
 import io.netty.buffer.ByteBuf;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Cluster.Outcome;
-import io.neurocache.edge.coherence.ObjectCatalog.Content;
 import io.neurocache.edge.coherence.ObjectCatalog.Held;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
@@ -213,8 +212,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         }
         staged.setAttended(true);
         long expires = Math.max(0, now / 1000 + freshness.ttlSeconds(now));
-        Held held =
-                new Held(key, new Content(writer.written(), (int) checksum.getValue(), expires));
+        Held held = new Held(key, writer.written(), (int) checksum.getValue(), expires);
         copies.copy(result -> {
             switch (result) {
                 case Result.Copied(Peer peer) -> commit(staged, held, peer);

@@ -252,8 +252,8 @@ class StagedPutsTest {
     }
 
     private void commit(long version) {
-        var content = new ObjectCatalog.Content(3, 0, 1000);
-        catalog.supersede(new ObjectCatalog.Held(KEY, content), version, List.of(), _ -> {});
+
+        catalog.supersede(new ObjectCatalog.Held(KEY, 3, 0, 1000), version, List.of(), _ -> {});
     }
 
     private @Nullable String published() throws IOException {

@@ -37,7 +37,7 @@ public final class LocalCatalog implements ObjectCatalog {
             Held held, long version, List<Integer> others, Consumer<Cluster.Outcome> callback) {
         Purge purge = Purges.key(held.key());
         uploads.put(
-                purge, index -> new Known(held.key(), held.content(), List.of(1), index, version));
+                purge, index -> new Known(held.key(), held.expires(), List.of(1), index, version));
         cluster.purge(purge, callback);
     }
 }

@@ -12,8 +12,7 @@ import java.util.function.Consumer;
 
 /** A catalog that the edges of a test share. Each PUT adds an entry. Safe from any thread. */
 public final class SharedCatalog {
-    private record Entry(
-            ObjectCatalog.Content content, Set<Integer> holders, long putIndex, long version) {}
+    private record Entry(long expires, Set<Integer> holders, long putIndex, long version) {}
 
     private final Map<String, Entry> entries = new ConcurrentSkipListMap<>();
     private final List<Cluster> clusters = new ArrayList<>();
@@ -35,7 +34,7 @@ public final class SharedCatalog {
                         found.add(
                                 new Known(
                                         key,
-                                        entry.content(),
+                                        entry.expires(),
                                         holders,
                                         entry.putIndex(),
                                         entry.version()));
@@ -57,7 +56,7 @@ public final class SharedCatalog {
                 Set<Integer> holders = new TreeSet<>(others);
                 holders.add(member);
                 long index = cluster.appliedIndex() + 1;
-                entries.put(held.key(), new Entry(held.content(), holders, index, version));
+                entries.put(held.key(), new Entry(held.expires(), holders, index, version));
                 List<Cluster> all;
                 synchronized (clusters) {
                     all = List.copyOf(clusters);

@@ -3,9 +3,10 @@ package io.neurocache.neurod.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.admin.AdminReply.CachedObject;
 import io.neurocache.cluster.admin.AdminReply.Listing;
+import io.neurocache.cluster.admin.AdminReply.PurgeCount;
+import io.neurocache.cluster.admin.AdminReply.Top;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.ClusterServer;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -31,7 +33,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +85,11 @@ final class CatalogApi {
             @JsonUnwrapped CachedObject object, List<Integer> missingNodes, @Nullable Copy here) {}
 
     /** The copy on this edge, and when it was stored. */
-    private record Copy(boolean fresh, long stored, long bytes) {}
+    private record Copy(boolean fresh, long stored, long bytes) {
+        static Copy of(StoredObject object) {
+            return new Copy(object.isFresh(), object.storedAtMillis(), object.bytes());
+        }
+    }
 
     /**
      * The objects that a request names: by "key", by "prefix", or else all.
@@ -135,13 +143,15 @@ final class CatalogApi {
                                         * (isByBytes ? entry.object().size() : 1)
                                 : -1;
         new TopEntries(cluster, query.count("limit", DEFAULT_TOP, MAX_TOP), rank)
-                .find((best, isComplete) ->
-                        Responses.json(
-                                exchange,
-                                200,
-                                new AdminReply.Top(
-                                        best.stream().map(CatalogApi::shown).toList(),
-                                        isComplete)));
+                .find((best, isComplete) -> json(exchange, new Top(shown(best), isComplete)));
+    }
+
+    private static void json(Exchange exchange, Object body) {
+        Responses.json(exchange, 200, body);
+    }
+
+    private static List<CachedObject> shown(List<CacheEntry> entries) {
+        return entries.stream().map(CatalogApi::shown).toList();
     }
 
     private static CachedObject shown(CacheEntry entry) {
@@ -156,11 +166,7 @@ final class CatalogApi {
 
     /** Lists objects with their full keys, which may contain secrets. */
     void list(Exchange exchange, Query query) throws RequestException {
-        search(
-                exchange,
-                query,
-                select(query),
-                listing -> Responses.json(exchange, 200, withRequests(listing)));
+        search(exchange, query, select(query), found -> json(exchange, withRequests(found)));
     }
 
     /** Adds the hits that the catalog has counted. */
@@ -186,79 +192,52 @@ final class CatalogApi {
 
     void object(Exchange exchange, Query query) throws RequestException {
         Selection selection = select(new Query(Map.of("key", query.text("key"))));
-        search(
+        search(exchange, query, selection, found -> object(exchange, selection.names, found));
+    }
+
+    private void object(Exchange exchange, List<String> keys, Listing listing)
+            throws IOException, InterruptedException {
+        List<Integer> missing = listing.missingNodes();
+        if (listing.objects().isEmpty()) {
+            String text =
+                    missing.isEmpty()
+                            ? "This object is not cached on any edge."
+                            : "It was not found, but the nodes " + missing + " did not reply.";
+            Responses.text(exchange, missing.isEmpty() ? 404 : 504, text);
+            return;
+        }
+        Comparator<CachedObject> likely = Comparator.comparingInt(each -> keys.indexOf(each.key()));
+        CachedObject best = Collections.min(withRequests(listing).objects(), likely);
+        Copy here =
+                inspect(() -> lookUp(List.of(best.key()))).stream()
+                        .map(Copy::of)
+                        .findAny()
+                        .orElse(null);
+        json(
                 exchange,
-                query,
-                selection,
-                listing -> {
-                    CachedObject best =
-                            withRequests(listing).objects().stream()
-                                    .min(
-                                            Comparator.comparingInt(
-                                                    each -> selection.names.indexOf(each.key())))
-                                    .orElse(null);
-                    List<Integer> missing = listing.missingNodes();
-                    if (best != null) {
-                        StoredObject here =
-                                inspect(() -> lookUp(List.of(best.key()))).stream()
-                                        .findAny()
-                                        .orElse(null);
-                        Copy copy =
-                                here == null
-                                        ? null
-                                        : new Copy(
-                                                here.isFresh(),
-                                                here.storedAtMillis(),
-                                                here.bytes());
-                        CachedObject shown = with(best, UrlText.of(best.key()), best.requests());
-                        Responses.json(exchange, 200, new Found(shown, missing, copy));
-                    } else if (missing.isEmpty()) {
-                        Responses.text(exchange, 404, "This object is not cached on any edge.");
-                    } else {
-                        Responses.text(
-                                exchange,
-                                504,
-                                "This object was not found, but the nodes "
-                                        + missing
-                                        + " did not reply.");
-                    }
-                });
+                new Found(with(best, UrlText.of(best.key()), best.requests()), missing, here));
     }
 
     /** Counts what a purge would remove. The purge itself is DELETE or POST /purge. */
     void count(Exchange exchange, Query query) throws RequestException {
-        if (Stream.of(
-                                !query.text("key").isEmpty(),
-                                !query.text("prefix").isEmpty(),
-                                query.text("all").equals("true"))
-                        .filter(each -> each)
-                        .count()
-                != 1) {
+        long names = Stream.of("key", "prefix").filter(name -> !query.text(name).isEmpty()).count();
+        if (names != (query.text("all").equals("true") ? 0 : 1)) {
             throw new RequestException(
                     "Specify \"key\", \"prefix\" or \"all=true\". Tags cannot be counted.");
         }
-        search(
-                exchange,
-                query,
-                select(query),
-                listing -> {
-                    List<CachedObject> objects = listing.objects();
-                    Responses.json(
-                            exchange,
-                            200,
-                            new AdminReply.PurgeCount(
-                                    objects.size(),
-                                    objects.stream()
-                                            .mapToLong(each -> each.size() * each.edges().size())
-                                            .sum(),
-                                    objects.stream()
-                                            .flatMap(each -> each.edges().stream())
-                                            .distinct()
-                                            .sorted()
-                                            .toList(),
-                                    !listing.more() && listing.missingNodes().isEmpty(),
-                                    listing.missingNodes()));
-                });
+        search(exchange, query, select(query), found -> json(exchange, count(found)));
+    }
+
+    private static PurgeCount count(Listing listing) {
+        long bytes = 0;
+        SortedSet<Integer> edges = new TreeSet<>();
+        for (CachedObject object : listing.objects()) {
+            bytes += object.size() * object.edges().size();
+            edges.addAll(object.edges());
+        }
+        List<Integer> missing = listing.missingNodes();
+        boolean isAll = !listing.more() && missing.isEmpty();
+        return new PurgeCount(listing.objects().size(), bytes, List.copyOf(edges), isAll, missing);
     }
 
     /** Finds the copies of a cache key. */
@@ -268,7 +247,7 @@ final class CatalogApi {
     }
 
     private static Selection exactly(String key) {
-        return new Selection(true, List.of(key), "exact=" + encode(key));
+        return new Selection(true, List.of(key), "exact_key=" + encode(key));
     }
 
     private void search(Exchange exchange, Query query, Selection selection, Receiver receiver)
@@ -278,83 +257,69 @@ final class CatalogApi {
         Duration timeout =
                 Duration.ofMillis(
                         query.count("timeout", DEFAULT_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS));
-        (selection.isKey ? lookups : scans)
-                .start(
-                        exchange,
-                        () -> receiver.accept(search.run(nodes(selection, after), timeout)));
+        BlockingRequests requests = selection.isKey ? lookups : scans;
+        requests.start(
+                exchange, () -> receiver.accept(search.run(nodes(selection, after), timeout)));
     }
 
     private SortedMap<Integer, ObjectSearch.Source> nodes(Selection selection, String after)
             throws IOException, InterruptedException {
-        String path =
-                "/admin/stored?"
-                        + selection.parameter
-                        + "&after="
-                        + encode(after.substring(0, Math.min(after.length(), MAX_BOUND_CHARS)));
+        // Bounds may contain secrets. With "key" in their names, access logs hide them.
+        String start = encode(after.substring(0, Math.min(after.length(), MAX_BOUND_CHARS)));
+        String path = "/admin/stored?" + selection.parameter + "&after_key=" + start;
         SortedMap<Integer, ObjectSearch.Source> nodes = new TreeMap<>();
         List<Reply.Member> members = await(cluster::readMembers);
         for (Reply.Member member : members) {
-            nodes.put(
-                    member.id(),
-                    (from, before) -> {
-                        String bound = before.length() > MAX_BOUND_CHARS ? "" : encode(before);
-                        return relay.get(
-                                member, path + "&from=" + from + "&before=" + bound, Page.class);
-                    });
+            nodes.put(member.id(), (from, before) -> pageOf(member, path, from, before));
         }
-        nodes.put(
-                cluster.status().node(),
-                (from, before) ->
-                        page(selection, from, key -> ObjectSearch.isBetween(after, key, before)));
+        nodes.put(cluster.status().node(), (from, before) -> page(selection, after, from, before));
         return nodes;
+    }
+
+    private Page pageOf(Reply.Member member, String path, int from, String before)
+            throws IOException, InterruptedException {
+        String bound = before.length() > MAX_BOUND_CHARS ? "" : encode(before);
+        return relay.get(member, path + "&from=" + from + "&before_key=" + bound, Page.class);
     }
 
     /** Sends a page of this node's objects to the search of another one. */
     void stored(Exchange exchange, Query query) throws RequestException {
-        Selection selection =
-                query.text("exact").isEmpty() ? select(query) : exactly(query.text("exact"));
+        String exact = query.text("exact_key");
+        Selection selection = exact.isEmpty() ? select(query) : exactly(exact);
         int from = query.count("from", 1, Integer.MAX_VALUE);
-        Predicate<String> range =
-                key -> ObjectSearch.isBetween(query.text("after"), key, query.text("before"));
-        pages.start(exchange, () -> Responses.json(exchange, 200, page(selection, from, range)));
+        String after = query.text("after_key");
+        String before = query.text("before_key");
+        pages.start(exchange, () -> json(exchange, page(selection, after, from, before)));
     }
 
-    private Page page(Selection selection, int from, Predicate<String> range)
+    private Page page(Selection selection, String after, int from, String before)
             throws IOException, InterruptedException {
-        List<StoredObject> found = new ArrayList<>();
-        int next = selection.isKey ? 0 : from;
         if (selection.isKey) {
-            found.addAll(inspect(() -> lookUp(selection.names)));
+            return new Page(
+                    inspect(() -> lookUp(selection.names)).stream().map(this::copy).toList(), 0);
         }
+        Predicate<String> wanted =
+                key -> selection.covers(key) && ObjectSearch.isBetween(after, key, before);
+        List<CachedObject> found = new ArrayList<>();
         long endNanos = System.nanoTime() + PAGE_TIME.toNanos();
-        int[] chars = {0};
-        while (next != 0 && chars[0] < PAGE_CHARS && System.nanoTime() - endNanos < 0) {
+        int next = from;
+        for (int chars = 0; next != 0 && chars < PAGE_CHARS && System.nanoTime() - endNanos < 0; ) {
             int position = next;
-            next =
-                    inspect(() ->
-                            edge.inspector()
-                                    .visit(
-                                            position,
-                                            STEP,
-                                            range.and(selection::covers),
-                                            object -> {
-                                                found.add(object);
-                                                chars[0] += OBJECT_CHARS + object.key().length();
-                                            }));
+            List<StoredObject> some = new ArrayList<>();
+            next = inspect(() -> edge.inspector().visit(position, STEP, wanted, some::add));
+            for (StoredObject object : some) {
+                found.add(copy(object));
+                chars += OBJECT_CHARS + object.key().length();
+            }
         }
+        return new Page(found, next);
+    }
+
+    private CachedObject copy(StoredObject object) {
+        String hash = HexFormat.of().toHexDigits(object.checksum());
         List<Integer> self = List.of(cluster.status().node());
-        return new Page(
-                found.stream()
-                        .map(each ->
-                                new CachedObject(
-                                        each.key(),
-                                        each.bytes(),
-                                        HexFormat.of().toHexDigits(each.checksum()),
-                                        each.expiresMillis(),
-                                        0,
-                                        self))
-                        .toList(),
-                next);
+        return new CachedObject(
+                object.key(), object.bytes(), hash, object.expiresMillis(), 0, self);
     }
 
     private List<StoredObject> lookUp(List<String> keys) {

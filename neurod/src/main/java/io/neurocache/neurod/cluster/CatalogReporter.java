@@ -8,7 +8,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.coherence.Cluster;
-import io.neurocache.edge.coherence.ObjectCatalog.Content;
+import io.neurocache.edge.coherence.ObjectCatalog.Held;
 import io.neurocache.edge.environment.Worker;
 import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.insight.CacheInspector.StoredObject;
@@ -172,12 +172,12 @@ public final class CatalogReporter {
     }
 
     private void review(List<CacheEntry> page) {
-        // An entry loses its last edge without a report if that leaves, or everything is purged.
-        boolean isLeader = raft.status().leader() == member;
+
         for (CacheEntry entry : page) {
             String key = entry.key().text();
             if (!entry.isHeldBy(member)) {
-                if (isLeader && entry.edges().isEmpty()) {
+                // No edge reports its own departure, or a purge of everything.
+                if (entry.edges().isEmpty() && raft.status().leader() == member) {
                     markDue(key, UNLIST);
                 }
             } else if (isStored(entry)) {
@@ -227,10 +227,9 @@ public final class CatalogReporter {
             }
             StoredObject stored = cache.find(key);
             if (stored != null && (count != UNLIST || stored.isUpload())) {
-                var content =
-                        new Content(
-                                stored.bytes(), stored.checksum(), stored.expiresMillis() / 1000);
-                placed.add(RaftCatalog.placed(key, content, Math.max(0, count)));
+                long expires = stored.expiresMillis() / 1000;
+                Held held = new Held(key, stored.bytes(), stored.checksum(), expires);
+                placed.add(RaftCatalog.placed(held, Math.max(0, count)));
             } else {
                 removed.add(ByteString.utf8(key));
             }

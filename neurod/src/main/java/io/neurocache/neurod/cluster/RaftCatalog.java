@@ -2,7 +2,6 @@ package io.neurocache.neurod.cluster;
 
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.CacheObject;
-import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.PlacedObject;
 import io.neurocache.cluster.server.ClusterAccess;
@@ -27,30 +26,24 @@ public final class RaftCatalog implements ObjectCatalog {
     @Override
     public void locate(List<String> keys, Consumer<List<Known>> callback) {
         List<ByteString> names = keys.stream().map(ByteString::utf8).toList();
-        cluster.findCacheEntries(names, found -> callback.accept(known(found)));
-    }
-
-    private List<Known> known(List<CacheEntry> entries) {
-        return entries.stream().map(this::known).toList();
+        cluster.findCacheEntries(
+                names, found -> callback.accept(found.stream().map(this::known).toList()));
     }
 
     private Known known(CacheEntry entry) {
-        CacheObject object = entry.object();
-
-        Content content =
-                new Content(object.size(), object.hash().buffer().getInt(), object.expires());
-
         return new Known(
-                entry.key().text(), content, entry.edges(), entry.putIndex(), entry.version());
+                entry.key().text(),
+                entry.object().expires(),
+                entry.edges(),
+                entry.putIndex(),
+                entry.version());
     }
 
     /** Converts a stored object to its Raft representation. */
-    static PlacedObject placed(String key, Content content, int hits) {
-        byte[] hash =
-                ByteBuffer.allocate(CacheObject.HASH_BYTES).putInt(content.checksum()).array();
-        CacheObject object =
-                new CacheObject(content.size(), ByteString.wrap(hash), content.expires());
-        return new PlacedObject(ByteString.utf8(key), object, hits);
+    static PlacedObject placed(Held held, int hits) {
+        byte[] hash = ByteBuffer.allocate(CacheObject.HASH_BYTES).putInt(held.checksum()).array();
+        CacheObject object = new CacheObject(held.size(), ByteString.wrap(hash), held.expires());
+        return new PlacedObject(ByteString.utf8(held.key()), object, hits);
     }
 
     @Override
@@ -59,7 +52,7 @@ public final class RaftCatalog implements ObjectCatalog {
         List<Long> members = others.stream().map(Long::valueOf).toList();
         PlacedObject placed;
         try {
-            placed = placed(held.key(), held.content(), 0);
+            placed = placed(held, 0);
         } catch (IllegalArgumentException e) {
             callback.accept(new Outcome.Unknown(Reason.REJECTED, String.valueOf(e.getMessage())));
             return;

@@ -13,7 +13,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.cluster.state.SmallMachines;
-import io.neurocache.edge.coherence.ObjectCatalog.Content;
+import io.neurocache.edge.coherence.ObjectCatalog.Held;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
@@ -150,8 +150,7 @@ class CatalogReporterTest {
     }
 
     private void supersede(String key, long version) {
-        var placed =
-                RaftCatalog.placed(key, new Content(4, checksum("mine"), Integer.MAX_VALUE), 0);
+        var placed = RaftCatalog.placed(new Held(key, 4, checksum("mine"), Integer.MAX_VALUE), 0);
         commit(new EdgeRequest.Supersede(1, 1, placed, version, List.of()));
     }
 
@@ -204,7 +203,7 @@ class CatalogReporterTest {
 
     @Test
     void theLeaderRemovesEntriesThatHaveLostAllEdges() {
-        var placed = RaftCatalog.placed("a", new Content(4, 0, 0), 1);
+        var placed = RaftCatalog.placed(new Held("a", 4, 0, 0), 1);
         commit(new EdgeRequest.Place(1, 2, 0, List.of(placed), List.of()));
         edge.pass(REVIEW);
         assertEquals(1, entries());

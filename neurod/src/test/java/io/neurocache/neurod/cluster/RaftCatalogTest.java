@@ -13,8 +13,6 @@ import org.junit.jupiter.api.Test;
 
 class RaftCatalogTest {
     private static final byte[] HASH = {0, 0, 1, 2};
-    private static final ObjectCatalog.Content CONTENT =
-            new ObjectCatalog.Content(5, 0x102, 1_900_000_000);
 
     private final RaftCatalog catalog = new RaftCatalog(new Server(), 2);
 
@@ -47,8 +45,10 @@ class RaftCatalogTest {
     void convertsCatalogEntries() {
         String key = "host/\u00e9";
         assertEquals(
-                List.of(List.of(new ObjectCatalog.Known(key, CONTENT, List.of(1, 3), 6, 81))),
+                List.of(List.of(new ObjectCatalog.Known(key, 1_900_000_000, List.of(1, 3), 6, 81))),
                 results(callback -> catalog.locate(List.of(key), callback)));
-        assertEquals(ByteString.wrap(HASH), RaftCatalog.placed(key, CONTENT, 0).object().hash());
+        assertEquals(
+                ByteString.wrap(HASH),
+                RaftCatalog.placed(new ObjectCatalog.Held(key, 5, 0x102, 0), 0).object().hash());
     }
 }

@@ -55,19 +55,6 @@ final class CatalogCells {
         return ByteString.wrap(key.put(digest(cacheKey)).array());
     }
 
-    static boolean startsWith(ByteString key, ByteString prefix) {
-        int length = prefix.length();
-        int from = key.offset();
-        return key.length() >= length
-                && Arrays.equals(
-                        key.backing(),
-                        from,
-                        from + length,
-                        prefix.backing(),
-                        prefix.offset(),
-                        prefix.offset() + length);
-    }
-
     private static boolean fits(ByteString cacheKey) {
         // A key of the maximum size could be mistaken for a shortened one.
         return 1 + cacheKey.length() < MAX_BYTES;

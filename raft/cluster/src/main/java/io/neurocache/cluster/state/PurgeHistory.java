@@ -114,7 +114,7 @@ public final class PurgeHistory {
 
     /** Returns whether a cell of the table is a purge. These come before all others. */
     static boolean isPurge(KvEntry cell) {
-        return CatalogCells.startsWith(cell.key(), PREFIX);
+        return cell.key().backing()[cell.key().offset()] == 0;
     }
 
     private static ByteString key(long index) {

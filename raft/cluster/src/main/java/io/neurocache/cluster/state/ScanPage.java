@@ -16,44 +16,34 @@ final class ScanPage {
 
     private static final int ITEM_OVERHEAD_BYTES = 32;
 
-    private final int limit;
+    private final KvRequest.Scan scan;
     private final List<Reply.Item> items = new ArrayList<>();
     private long bytes;
     private boolean hasMore;
 
-    private ScanPage(int limit) {
-        this.limit = limit;
+    private ScanPage(KvRequest.Scan scan) {
+        this.scan = scan;
     }
 
     /** Reads a page of keys. */
     static Reply.Scanned ofKeys(KvTable table, KvRequest.Scan scan) {
-        ScanPage page = new ScanPage(scan.limit());
+        ScanPage page = new ScanPage(scan);
         // Purges and catalog cells are in the same table, before the first key.
         boolean isAll = scan.prefix().length() == 0 && scan.after().length() == 0;
-        table.scan(
-                scan.prefix(),
-                isAll ? CatalogCells.END : scan.after(),
-                entry -> {
-                    Content value =
-                            scan.keysOnly()
-                                    ? new Content.Absent()
-                                    : new Content.Value(entry.value());
-                    int valueBytes = scan.keysOnly() ? 0 : entry.value().length();
-                    return page.offer(
-                            new Reply.Item(entry.key(), value),
-                            entry.key().length() + valueBytes + ITEM_OVERHEAD_BYTES);
-                });
+        table.scan(scan.prefix(), isAll ? CatalogCells.END : scan.after(), page::offer);
         return new Reply.Scanned(page.items, page.hasMore);
     }
 
     /** Adds an item; returns false if the page is full. The first item may have any size. */
-    private boolean offer(Reply.Item item, int itemBytes) {
-        bytes += itemBytes;
-        if (items.size() == limit || (!items.isEmpty() && bytes > MAX_BYTES)) {
-            hasMore = true;
-            return false;
+    private boolean offer(KvEntry entry) {
+        int valueBytes = scan.keysOnly() ? 0 : entry.value().length();
+        bytes += entry.key().length() + valueBytes + ITEM_OVERHEAD_BYTES;
+        hasMore = items.size() == scan.limit() || (!items.isEmpty() && bytes > MAX_BYTES);
+        if (!hasMore) {
+            Content value =
+                    scan.keysOnly() ? new Content.Absent() : new Content.Value(entry.value());
+            items.add(new Reply.Item(entry.key(), value));
         }
-        items.add(item);
-        return true;
+        return !hasMore;
     }
 }
