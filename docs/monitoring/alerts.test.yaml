@@ -60,6 +60,18 @@ tests:
           - exp_labels: { severity: page, job: neurocache, instance: n2 }
             exp_annotations: { summary: "n2 has no lease: it may serve purged pages, and serves no uploads." }
 
+  - name: a disk of the cache fails
+    interval: 1m
+    input_series:
+      - series: 'neurocache_problems{job="neurocache", instance="n1", severity="error", kind="disk-failed"}'
+        values: 1x10
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: NeuroCacheProblem
+        exp_alerts:
+          - exp_labels: { severity: page, job: neurocache, instance: n1, kind: disk-failed }
+            exp_annotations: { summary: "n1 reports the problem disk-failed." }
+
   - name: a disk fills up
     interval: 1m
     input_series:

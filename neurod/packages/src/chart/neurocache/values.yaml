@@ -25,6 +25,9 @@ slabSize: 1g
 storage:
   size: 4Gi
   className: ""
+# Volumes for the cache, instead of slabSize: [{ size: 2Ti, slabSize: 1900g, className: fast }]. Kubernetes changes this
+# list only after "kubectl delete statefulset --cascade=orphan".
+disks: []
 
 # The heap and the buffers follow the memory limit. The rest of it holds the most used parts of the cache.
 resources:

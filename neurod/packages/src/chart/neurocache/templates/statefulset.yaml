@@ -61,7 +61,11 @@ spec:
             {{- if or .Values.sites .Values.config }}
             - { name: NEURO_ORIGINS, value: /etc/neurocache/config/origins.yaml }
             {{- end }}
+            {{- if .Values.disks }}
+            - { name: NEURO_SLAB, value: "{{ range $i, $disk := .Values.disks }}{{ if $i }},{{ end }}/mnt/disk-{{ $i }}:{{ $disk.slabSize }}{{ end }}" }
+            {{- else }}
             - { name: NEURO_SLAB_SIZE, value: {{ .Values.slabSize }} }
+            {{- end }}
             {{- if and .Values.zoneLabel (not (hasKey .Values.env "NEURO_ZONE")) }}
             - { name: NEURO_ZONE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['{{ .Values.zoneLabel }}']" } } }
             {{- end }}
@@ -94,6 +98,9 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /var/lib/neurocache }
+            {{- range $i, $_ := .Values.disks }}
+            - { name: disk-{{ $i }}, mountPath: /mnt/disk-{{ $i }} }
+            {{- end }}
             - { name: config, mountPath: /etc/neurocache/config }
             - { name: secret, mountPath: /etc/neurocache/secret }
             # Native libraries are unpacked here.
@@ -115,3 +122,15 @@ spec:
         {{- end }}
         resources:
           requests: { storage: {{ .Values.storage.size }} }
+    {{- range $i, $disk := .Values.disks }}
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: { name: disk-{{ $i }} }
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with $disk.className }}
+        storageClassName: {{ . }}
+        {{- end }}
+        resources:
+          requests: { storage: {{ $disk.size }} }
+    {{- end }}

@@ -48,6 +48,7 @@ import io.neurocache.slab.SlabStats;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -140,7 +141,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         counters,
                         limits.getInt(Limit.MAX_VARIANTS),
                         environment);
-        keyRules = new KeyRuleFile(Path.of(storage.slab().file() + ".keys"));
+        keyRules = new KeyRuleFile(Path.of(storage.slab().home() + ".keys"));
         SyntheticResponses responses = new SyntheticResponses(clock);
         upstreams = new UpstreamSelector(context, outside.origins(), outside.peers());
         store.limitCopies(upstreams::isOwnedByPeer);
@@ -183,8 +184,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     }
 
     @Override
-    public long attach(long owner, long appliedIndex, long lastIndex) {
-        return objects.attach(owner, appliedIndex, lastIndex);
+    public long attach(long owner, long appliedIndex, long lastIndex, long droppedIndex) {
+        return objects.attach(owner, appliedIndex, lastIndex, droppedIndex);
     }
 
     @Override
@@ -314,6 +315,16 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** Returns how full the slab is. */
     public SlabStats storage() {
         return store.slab().stats();
+    }
+
+    /** Starts to look for failed disks, without waiting for them. Call it every few seconds. */
+    public void checkDisks() {
+        store.checkDisks();
+    }
+
+    /** Returns the files of the slab that are not used, with the reason. */
+    public Map<Path, String> diskFailures() {
+        return store.slab().failures();
     }
 
     /** Returns the access control for writes and operations. */

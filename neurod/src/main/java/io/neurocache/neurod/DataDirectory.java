@@ -123,7 +123,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     public Path slabFile() {
-        return slab().resolve("slab.dat");
+        return Settings.slabFile(path);
     }
 
     /** Returns the directory of the Raft log, snapshots and persistent state. */

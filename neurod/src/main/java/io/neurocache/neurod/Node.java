@@ -248,7 +248,7 @@ final class Node implements AutoCloseable {
     private Edge openEdge(
             EdgeConfig config, DataDirectory data, RaftCatalog catalog, EdgeObservers observers)
             throws StartException {
-        SlabConfig slab = SlabConfig.of(data.slabFile(), settings.slabBytes());
+        SlabConfig slab = SlabConfig.of(data.slabFile(), settings.disks());
         String authorities = System.getenv().getOrDefault("SSL_CERT_FILE", ""); // as OpenSSL
         OriginOptions origins =
                 OriginOptions.defaults()

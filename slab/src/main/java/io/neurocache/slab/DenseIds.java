@@ -15,6 +15,9 @@ public final class DenseIds {
     /** Ids of the smallest page: 64 KiB of descriptors of 128 bytes. */
     private static final int MIN_BLOCK_SHIFT = 9;
 
+    /** Ids of the largest page. */
+    private static final int MAX_BLOCK_SHIFT = 15;
+
     private static final int MAX_BLOCKS = 1 << 16;
     private static final int DESCRIPTOR_BYTES = 128;
 
@@ -37,7 +40,11 @@ public final class DenseIds {
 
     public DenseIds(long slabBytes) {
         long ids = Math.max(1, slabBytes / DESCRIPTOR_BYTES / MAX_BLOCKS);
-        shift = Math.max(MIN_BLOCK_SHIFT, Long.SIZE - 1 - Long.numberOfLeadingZeros(ids));
+        shift =
+                Math.clamp(
+                        Long.SIZE - 1 - Long.numberOfLeadingZeros(ids),
+                        MIN_BLOCK_SHIFT,
+                        MAX_BLOCK_SHIFT);
     }
 
     /** Assigns a number to an unused slab id, from 1. */

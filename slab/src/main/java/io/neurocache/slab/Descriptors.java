@@ -9,7 +9,7 @@ import io.neurocache.base.InvariantViolation;
  * <pre>
  * line 1, persistent                            line 2, of this run
  *   0 sequence                                   64 state {generation 24, kind 8, references 32}
- *   8 key hash, 128 bit                         72 retired: chain of slots that commit released
+ *   8 key hash 96 | placement 32                72 retired: chain of slots that commit released
  *  24 body length 40 | meta length 24            80 heir: handle of the object that owns the body
  *  32 stored-at millis 48 | key length 16        88 last access, s (survives) | verified at, s
  *  40 kept 1 | head slot / 16, 39 | extents 24     96 two words of the eviction policy
@@ -21,8 +21,8 @@ import io.neurocache.base.InvariantViolation;
  * valid exactly while the word matches the line. The word is a keyed hash, so a body that looks
  * like a descriptor cannot forge it.
  *
- * <p>A <em>handle</em> is {generation, id}. Every change of the reference count compares the
- * generation, so using a handle after its release raises {@link InvariantViolation}. Kinds:
+ * <p>A <em>handle</em> is {volume, generation, id}. Every change of the reference count compares
+ * the generation, so using a handle after its release raises {@link InvariantViolation}. Kinds:
  *
  * <pre>
  *   FREE -> WRITING    allocate           references = 1, the writer's
@@ -69,9 +69,15 @@ final class Descriptors {
     private final Geometry geometry;
     private final PageAllocator pages;
     private final SipHash commitHash;
+    private final long volumeBits;
 
     Descriptors(
-            MappedMemory mappedMemory, Geometry geometry, PageAllocator pages, SipHash commitHash) {
+            MappedMemory mappedMemory,
+            Geometry geometry,
+            PageAllocator pages,
+            SipHash commitHash,
+            int volume) {
+        this.volumeBits = (long) volume << Slab.VOLUME_SHIFT;
         this.mappedMemory = mappedMemory;
         this.geometry = geometry;
         this.pages = pages;
@@ -86,8 +92,8 @@ final class Descriptors {
         return handle >>> 32 & GENERATION_MASK;
     }
 
-    private static long handle(long state, int id) {
-        return state >>> GENERATION_SHIFT << 32 | id;
+    private long handle(long state, int id) {
+        return volumeBits | state >>> GENERATION_SHIFT << 32 | id;
     }
 
     static long offset(int id) {
@@ -110,14 +116,10 @@ final class Descriptors {
     }
 
     /**
-     * Allocates a descriptor that only the caller references. {@code generation} can be any
-     * counter.
+     * Makes an allocated slot a descriptor that only the caller references. {@code generation} can
+     * be any counter.
      */
-    long allocate(long generation) {
-        long offset = pages.allocate(SizeClasses.DESCRIPTOR);
-        if (offset == PageAllocator.NONE) {
-            return Slab.NONE;
-        }
+    long open(long offset, long generation) {
         int id = (int) (offset / BYTES);
         mappedMemory.putLong(offset + HEAD, 0);
         mappedMemory.putLong(offset + RETIRED, 0);

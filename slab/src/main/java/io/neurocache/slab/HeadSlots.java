@@ -1,7 +1,8 @@
 package io.neurocache.slab;
 
 import io.neurocache.base.Check;
-import io.neurocache.base.Crc32c;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
 
 /**
  * The head slots of objects. A head slot has the key, the meta bytes and the extent table, or a
@@ -24,6 +25,7 @@ final class HeadSlots {
 
     private static final int HEADER = SizeClasses.SLOT_HEADER_BYTES;
     private static final long CHAINED = 1L << 63;
+    private static final int CRC_COPY_BYTES = 4096;
     private static final int LENGTH_BITS = 24;
     private static final int LENGTH_MASK = (1 << LENGTH_BITS) - 1;
 
@@ -165,8 +167,49 @@ final class HeadSlots {
         return crc(runOffset(descriptor, i), runLength(descriptor, i)) == runCrc(descriptor, i);
     }
 
+    /** Works on copies: the JVM survives a SIGBUS while it copies, but not in its CRC routine. */
     int crc(long offset, int length) {
-        return Crc32c.of(mappedMemory.buffer(offset, length));
+        CRC32C crc = new CRC32C();
+        ByteBuffer bytes = mappedMemory.buffer(offset, length);
+        byte[] copy = new byte[Math.min(length, CRC_COPY_BYTES)];
+        while (bytes.hasRemaining()) {
+            int count = Math.min(copy.length, bytes.remaining());
+            bytes.get(copy, 0, count);
+            crc.update(copy, 0, count);
+        }
+        return (int) crc.getValue();
+    }
+
+    /** A test of a range of the file. */
+    interface RangeTest {
+        boolean test(long offset, long length);
+    }
+
+    /**
+     * Returns whether the head passes a test, and then the body, unless that is longer than a
+     * limit. It needs no reference: if line 1 is corrupt or changes, the ranges are only wrong or
+     * missing.
+     */
+    boolean allRanges(long descriptor, long maxBodyBytes, RangeTest test) {
+        long head = descriptors.head(descriptor);
+        int extents = descriptors.extents(descriptor);
+        long body = descriptors.bodyLength(descriptor);
+        boolean hasBody = body <= maxBodyBytes;
+        long length =
+                HEADER
+                        + (long) tableBytes(extents)
+                        + descriptors.keyLength(descriptor)
+                        + descriptors.metaLength(descriptor)
+                        + (hasBody && extents == 0 ? body : 0);
+        if (length > classes.slotBytes(classes.wholePage())
+                || !mappedMemory.contains(head, length)) {
+            return true;
+        }
+        boolean passes = test.test(head, length);
+        for (int i = 0; passes && hasBody && i < extents; i++) {
+            passes = test.test(tableOffset(head, i), tableLength(head, i));
+        }
+        return passes;
     }
 
     // Slot headers.

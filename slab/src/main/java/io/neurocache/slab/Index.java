@@ -3,10 +3,11 @@ package io.neurocache.slab;
 import io.neurocache.base.Check;
 import io.neurocache.base.InvariantViolation;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 
 /**
- * The hash table from keys to descriptors, in the mapped file. A 64-byte bucket has 7 entries {tag
+ * The hash table from keys to descriptors, in anonymous memory. A 64-byte bucket has 7 entries {tag
  * 32, id 32} and a control word.
  *
  * <p>The entry of a key is in its home bucket or, if that was full, in one of the next {@value
@@ -30,7 +31,7 @@ final class Index {
     private static final int LOAD_DENOMINATOR = 5;
     private static final int MAX_REREADS = 64;
 
-    private final MappedMemory mappedMemory;
+    private final MappedMemory tables;
     private final Geometry geometry;
     private final Descriptors descriptors;
     private final HeadSlots headSlots;
@@ -40,13 +41,13 @@ final class Index {
 
     /** {@code release} drops a reference that a lookup took on an object with a different key. */
     Index(
-            MappedMemory mappedMemory,
+            MappedMemory tables,
             Geometry geometry,
             Descriptors descriptors,
             HeadSlots headSlots,
             LongConsumer release) {
         this.release = release;
-        this.mappedMemory = mappedMemory;
+        this.tables = tables;
         this.geometry = geometry;
         this.descriptors = descriptors;
         this.headSlots = headSlots;
@@ -64,20 +65,30 @@ final class Index {
 
     /** Finds and retains the object of a key; returns {@link Slab#NONE} if it is absent. */
     long acquire(byte[] key, long hashLow) {
+        return acquire(key, hashLow, _ -> true);
+    }
+
+    /**
+     * Does the same, but returns {@link Slab#COLD} before it touches an object that is not loaded.
+     */
+    long acquire(byte[] key, long hashLow, IntPredicate isLoaded) {
         int tag = tag(hashLow);
         long bucket = home(hashLow);
         for (int probe = 0; probe < MAX_PROBES; probe++) {
             long address = address(bucket);
             for (int i = 0; i < Geometry.BUCKET_ENTRIES; i++) {
-                long entry = mappedMemory.getLongAcquire(address + 8L * i);
+                long entry = tables.getLongAcquire(address + 8L * i);
                 if ((int) (entry >>> 32) == tag && entry != 0) {
-                    long handle = tryMatch(address + 8L * i, entry, key, hashLow);
+                    long handle =
+                            isLoaded.test((int) entry)
+                                    ? tryMatch(address + 8L * i, entry, key, hashLow)
+                                    : Slab.COLD;
                     if (handle != Slab.NONE) {
                         return handle;
                     }
                 }
             }
-            if (mappedMemory.getLongAcquire(address + CONTROL) == 0) {
+            if (tables.getLongAcquire(address + CONTROL) == 0) {
                 return Slab.NONE;
             }
             bucket = after(bucket);
@@ -92,7 +103,7 @@ final class Index {
             if (handle != Slab.NONE && matches(handle, key, hashLow)) {
                 return handle;
             }
-            long now = mappedMemory.getLongAcquire(address);
+            long now = tables.getLongAcquire(address);
             if (handle != Slab.NONE) {
                 release.accept(handle);
                 if (now == entry) {
@@ -128,7 +139,7 @@ final class Index {
             if (place(address(bucket), entry)) {
                 return true;
             }
-            mappedMemory.getAndAddLong(address(bucket) + CONTROL, 1);
+            tables.getAndAddLong(address(bucket) + CONTROL, 1);
             bucket = after(bucket);
         }
         decrementCounts(hashLow, MAX_PROBES);
@@ -139,7 +150,7 @@ final class Index {
     private boolean place(long address, long entry) {
         for (int i = 0; i < Geometry.BUCKET_ENTRIES; i++) {
             long at = address + 8L * i;
-            if (mappedMemory.getLongAcquire(at) == 0 && mappedMemory.casLong(at, 0, entry)) {
+            if (tables.getLongAcquire(at) == 0 && tables.casLong(at, 0, entry)) {
                 return true;
             }
         }
@@ -164,9 +175,9 @@ final class Index {
         for (int probe = 0; probe < MAX_PROBES; probe++) {
             for (int i = 0; i < Geometry.BUCKET_ENTRIES; i++) {
                 long at = address(bucket) + 8L * i;
-                if (mappedMemory.getLongAcquire(at) == entry) {
+                if (tables.getLongAcquire(at) == entry) {
                     Check.invariant(
-                            mappedMemory.casLong(at, entry, replacement), "two writers of one key");
+                            tables.casLong(at, entry, replacement), "two writers of one key");
                     return probe;
                 }
             }
@@ -178,7 +189,7 @@ final class Index {
     private void decrementCounts(long hashLow, int buckets) {
         long bucket = home(hashLow);
         for (int i = 0; i < buckets; i++) {
-            long before = mappedMemory.getAndAddLong(address(bucket) + CONTROL, -1);
+            long before = tables.getAndAddLong(address(bucket) + CONTROL, -1);
             Check.invariant(before > 0, "the counter of a bucket is negative");
             bucket = after(bucket);
         }
@@ -191,7 +202,7 @@ final class Index {
         for (int probe = 0; probe < MAX_PROBES; probe++) {
             long address = address(bucket);
             for (int i = 0; i < Geometry.BUCKET_ENTRIES; i++) {
-                long entry = mappedMemory.getLong(address + 8L * i);
+                long entry = tables.getLong(address + 8L * i);
                 if (entry != 0 && (int) (entry >>> 32) == tag) {
                     long descriptor = Descriptors.offset((int) entry);
                     if (descriptors.hashLow(descriptor) == hashLow
@@ -200,17 +211,12 @@ final class Index {
                     }
                 }
             }
-            if (mappedMemory.getLong(address + CONTROL) == 0) {
+            if (tables.getLong(address + CONTROL) == 0) {
                 return 0;
             }
             bucket = after(bucket);
         }
         return 0;
-    }
-
-    /** Recovery: clears the index. */
-    void reset() {
-        mappedMemory.zero(geometry.index, geometry.buckets * Geometry.BUCKET_BYTES);
     }
 
     private static long entry(long hashLow, int id) {

@@ -1,10 +1,12 @@
 package io.neurocache.slab;
 
 import io.neurocache.base.Check;
+import java.util.Arrays;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 
 /**
@@ -26,8 +28,19 @@ import java.util.function.LongConsumer;
 final class ObjectStore {
     private static final int STRIPES = 256;
 
+    /** The same for all files. The identities of the volumes keep the resulting choice secret. */
+    private static final SipHash PLACEMENT = SipHash.oneThree(0, 0);
+
     final MappedMemory mappedMemory;
+    final MappedMemory tables;
+    final DiskAccess disk;
     final Geometry geometry;
+
+    /** A random number that stays the same as long as the file exists. */
+    final long identity;
+
+    /** The part of an id in the slab that names this volume. */
+    final int idBits;
 
     final PageAllocator pages;
     final Descriptors descriptors;
@@ -44,17 +57,27 @@ final class ObjectStore {
     private final LongAdder payloadBytes = new LongAdder();
     private final LongAdder keptBytes = new LongAdder();
 
-    ObjectStore(MappedMemory mappedMemory, Geometry geometry, Superblock.Reading.Valid superblock) {
+    ObjectStore(
+            MappedMemory mappedMemory,
+            MappedMemory tables,
+            DiskAccess disk,
+            Superblock.Reading.Valid superblock,
+            int volume) {
         this.mappedMemory = mappedMemory;
-        this.geometry = geometry;
+        this.tables = tables;
+        this.disk = disk;
+        this.geometry = superblock.geometry();
+        this.idBits = volume << Geometry.ID_BITS;
         this.hash = SipHash.oneThree(superblock.seed0(), superblock.seed1());
         // A different seed than the index uses, so that neither hash reveals the other.
         this.stateHash = SipHash.oneThree(~superblock.seed1(), ~superblock.seed0());
 
-        this.pages = new PageAllocator(mappedMemory, geometry);
-        this.descriptors = new Descriptors(mappedMemory, geometry, pages, stateHash);
+        this.identity = stateHash.low(new byte[0]);
+
+        this.pages = new PageAllocator(mappedMemory, tables, disk, geometry);
+        this.descriptors = new Descriptors(mappedMemory, geometry, pages, stateHash, volume);
         this.headSlots = new HeadSlots(mappedMemory, descriptors, geometry.classes);
-        this.index = new Index(mappedMemory, geometry, descriptors, headSlots, this::release);
+        this.index = new Index(tables, geometry, descriptors, headSlots, this::release);
         for (int i = 0; i < STRIPES; i++) {
             stripes[i] = new ReentrantLock();
         }
@@ -98,8 +121,20 @@ final class ObjectStore {
         return generation.incrementAndGet();
     }
 
-    long acquire(byte[] key) {
-        return index.acquire(key, hash.low(key));
+    /** See {@link Index#acquire(byte[], long, IntPredicate)}. */
+    long acquire(byte[] key, IntPredicate isLoaded) {
+        return index.acquire(key, hash.low(key), isLoaded);
+    }
+
+    /**
+     * Returns the hash that selects the volume of a key. It covers the bytes before the first 0.
+     */
+    static int placement(byte[] key) {
+        int length = 0;
+        while (length < key.length && key[length] != 0) {
+            length++;
+        }
+        return (int) PLACEMENT.low(length == key.length ? key : Arrays.copyOf(key, length));
     }
 
     /**
@@ -201,7 +236,8 @@ final class ObjectStore {
         descriptors.writeLengths(
                 descriptor, key.length, meta.length, description.bodyLength(), millis);
         descriptors.writeChecksums(descriptor, headCrc, description.bodyCrc());
-        descriptors.writeHash(descriptor, hash.low(key), hash.high(key));
+        long high = hash.high(key) << Integer.SIZE | Integer.toUnsignedLong(placement(key));
+        descriptors.writeHash(descriptor, hash.low(key), high);
     }
 
     /**
@@ -416,14 +452,16 @@ final class ObjectStore {
     int visit(int from, int count, LongConsumer visitor) {
         int left = count;
         int first = geometry.pageOf(Descriptors.offset(from));
-        for (int page = Math.max(first, geometry.firstDataPage); page < geometry.pages; page++) {
+        for (int page = Math.max(first, geometry.firstDataPage);
+                page < geometry.descriptorPages;
+                page++) {
             if (pages.classOfPage(page) != SizeClasses.DESCRIPTOR) {
                 continue;
             }
             long start = geometry.pageStart(page);
             long end = start + geometry.pageBytes;
             long at = Math.max(start, Descriptors.offset(from));
-            for (; at < end; at += Descriptors.BYTES) {
+            for (; at < end && !disk.isFailed(); at += Descriptors.BYTES) {
                 if (left == 0) {
                     return (int) (at / Descriptors.BYTES);
                 }
@@ -431,6 +469,21 @@ final class ObjectStore {
             }
         }
         return 0;
+    }
+
+    /** See {@link Slab#verifyExtent}. */
+    boolean verifyExtent(long handle, int i) {
+        long descriptor = descriptors.offset(handle);
+        boolean isIntact =
+                isDescriptionIntact(handle)
+                        && disk.load(
+                                headSlots.runOffset(descriptor, i),
+                                headSlots.runLength(descriptor, i))
+                        && headSlots.isRunIntact(descriptor, i);
+        if (!isIntact && !disk.isFailed()) {
+            remove(handle);
+        }
+        return isIntact;
     }
 
     private boolean visit(long descriptor, LongConsumer visitor) {
@@ -466,13 +519,13 @@ final class ObjectStore {
 
     void notifyAdded(int id, long keyHash, long bytes) {
         for (ObjectListener listener : listeners) {
-            listener.added(id, keyHash, bytes);
+            listener.added(idBits | id, keyHash, bytes);
         }
     }
 
     void notifyRemoved(int id) {
         for (ObjectListener listener : listeners) {
-            listener.removed(id);
+            listener.removed(idBits | id);
         }
     }
 

@@ -51,16 +51,25 @@ final class PageAllocator {
     private static final int CLASS_SHIFT = 56;
     private static final long USED_MASK = 0xffff_ffffL;
 
-    private final MappedMemory mappedMemory;
+    private final MappedMemory tables;
     private final Geometry geometry;
     private final SizeClasses classes;
     private final PageHints hints;
+    private final MappedMemory mappedMemory;
+    private final DiskAccess disk;
 
-    PageAllocator(MappedMemory mappedMemory, Geometry geometry) {
+    /** No slot is allocated in this page or after it. Changes only before the slab is in use. */
+    private int limit;
+
+    PageAllocator(
+            MappedMemory mappedMemory, MappedMemory tables, DiskAccess disk, Geometry geometry) {
         this.mappedMemory = mappedMemory;
+        this.disk = disk;
+        this.limit = geometry.pages;
+        this.tables = tables;
         this.geometry = geometry;
         this.classes = geometry.classes;
-        this.hints = new PageHints(mappedMemory, geometry);
+        this.hints = new PageHints(tables, geometry);
     }
 
     /** Returns the file offset of a slot of this class; {@link #NONE} if the slab is full. */
@@ -74,7 +83,7 @@ final class PageAllocator {
 
     private int reserveInAssigned(int sizeClass) {
         for (int page = hints.first(sizeClass); page >= 0; page = hints.next(sizeClass, page)) {
-            if (tryReserve(page, sizeClass)) {
+            if (page < limit && tryReserve(page, sizeClass)) {
                 return page;
             }
         }
@@ -89,7 +98,7 @@ final class PageAllocator {
                 withdrawHint(page, sizeClass);
                 return false;
             }
-            if (mappedMemory.casLong(entry(page), state, state + 1)) {
+            if (tables.casLong(entry(page), state, state + 1)) {
                 if (usedOf(state) + 1 == capacity) {
                     withdrawHint(page, sizeClass);
                 }
@@ -100,15 +109,21 @@ final class PageAllocator {
 
     private int reserveUnassigned(int sizeClass) {
         int row = SizeClasses.UNASSIGNED;
-        for (int page = hints.first(row); page >= 0; page = hints.next(row, page)) {
-            boolean format = sizeClass == SizeClasses.DESCRIPTOR;
-            boolean won =
-                    mappedMemory.casLong(entry(page), 0, word(format ? FORMATTING : sizeClass, 1));
+        boolean format = sizeClass == SizeClasses.DESCRIPTOR;
+        int end = format ? Math.min(limit, geometry.descriptorPages) : limit;
+        // The lowest page first, so that a file that is not full can shrink without moving much.
+        for (int page = hints.from(row, format ? 0 : geometry.reservedPages);
+                page >= 0 && page < end;
+                page = hints.from(row, page + 1)) {
+            boolean won = tables.casLong(entry(page), 0, word(format ? FORMATTING : sizeClass, 1));
             withdrawHint(page, row);
             if (won) {
                 if (format) {
-                    mappedMemory.zero(geometry.pageStart(page), geometry.pageBytes);
-                    mappedMemory.putLongVolatile(entry(page), word(sizeClass, 1));
+                    if (!disk.erase(geometry.pageStart(page), geometry.pageBytes)) {
+                        return -1;
+                    }
+                    mappedMemory.getAndSetBits(markWord(page), 1L << page);
+                    tables.putLongVolatile(entry(page), word(sizeClass, 1));
                 }
                 if (classes.slots(sizeClass) > 1) {
                     hints.set(sizeClass, page);
@@ -144,15 +159,15 @@ final class PageAllocator {
     private long claim(int page, int sizeClass) {
         int slots = classes.slots(sizeClass);
         int words = (slots + Long.SIZE - 1) / Long.SIZE;
-        int word = Math.floorMod((int) mappedMemory.getLong(entry(page) + 8), words);
+        int word = Math.floorMod((int) tables.getLong(entry(page) + 8), words);
         for (int look = 0; look < MAX_LOOKS; look++) {
-            long address = bitmap(page) + 8L * word;
-            long bits = mappedMemory.getLongVolatile(address);
+            long address = geometry.bitmapWord(page, word);
+            long bits = tables.getLongVolatile(address);
             long free = ~bits & validBits(slots, word);
             if (free == 0) {
                 word = word + 1 == words ? 0 : word + 1;
-            } else if (mappedMemory.casLong(address, bits, bits | Long.lowestOneBit(free))) {
-                mappedMemory.putLong(entry(page) + 8, word);
+            } else if (tables.casLong(address, bits, bits | Long.lowestOneBit(free))) {
+                tables.putLong(entry(page) + 8, word);
                 int slot = word * Long.SIZE + Long.numberOfTrailingZeros(free);
                 return geometry.pageStart(page) + (long) slot * classes.slotBytes(sizeClass);
             }
@@ -172,16 +187,16 @@ final class PageAllocator {
                 geometry.isDataPage(page), "the freed offset is outside the data pages", offset);
         int slot = slotIndex(offset, sizeClass);
         long bit = 1L << slot;
-        long before = mappedMemory.getAndClearBits(bitmap(page) + 8L * (slot / Long.SIZE), bit);
+        long before = tables.getAndClearBits(geometry.bitmapWord(page, slot / Long.SIZE), bit);
         Check.invariant((before & bit) != 0, "slot freed twice, at offset", offset);
-        mappedMemory.putLong(entry(page) + 8, slot / Long.SIZE);
+        tables.putLong(entry(page) + 8, slot / Long.SIZE);
         while (true) {
             long state = state(page);
             Check.invariant(
                     classOf(state) == sizeClass, "the page has a different class, offset", offset);
             Check.invariant(usedOf(state) > 0, "the page has no used slots, offset", offset);
             boolean last = usedOf(state) == 1 && sizeClass != SizeClasses.DESCRIPTOR;
-            if (mappedMemory.casLong(entry(page), state, last ? 0 : state - 1)) {
+            if (tables.casLong(entry(page), state, last ? 0 : state - 1)) {
                 if (last) {
                     withdrawHint(page, sizeClass);
                     hints.set(SizeClasses.UNASSIGNED, page);
@@ -211,7 +226,7 @@ final class PageAllocator {
         }
         int slots = classes.slots(sizeClass);
         for (int word = 0; word * Long.SIZE < slots; word++) {
-            long bits = mappedMemory.getLongVolatile(bitmap(page) + 8L * word);
+            long bits = tables.getLongVolatile(geometry.bitmapWord(page, word));
             for (; bits != 0; bits &= bits - 1) {
                 int slot = word * Long.SIZE + Long.numberOfTrailingZeros(bits);
                 visitor.accept(
@@ -264,17 +279,18 @@ final class PageAllocator {
 
     // Recovery: single-threaded, before the slab is in use.
 
-    /**
-     * Marks all slots as free. Keeps the marks of descriptor pages, so that a crash at this point
-     * loses nothing.
-     */
-    void reset() {
-        mappedMemory.zero(geometry.occupancy, geometry.index - geometry.occupancy);
-        for (int page = 0; page < geometry.pages; page++) {
-            boolean keep = geometry.isDataPage(page) && classOfPage(page) == SizeClasses.DESCRIPTOR;
-            mappedMemory.putLong(entry(page), keep ? word(SizeClasses.DESCRIPTOR, 0) : 0);
-            mappedMemory.putLong(entry(page) + 8, 0);
+    /** Assigns the pages that the file marks as having descriptors. All their slots are free. */
+    void readMarks() {
+        for (int page = geometry.firstDataPage; page < geometry.descriptorPages; page++) {
+            if ((mappedMemory.getLong(markWord(page)) >>> page & 1) != 0) {
+                tables.putLong(entry(page), word(SizeClasses.DESCRIPTOR, 0));
+            }
         }
+    }
+
+    /** Stops allocating from a page on. */
+    void limit(int page) {
+        limit = page;
     }
 
     /** Marks a slot as used; returns false if this class has no such slot or it is already used. */
@@ -292,13 +308,13 @@ final class PageAllocator {
             return false;
         }
         int slot = (int) (inPage / slotBytes);
-        long address = bitmap(page) + 8L * (slot / Long.SIZE);
-        long bits = mappedMemory.getLong(address);
+        long address = geometry.bitmapWord(page, slot / Long.SIZE);
+        long bits = tables.getLong(address);
         if ((bits >>> slot & 1) != 0) {
             return false;
         }
-        mappedMemory.putLong(address, bits | 1L << slot);
-        mappedMemory.putLong(entry(page), word(sizeClass, usedOf(state) + 1));
+        tables.putLong(address, bits | 1L << slot);
+        tables.putLong(entry(page), word(sizeClass, usedOf(state) + 1));
         return true;
     }
 
@@ -306,33 +322,35 @@ final class PageAllocator {
     void unclaim(long offset, int sizeClass) {
         int page = geometry.pageOf(offset);
         int slot = slotIndex(offset, sizeClass);
-        long address = bitmap(page) + 8L * (slot / Long.SIZE);
-        mappedMemory.putLong(address, mappedMemory.getLong(address) & ~(1L << slot));
+        long address = geometry.bitmapWord(page, slot / Long.SIZE);
+        tables.putLong(address, tables.getLong(address) & ~(1L << slot));
         int used = usedOf(state(page)) - 1;
         boolean empty = used == 0 && sizeClass != SizeClasses.DESCRIPTOR;
-        mappedMemory.putLong(entry(page), empty ? 0 : word(sizeClass, used));
+        tables.putLong(entry(page), empty ? 0 : word(sizeClass, used));
     }
 
     /** Completes recovery: unassigns empty descriptor pages and sets the hints. */
     void rebuildHints() {
         for (int page = geometry.firstDataPage; page < geometry.pages; page++) {
-            if (usedSlots(page) == 0) {
-                mappedMemory.putLong(entry(page), 0);
+            if (state(page) == word(SizeClasses.DESCRIPTOR, 0)) {
+                mappedMemory.getAndClearBits(markWord(page), 1L << page);
+                tables.putLong(entry(page), 0);
             }
             show(page);
         }
     }
 
     private long state(int page) {
-        return mappedMemory.getLongVolatile(entry(page));
+        return tables.getLongVolatile(entry(page));
     }
 
     private long entry(int page) {
         return geometry.pageTable + (long) page * Geometry.PAGE_ENTRY_BYTES;
     }
 
-    private long bitmap(int page) {
-        return geometry.occupancy + (long) page * geometry.occupancyBytes;
+    /** Returns the offset in the file of the word that says whether a page has descriptors. */
+    private static long markWord(int page) {
+        return Geometry.SUPERBLOCK_BYTES + 8L * (page / Long.SIZE);
     }
 
     private static long word(int sizeClass, int used) {
@@ -363,12 +381,12 @@ final class PageAllocator {
     private static final class PageHints {
         private static final int STRIPES = 4;
 
-        private final MappedMemory mappedMemory;
+        private final MappedMemory tables;
         private final Geometry geometry;
         private final int words;
 
-        PageHints(MappedMemory mappedMemory, Geometry geometry) {
-            this.mappedMemory = mappedMemory;
+        PageHints(MappedMemory tables, Geometry geometry) {
+            this.tables = tables;
             this.geometry = geometry;
             this.words = (geometry.pages + Long.SIZE - 1) / Long.SIZE;
         }
@@ -392,10 +410,15 @@ final class PageAllocator {
             return scan(row, 0, start, -1L);
         }
 
+        /** Returns the first page from this one on, or -1. */
+        int from(int row, int page) {
+            return scan(row, page / Long.SIZE, words, -1L << page);
+        }
+
         private int scan(int row, int from, int to, long maskOfFirst) {
             long mask = maskOfFirst;
             for (int word = from; word < to; word++) {
-                long bits = mappedMemory.getLongVolatile(row(row) + 8L * word) & mask;
+                long bits = tables.getLongVolatile(row(row) + 8L * word) & mask;
                 if (bits != 0) {
                     return word * Long.SIZE + Long.numberOfTrailingZeros(bits);
                 }
@@ -412,13 +435,13 @@ final class PageAllocator {
         void set(int row, int page) {
             long address = row(row) + 8L * (page / Long.SIZE);
             long bit = 1L << page;
-            if ((mappedMemory.getLongVolatile(address) & bit) == 0) {
-                mappedMemory.getAndSetBits(address, bit);
+            if ((tables.getLongVolatile(address) & bit) == 0) {
+                tables.getAndSetBits(address, bit);
             }
         }
 
         void clear(int row, int page) {
-            mappedMemory.getAndClearBits(row(row) + 8L * (page / Long.SIZE), 1L << page);
+            tables.getAndClearBits(row(row) + 8L * (page / Long.SIZE), 1L << page);
         }
 
         private long row(int row) {

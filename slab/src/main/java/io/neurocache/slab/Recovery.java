@@ -38,8 +38,7 @@ final class Recovery {
 
     RecoveryReport run(boolean clean) {
         long start = System.nanoTime();
-        pages.reset();
-        store.index.reset();
+        pages.readMarks();
         forEachDescriptor(this::index);
         forEachDescriptor(this::claim);
         pages.rebuildHints();
@@ -64,7 +63,8 @@ final class Recovery {
         for (int page = geometry.firstDataPage; page < geometry.pages; page++) {
             if (pages.classOfPage(page) == SizeClasses.DESCRIPTOR) {
                 long start = geometry.pageStart(page);
-                for (int at = 0; at < geometry.pageBytes; at += Descriptors.BYTES) {
+                boolean isRead = store.disk.load(start, geometry.pageBytes);
+                for (int at = 0; isRead && at < geometry.pageBytes; at += Descriptors.BYTES) {
                     visitor.accept(start + at);
                 }
             }

@@ -34,6 +34,21 @@ public record RecoveryReport(
         RECREATED
     }
 
+    /** Returns the report of two volumes together. */
+    RecoveryReport plus(RecoveryReport other) {
+        return new RecoveryReport(
+                outcome == Outcome.CREATED || other.outcome == Outcome.RECOVERED
+                        ? other.outcome
+                        : outcome,
+                detail.isEmpty() ? other.detail : detail,
+                cleanShutdown && other.cleanShutdown,
+                objects + other.objects,
+                torn + other.torn,
+                superseded + other.superseded,
+                overlapping + other.overlapping,
+                duration.plus(other.duration));
+    }
+
     static RecoveryReport empty(Outcome outcome, String detail) {
         return new RecoveryReport(outcome, detail, false, 0, 0, 0, 0, Duration.ZERO);
     }

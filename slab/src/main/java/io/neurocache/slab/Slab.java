@@ -1,8 +1,10 @@
 package io.neurocache.slab;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.Hashes;
 import io.neurocache.base.InvariantViolation;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -10,10 +12,17 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A memory-mapped arena of objects that survive the process.
@@ -24,6 +33,13 @@ import java.util.function.LongConsumer;
  * raises {@link InvariantViolation}. The {@linkplain #id id} of an object is a positive int, unique
  * among the objects that are in the slab at the same time.
  *
+ * <p>It spans one or more {@link Volume}s. Each key belongs to one of those that work, chosen by
+ * rendezvous hashing of its bytes before the first 0; {@link #rename} and {@link
+ * SlabWriter#commit(byte[], byte[])} must keep these. Handles, ids and offsets name their volume.
+ *
+ * <p>Any access may wait for a disk. A thread that must not wait uses {@link #tryAcquire} and
+ * {@link #isLoaded(long, int)}, and leaves the rest to other threads.
+ *
  * <p>Safe from any thread, without locks for readers. {@link #acquire}, {@link #retain}, {@link
  * #release} of all but the last reference, and the accessors do not allocate unless noted. They
  * cost a few cache misses.
@@ -31,6 +47,12 @@ import java.util.function.LongConsumer;
 public final class Slab implements AutoCloseable {
     /** The handle that refers to no object. */
     public static final long NONE = 0;
+
+    /** The result of {@link #tryAcquire} for an object that is not in memory. */
+    public static final long COLD = -1;
+
+    /** A body up to this length is loaded together with its head. */
+    public static final int SMALL_BODY_BYTES = 512 << 10;
 
     /** The number of longs per object that the eviction policy can use. */
     public static final int POLICY_WORDS = 2;
@@ -41,52 +63,103 @@ public final class Slab implements AutoCloseable {
     /** The maximum length of the meta bytes, unless {@link #maxHeadBytes} is lower. */
     public static final int MAX_META_BYTES = 0xff_ffff;
 
-    /** The number of {@linkplain #mark marks}. */
-    public static final int MARKS = 8;
+    /** Where a handle, an offset or a sequence number has the number of its volume. */
+    static final int VOLUME_SHIFT = 58;
 
     /** What a head needs besides key and meta bytes, with a table of a few extents. */
     private static final int HEAD_RESERVE_BYTES = 256;
 
-    private static final int EPOCH_SHIFT = 40;
+    private static final long OFFSET_MASK = (1L << VOLUME_SHIFT) - 1;
+    private static final int ID_MASK = (1 << Geometry.ID_BITS) - 1;
 
-    private final SlabFile file;
-    private final ObjectStore store;
-    private final EvictingAllocator space;
-    private final Replacement replacement;
-    private final RecoveryReport recovery;
+    private final Volume[] volumes;
+    private final Map<Path, String> unopened = new LinkedHashMap<>();
+    private final SlabConfig config;
+    private final Function<MemorySegment, MappedMemory> memoryOf;
     private final InstantSource clock;
-    private final Consumer<MemorySegment> sync;
     private final long verifyIntervalSeconds;
-    private final long epoch;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private Slab(SlabFile file, SlabFile.Mapped open, SlabConfig config, Reclaimer reclaimer) {
-        this.file = file;
-        this.store = open.store();
+    private interface Opener {
+        SlabFile open(Path file) throws IOException;
+    }
+
+    private Slab(
+            SlabConfig config,
+            Reclaimer reclaimer,
+            Function<MemorySegment, MappedMemory> memoryOf,
+            Opener opener)
+            throws IOException {
+        this.config = config;
+        this.memoryOf = memoryOf;
         this.clock = config.clock();
-        this.sync = config.sync();
         this.verifyIntervalSeconds = config.verifyInterval().toSeconds();
-        this.space = new EvictingAllocator(this, store, reclaimer);
-        this.replacement = new Replacement(store, space);
-        boolean clean = Superblock.wasClean(store.mappedMemory, store.stateHash);
-        Recovery found = new Recovery(store);
-        RecoveryReport report = found.run(clean);
-        boolean kept = open.report().outcome() == RecoveryReport.Outcome.RECOVERED;
-        this.recovery = kept ? report : open.report();
-        long epochOfObjects = found.highestSequence() >>> EPOCH_SHIFT;
-        this.epoch = Superblock.nextEpoch(store.mappedMemory, store.stateHash, epochOfObjects);
-        store.startSequence(epoch << EPOCH_SHIFT);
-        Superblock.writeState(store.mappedMemory, store.stateHash, epoch, false);
+        List<Volume> opened = new ArrayList<>();
+        for (SlabConfig.Disk disk : config.disks()) {
+            try {
+                opened.add(open(opener.open(disk.file()), disk, opened.size(), reclaimer));
+            } catch (IOException e) {
+                unopened.put(disk.file(), DiskAccess.reason(e));
+                if (opened.isEmpty() && disk.equals(config.disks().getLast())) {
+                    throw e;
+                }
+            }
+        }
+        this.volumes = opened.toArray(Volume[]::new);
+        if (volumes.length > 1) {
+            opened.forEach(this::removeStrays);
+        }
+    }
+
+    private Volume open(SlabFile file, SlabConfig.Disk disk, int number, Reclaimer reclaimer)
+            throws IOException {
+        Volume volume = null;
+        try {
+            if (file.read() instanceof Superblock.Reading.Valid old) {
+                Superblock.Reading.Valid next = old.resized(disk.sizeBytes());
+                if (next != null && next.geometry().pages < old.geometry().pages) {
+                    var before = new SlabConfig.Disk(disk.file(), old.geometry().sizeBytes, true);
+                    new Volume(
+                                    file,
+                                    file.map(before, number, config, memoryOf),
+                                    this,
+                                    Reclaimer.NEVER)
+                            .evacuate(next.geometry().pages);
+                }
+            }
+            volume = new Volume(file, file.map(disk, number, config, memoryOf), this, reclaimer);
+            return volume;
+        } catch (InternalError | UncheckedIOException e) {
+            throw new SlabException(
+                    "cannot read or write " + file.path() + ": I/O error or disk full",
+                    new IOException(e));
+        } finally {
+            if (volume == null) {
+                file.close();
+            }
+        }
+    }
+
+    /**
+     * Removes the objects whose keys now belong to another volume. They would miss the removals of
+     * their keys, and be found again when that volume fails.
+     */
+    private void removeStrays(Volume volume) {
+        volume.forEach(handle -> {
+            if (!volume.equals(volumeFor((int) volume.store.descriptors.hashHigh(at(handle))))) {
+                remove(handle);
+            }
+        });
     }
 
     /**
      * Opens or creates a slab and recovers its objects.
      *
-     * <p>All disk blocks of the file are allocated now. A file with a different size or a damaged
-     * superblock is recreated, which {@link #recovery} reports.
+     * <p>A file with another size is resized. One with a damaged superblock is recreated, which
+     * {@link #recovery} reports. One that cannot be opened is among the {@link #failures}.
      *
      * @param reclaimer evicts objects when the slab is full
-     * @throws SlabException if the file is in use, is not a slab file, has another format version,
+     * @throws SlabException if each file is in use, is not a slab file, has another format version,
      *     cannot be read and written, or does not fit on the disk
      * @throws IOException if the system fails in another way
      */
@@ -113,7 +186,11 @@ public final class Slab implements AutoCloseable {
     static Slab open(
             SlabConfig config, Reclaimer reclaimer, Function<MemorySegment, MappedMemory> memoryOf)
             throws IOException {
-        return open(SlabFile.open(config.file()), config, reclaimer, memoryOf);
+        Path directory = config.home().toAbsolutePath().getParent();
+        if (directory != null && !Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+        }
+        return new Slab(config, reclaimer, memoryOf, SlabFile::open);
     }
 
     /**
@@ -122,40 +199,88 @@ public final class Slab implements AutoCloseable {
      */
     public static Slab temporary(long sizeBytes, Reclaimer reclaimer) throws IOException {
         SlabFile file = SlabFile.temporary();
-        return open(file, SlabConfig.of(file.path(), sizeBytes), reclaimer, MappedMemory::new);
-    }
-
-    private static Slab open(
-            SlabFile file,
-            SlabConfig config,
-            Reclaimer reclaimer,
-            Function<MemorySegment, MappedMemory> memoryOf)
-            throws IOException {
-        Geometry geometry = Geometry.of(config.sizeBytes());
-        Slab slab = null;
-        try {
-            slab = new Slab(file, file.map(geometry, memoryOf), config, reclaimer);
-            return slab;
-        } finally {
-            if (slab == null) {
-                file.close();
-            }
-        }
+        var disks = List.of(new SlabConfig.Disk(file.path(), sizeBytes, true));
+        SlabConfig config =
+                new SlabConfig(
+                        file.path(),
+                        disks,
+                        SlabConfig.DEFAULT_VERIFY_INTERVAL,
+                        InstantSource.system(),
+                        _ -> {},
+                        _ -> true);
+        return new Slab(config, reclaimer, MappedMemory::new, _ -> file);
     }
 
     /** Returns the result of opening the slab. */
     public RecoveryReport recovery() {
-        return recovery;
+        return Arrays.stream(volumes)
+                .map(each -> each.recovery)
+                .reduce(RecoveryReport::plus)
+                .orElseThrow();
+    }
+
+    /** Returns the volumes that were opened, including those that have failed since. */
+    public List<Volume> volumes() {
+        return List.of(volumes);
+    }
+
+    /** Returns the files that could not be opened or have failed, with the reason. */
+    public Map<Path, String> failures() {
+        Map<Path, String> failures = new LinkedHashMap<>(unopened);
+        for (Volume volume : volumes) {
+            String reason = volume.failure();
+            if (reason != null) {
+                failures.put(volume.path(), reason);
+            }
+        }
+        return failures;
+    }
+
+    /** Returns the volume of a key. It is a failed one only if all have failed. */
+    public Volume volumeFor(byte[] key) {
+        return volumes.length == 1 ? volumes[0] : volumeFor(ObjectStore.placement(key));
+    }
+
+    private Volume volumeFor(int placement) {
+        Volume best = volumes[0];
+        double highest = -1;
+        for (Volume volume : volumes) {
+            double rank = volume.disk.isFailed() ? -1 : volume.rank(placement);
+            if (rank > highest) {
+                best = volume;
+                highest = rank;
+            }
+        }
+        return best;
+    }
+
+    /** Returns the volume of a handle or an offset. */
+    public Volume volumeOf(long handle) {
+        return volumes[(int) (handle >>> VOLUME_SHIFT)];
+    }
+
+    private ObjectStore store(long handle) {
+        return volumeOf(handle).store;
+    }
+
+    /** Returns the volume of an id; null if that has failed or does not exist. */
+    private @Nullable Volume volumeOfId(int id) {
+        int number = id >>> Geometry.ID_BITS;
+        return number < volumes.length && !volumes[number].disk.isFailed() ? volumes[number] : null;
+    }
+
+    private Stream<Volume> working() {
+        return Arrays.stream(volumes).filter(each -> !each.disk.isFailed());
     }
 
     /** Adds a listener. Use {@link #forEach} for objects that already exist. */
     public void addListener(ObjectListener listener) {
-        store.addListener(listener);
+        volumes().forEach(each -> each.store.addListener(listener));
     }
 
     /** Adds a listener for future changes. */
     public void addKeyListener(KeyListener listener) {
-        store.addKeyListener(listener);
+        volumes().forEach(each -> each.store.addKeyListener(listener));
     }
 
     /**
@@ -164,48 +289,123 @@ public final class Slab implements AutoCloseable {
      * @return its handle, or {@link #NONE}
      */
     public long acquire(byte[] key) {
-        return store.acquire(key);
+        Volume volume = volumeFor(key);
+        long handle = acquire(volume, key, volume.loadHead);
+        return handle == COLD ? NONE : handle;
+    }
+
+    /**
+     * Does the same without waiting for a disk: returns {@link #COLD} unless the head is in memory,
+     * and the body if it has at most {@link #SMALL_BODY_BYTES}. Then call {@link #load(byte[])}.
+     */
+    public long tryAcquire(byte[] key) {
+        Volume volume = volumeFor(key);
+        return acquire(volume, key, volume.isLoaded);
+    }
+
+    /** Does the same, but reads what {@link #tryAcquire} needs. */
+    public long load(byte[] key) {
+        Volume volume = volumeFor(key);
+        long handle = acquire(volume, key, volume::loadObject);
+        return handle == COLD ? NONE : handle;
+    }
+
+    private static long acquire(Volume volume, byte[] key, IntPredicate isLoaded) {
+        try {
+            return volume.disk.isFailed() ? NONE : volume.store.acquire(key, isLoaded);
+        } catch (InternalError e) {
+            volume.disk.fail(e);
+            return NONE;
+        }
+    }
+
+    /** Returns whether the head of the object with an id is in memory. Never waits. */
+    public boolean isHeadLoaded(int id) {
+        Volume volume = volumeOfId(id);
+        return volume == null || volume.isHeadLoaded(id & ID_MASK);
+    }
+
+    /** Reads the head of the object with an id. If that fails, so does its volume. */
+    public void loadHead(int id) {
+        Volume volume = volumeOfId(id);
+        var _ = volume != null && volume.loadHead.test(id & ID_MASK);
+    }
+
+    /** Returns whether a range of an extent is in memory. Never waits. */
+    public boolean isLoaded(long offset, int length) {
+        DiskAccess disk = volumeOf(offset).disk;
+        long name = nameOf(offset, length);
+        if (!disk.isTrusted(name)) {
+            if (!disk.isLoaded(offset & OFFSET_MASK, length)) {
+                return false;
+            }
+            disk.trust(name);
+        }
+        return true;
+    }
+
+    /** Reads a range of an extent. If that fails, so does its volume. */
+    public void load(long offset, int length) {
+        DiskAccess disk = volumeOf(offset).disk;
+        if (disk.load(offset & OFFSET_MASK, length)) {
+            disk.trust(nameOf(offset, length));
+        }
+    }
+
+    private static long nameOf(long offset, int length) {
+        return Hashes.mix(offset) + length;
+    }
+
+    /** Returns whether the volume of an object has failed, so that its bytes must not be read. */
+    public boolean isLost(long handle) {
+        return volumeOf(handle).disk.isFailed();
     }
 
     /** Adds a reference to an object that the caller already references. */
     public void retain(long handle) {
-        store.descriptors.retain(handle);
+        store(handle).descriptors.retain(handle);
     }
 
     /** Drops a reference. The object's slots are freed with the last one. */
     public void release(long handle) {
-        store.release(handle);
+        if (!isLost(handle)) {
+            store(handle).release(handle);
+        }
     }
 
     /** Retains an object by its id; returns {@link #NONE} if it is not in the index. */
     public long acquireById(int id) {
-        return store.descriptors.isDescriptor(id) ? store.descriptors.tryRetainLive(id) : NONE;
+        Volume volume = volumeOfId(id);
+        return volume != null && volume.store.descriptors.isDescriptor(id & ID_MASK)
+                ? volume.store.descriptors.tryRetainLive(id & ID_MASK)
+                : NONE;
     }
 
     public int id(long handle) {
-        return Descriptors.id(handle);
+        return store(handle).idBits | Descriptors.id(handle);
     }
 
     /**
-     * Returns the sequence number of the object. It increases with every commit in this slab, also
-     * across restarts.
+     * Returns the sequence number of the object. It is unique in the slab, and increases with every
+     * commit in a volume, also across restarts.
      */
     public long sequence(long handle) {
-        return store.descriptors.sequence(at(handle));
+        return inVolume(handle, store(handle).descriptors.sequence(at(handle)));
     }
 
     /** Returns the length of the body in bytes. */
     public long bodyLength(long handle) {
-        return store.descriptors.bodyLength(at(handle));
+        return store(handle).descriptors.bodyLength(at(handle));
     }
 
     /** Returns a copy of the key. */
     public byte[] key(long handle) {
-        return store.headSlots.key(at(handle));
+        return store(handle).headSlots.key(at(handle));
     }
 
     /** Returns the mapped meta bytes, valid while the reference is held. Allocates. */
     public MemorySegment meta(long handle) {
+        ObjectStore store = store(handle);
         long descriptor = at(handle);
         return store.mappedMemory
                 .segment()
@@ -215,36 +415,36 @@ public final class Slab implements AutoCloseable {
                 .asReadOnly();
     }
 
-    /** Returns the file offset of the meta bytes. */
+    /** Returns the offset of the meta bytes. */
     public long metaOffset(long handle) {
-        return store.headSlots.metaOffset(at(handle));
+        return inVolume(handle, store(handle).headSlots.metaOffset(at(handle)));
     }
 
     /**
      * Returns whether the body directly follows the meta bytes, so that one buffer can hold both.
      */
     public boolean isInline(long handle) {
-        return store.descriptors.extents(at(handle)) == 0;
+        return store(handle).descriptors.extents(at(handle)) == 0;
     }
 
     /** Returns the number of extents of the body, at least 1. An inline or empty body has one. */
     public int extentCount(long handle) {
-        return store.headSlots.runs(at(handle));
+        return store(handle).headSlots.runs(at(handle));
     }
 
-    /** Returns the file offset of an extent. */
+    /** Returns the offset of an extent. */
     public long extentOffset(long handle, int i) {
-        return store.headSlots.runOffset(checked(handle, i), i);
+        return inVolume(handle, store(handle).headSlots.runOffset(checked(handle, i), i));
     }
 
     /** Returns the length of an extent in bytes. */
     public int extentLength(long handle, int i) {
-        return store.headSlots.runLength(checked(handle, i), i);
+        return store(handle).headSlots.runLength(checked(handle, i), i);
     }
 
     private long checked(long handle, int i) {
         long descriptor = at(handle);
-        Check.argument(i >= 0 && i < store.headSlots.runs(descriptor), "no such extent", i);
+        Check.argument(i >= 0 && i < store(handle).headSlots.runs(descriptor), "no such extent", i);
         return descriptor;
     }
 
@@ -255,12 +455,12 @@ public final class Slab implements AutoCloseable {
      * @param length at most 512 MiB; an extent has at most 4 MiB
      */
     public ByteBuffer buffer(long offset, int length) {
-        return store.mappedMemory.buffer(offset, length);
+        return store(offset).mappedMemory.buffer(offset & OFFSET_MASK, length);
     }
 
     /** Returns the CRC-32C that the body had when it was written. Does not read the body. */
     public int checksum(long handle) {
-        return store.descriptors.bodyCrc(at(handle));
+        return store(handle).descriptors.bodyCrc(at(handle));
     }
 
     /**
@@ -268,7 +468,7 @@ public final class Slab implements AutoCloseable {
      * have been torn by a power loss.
      */
     public boolean isVerified(long handle) {
-        return store.descriptors.verifiedAtSeconds(at(handle)) != 0;
+        return store(handle).descriptors.verifiedAtSeconds(at(handle)) != 0;
     }
 
     /**
@@ -276,7 +476,7 @@ public final class Slab implements AutoCloseable {
      * interval.
      */
     public boolean needsVerification(long handle) {
-        int verified = store.descriptors.verifiedAtSeconds(at(handle));
+        int verified = store(handle).descriptors.verifiedAtSeconds(at(handle));
         long age = (long) nowSeconds() - verified;
         return verified == 0 || age < 0 || age > verifyIntervalSeconds;
     }
@@ -299,19 +499,14 @@ public final class Slab implements AutoCloseable {
 
     /** Does the same for the head and one extent, which has at most 4 MiB. */
     public boolean verifyExtent(long handle, int i) {
-        boolean isIntact =
-                store.isDescriptionIntact(handle)
-                        && store.headSlots.isRunIntact(checked(handle, i), i);
-        if (!isIntact) {
-            store.remove(handle);
-        }
-        return isIntact;
+        var _ = checked(handle, i);
+        return !isLost(handle) && store(handle).verifyExtent(handle, i);
     }
 
     /** Records that {@link #verifyExtent} has accepted every extent of the object. */
     public void markVerified(long handle) {
-        store.descriptors.verifiedAtSeconds(at(handle), nowSeconds());
-        store.repairOwners(handle);
+        store(handle).descriptors.verifiedAtSeconds(at(handle), nowSeconds());
+        store(handle).repairOwners(handle);
     }
 
     /**
@@ -320,12 +515,12 @@ public final class Slab implements AutoCloseable {
      * bytes.
      */
     public boolean isSpared(long handle) {
-        return store.isSpared(handle);
+        return store(handle).isSpared(handle);
     }
 
     /** Returns when the object was written, in milliseconds since the epoch. */
     public long storedAtMillis(long handle) {
-        return store.descriptors.storedAtMillis(at(handle));
+        return store(handle).descriptors.storedAtMillis(at(handle));
     }
 
     /**
@@ -333,11 +528,12 @@ public final class Slab implements AutoCloseable {
      * the epoch; 0 for a {@linkplain #stage staged} object.
      */
     public int lastAccessSeconds(long handle) {
-        return store.descriptors.lastAccessSeconds(at(handle));
+        return store(handle).descriptors.lastAccessSeconds(at(handle));
     }
 
     /** Sets the last access to now. It survives restarts. */
     public void touch(long handle) {
+        ObjectStore store = store(handle);
         long descriptor = at(handle);
         int now = nowSeconds();
         if (store.descriptors.lastAccessSeconds(descriptor) != now) {
@@ -345,28 +541,36 @@ public final class Slab implements AutoCloseable {
         }
     }
 
-    /** Returns a word of the eviction policy; 0 for a new or recovered object. */
+    /**
+     * Returns a word of the eviction policy; 0 for a new or recovered object, and after its volume
+     * has failed.
+     */
     public long policyWord(int id, int word) {
-        return store.descriptors.policyWord(id, word);
+        Volume volume = volumeOfId(id);
+        return volume == null ? 0 : volume.store.descriptors.policyWord(id & ID_MASK, word);
     }
 
     /**
      * Sets a word of the eviction policy. The id must be between {@code added} and {@code removed}.
      */
     public void policyWord(int id, int word, long value) {
-        store.descriptors.policyWord(id, word, value);
+        Volume volume = volumeOfId(id);
+        if (volume != null) {
+            volume.store.descriptors.policyWord(id & ID_MASK, word, value);
+        }
     }
 
     /** Removes the current object of a key; returns false if it is absent. */
     public boolean remove(byte[] key) {
-        return store.remove(key);
+        Volume volume = volumeFor(key);
+        return !volume.disk.isFailed() && volume.store.remove(key);
     }
 
     /**
      * Removes an object if it is still the current one of its key. Keeps the caller's reference.
      */
     public boolean remove(long handle) {
-        return store.remove(handle);
+        return !isLost(handle) && store(handle).remove(handle);
     }
 
     /** Removes the object with this id; returns false if it is not in the index. */
@@ -389,7 +593,9 @@ public final class Slab implements AutoCloseable {
      * @param expectedBodyLength the probable length, which avoids copies, or -1
      */
     public SlabWriter writer(byte[] key, long expectedBodyLength) {
-        return new SlabWriter(store, space, key, null, expectedBodyLength, clock.millis());
+        Volume volume = volumeFor(key);
+        return new SlabWriter(
+                volume.store, volume.space, key, null, expectedBodyLength, clock.millis());
     }
 
     /**
@@ -398,7 +604,8 @@ public final class Slab implements AutoCloseable {
      */
     public SlabWriter writer(byte[] key, byte[] meta, long bodyLength) {
         Check.argument(bodyLength >= 0, "body length", bodyLength);
-        return new SlabWriter(store, space, key, meta, bodyLength, clock.millis());
+        Volume volume = volumeFor(key);
+        return new SlabWriter(volume.store, volume.space, key, meta, bodyLength, clock.millis());
     }
 
     /**
@@ -406,7 +613,7 @@ public final class Slab implements AutoCloseable {
      * restart.
      */
     public void stage(long handle) {
-        store.descriptors.lastAccessSeconds(at(handle), 0);
+        store(handle).descriptors.lastAccessSeconds(at(handle), 0);
     }
 
     /**
@@ -417,7 +624,7 @@ public final class Slab implements AutoCloseable {
      *     if the old one is no longer current or the slab is full
      */
     public long replaceMeta(long handle, byte[] meta) {
-        return replacement.replace(handle, null, meta.clone(), clock.millis());
+        return volumeOf(handle).replacement.replace(handle, null, meta.clone(), clock.millis());
     }
 
     /**
@@ -431,7 +638,9 @@ public final class Slab implements AutoCloseable {
      */
     public long rename(long handle, byte[] key, byte[] meta) {
         Check.argument(key.length > 0 && key.length <= MAX_KEY_BYTES, "key length", key.length);
-        return replacement.replace(handle, key.clone(), meta.clone(), clock.millis());
+        return volumeOf(handle)
+                .replacement
+                .replace(handle, key.clone(), meta.clone(), clock.millis());
     }
 
     /**
@@ -439,7 +648,7 @@ public final class Slab implements AutoCloseable {
      * may be included.
      */
     public void forEach(LongConsumer visitor) {
-        store.visit(1, Integer.MAX_VALUE, visitor);
+        working().forEach(each -> each.forEach(visitor));
     }
 
     /**
@@ -453,49 +662,69 @@ public final class Slab implements AutoCloseable {
     public int visit(int from, int count, LongConsumer visitor) {
         Check.argument(from >= 1, "an id must be at least 1", from);
         Check.argument(count >= 1, "the number of objects must be at least 1", count);
-        return store.visit(from, count, visitor);
+        int number = from >>> Geometry.ID_BITS;
+        ObjectStore store = volumes[number].store;
+        int[] next = {0};
+        if (volumes[number].guard(
+                () -> (next[0] = store.visit(from & ID_MASK, count, visitor)) != 0)) {
+            return store.idBits | next[0];
+        }
+        return number + 1 < volumes.length ? volumes[number + 1].store.idBits | 1 : 0;
     }
 
     /**
-     * Returns a hash of a key, which stays the same as long as the file exists. Without the file,
+     * Returns a hash of a key, which stays the same as long as its volume does. Without the file,
      * an attacker cannot know which keys have the same hash.
      */
     public long keyHash(byte[] key) {
-        return store.hash.low(key);
+        return volumeFor(key).store.hash.low(key);
     }
 
     /** Returns the hash of a referenced object's key, see {@link #keyHash(byte[])}. */
     public long keyHash(long handle) {
-        return store.descriptors.hashLow(at(handle));
+        return store(handle).descriptors.hashLow(at(handle));
     }
 
     /** Returns the size of an object's slots in bytes, including its descriptor. */
     public long slotBytes(long handle) {
-        return store.headSlots.slotBytes(at(handle));
+        return store(handle).headSlots.slotBytes(at(handle));
     }
 
-    /** Returns the maximum length of a body: a quarter of the slab. */
+    /** Returns the maximum length of a body: a quarter of the smallest volume. */
     public long maxBodyBytes() {
-        return store.geometry.maxBodyBytes();
+        long bytes = Long.MAX_VALUE;
+        for (Volume volume : volumes) {
+            bytes = Math.min(bytes, volume.store.geometry.maxBodyBytes());
+        }
+        return bytes;
     }
 
     /** Returns the maximum length of key and meta bytes together, for a body with few extents. */
     public int maxHeadBytes() {
-        return store.geometry.pageBytes - HEAD_RESERVE_BYTES;
+        int bytes = Integer.MAX_VALUE;
+        for (Volume volume : volumes) {
+            bytes = Math.min(bytes, volume.store.geometry.pageBytes);
+        }
+        return bytes - HEAD_RESERVE_BYTES;
     }
 
     /** Returns how full the slab is. Reads the page table. */
     public SlabStats stats() {
-        return SlabStats.of(store);
+        SlabStats stats = SlabStats.EMPTY;
+        for (Volume volume : working().toList()) {
+            stats = stats.plus(volume);
+        }
+        return stats;
     }
 
     /**
-     * Returns a map of the slab's pages. Reads the page table.
+     * Returns a map of the pages of the first volume that works. The hash fills all alike. Reads
+     * the page table.
      *
      * @param maxCells the maximum number of cells, at least 1
      */
     public SlabMap map(int maxCells) {
-        return SlabMap.of(store, maxCells);
+        return SlabMap.of(working().findFirst().orElse(volumes[0]).store, maxCells);
     }
 
     /**
@@ -503,27 +732,7 @@ public final class Slab implements AutoCloseable {
      * nothing is being read or written. Reads all descriptors.
      */
     public int heldObjects() {
-        return store.heldObjects();
-    }
-
-    /** Returns a number that the user keeps in the superblock; 0 if it is not set or damaged. */
-    public long mark(int number) {
-        return Superblock.mark(store.mappedMemory, number);
-    }
-
-    /** Sets a mark. Each mark is confined to one thread at a time. */
-    public void setMark(int number, long value) {
-        Superblock.setMark(store.mappedMemory, number, value);
-    }
-
-    /** Writes the marks to disk. Blocks. */
-    public void forceMarks() {
-        sync.accept(store.mappedMemory.segment().asSlice(0, Geometry.SUPERBLOCK_BYTES));
-    }
-
-    /** Writes all changed pages to disk, so that they survive a power loss. Blocks. */
-    public void force() {
-        sync.accept(store.mappedMemory.segment());
+        return working().mapToInt(each -> each.store.heldObjects()).sum();
     }
 
     /**
@@ -540,13 +749,11 @@ public final class Slab implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        force();
-        Superblock.writeState(store.mappedMemory, store.stateHash, epoch, true);
-        force();
         try {
-            file.close();
+            for (Volume volume : volumes) {
+                volume.close();
+            }
         } catch (IllegalStateException e) {
-            Superblock.writeState(store.mappedMemory, store.stateHash, epoch, false);
             closed.set(false);
             throw e;
         }
@@ -555,17 +762,23 @@ public final class Slab implements AutoCloseable {
     /** Leaves the file as if the process had been killed, for tests. */
     void abandon() throws IOException {
         if (closed.compareAndSet(false, true)) {
-            file.close();
+            for (Volume volume : volumes) {
+                volume.abandon();
+            }
         }
     }
 
-    /** Returns the object store, for tests in this package. */
+    /** Returns the first object store, for tests in this package. */
     ObjectStore store() {
-        return store;
+        return volumes[0].store;
     }
 
     private long at(long handle) {
-        return store.descriptors.offset(handle);
+        return store(handle).descriptors.offset(handle);
+    }
+
+    private static long inVolume(long handle, long number) {
+        return (handle & ~OFFSET_MASK) | number;
     }
 
     private int nowSeconds() {

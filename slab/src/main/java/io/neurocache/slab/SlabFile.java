@@ -16,8 +16,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.function.Function;
 
 /**
- * The file of a slab. It is locked against other processes, has disk blocks for every byte, and is
- * mapped once.
+ * The file of a slab. It is locked against other processes, and has disk blocks for every byte
+ * unless it is sparse.
  *
  * <p>The lock is on {@code <file>.lock}, because a process loses its POSIX locks on a file as soon
  * as it closes any descriptor of that file. Confined to the thread that opens or closes the slab.
@@ -31,7 +31,7 @@ final class SlabFile implements AutoCloseable {
 
     // It lives as long as the slab, which closes this file.
     @SuppressWarnings("MustBeClosedChecker")
-    private final Arena arena = Arena.ofShared();
+    private Arena arena = Arena.ofShared();
 
     private SlabFile(
             Path path,
@@ -50,8 +50,8 @@ final class SlabFile implements AutoCloseable {
         Path absolute = path.toAbsolutePath();
         try {
             Path directory = absolute.getParent();
-            if (directory != null) {
-                Files.createDirectories(directory);
+            if (directory != null && !Files.isDirectory(directory)) {
+                throw new SlabException("the directory " + directory + " does not exist");
             }
             FileChannel lock =
                     LockFile.take(
@@ -96,26 +96,63 @@ final class SlabFile implements AutoCloseable {
      */
     record Mapped(ObjectStore store, RecoveryReport report) {}
 
-    /** Allocates and maps the file, and gives it a new superblock unless it has a valid one. */
-    Mapped map(Geometry geometry, Function<MemorySegment, MappedMemory> memoryOf)
+    /** Returns the superblock. */
+    Reading read() throws IOException {
+        return channel.size() > 0 ? Superblock.read(this) : new Reading.Unusable("");
+    }
+
+    /**
+     * Gives the file its size and maps it, instead of an earlier mapping. Recreates it unless it
+     * has a valid superblock whose layout suits the size.
+     *
+     * @param number of the volume in its slab
+     */
+    // The arena lives until the next call, or until the file is closed.
+    @SuppressWarnings("MustBeClosedChecker")
+    Mapped map(
+            SlabConfig.Disk disk,
+            int number,
+            SlabConfig config,
+            Function<MemorySegment, MappedMemory> memoryOf)
             throws IOException {
-        Reading found =
-                channel.size() > 0 ? Superblock.read(this, geometry) : new Reading.Unusable("");
+        arena.close();
+        arena = Arena.ofShared();
+        Reading found = read();
+        Reading.Valid superblock =
+                found instanceof Reading.Valid old ? old.resized(disk.sizeBytes()) : null;
         RecoveryReport report = RecoveryReport.empty(Outcome.RECOVERED, "");
-        if (found instanceof Reading.Unusable(String reason)) {
-            // So that it reads as zeros once it is allocated again.
-            channel.truncate(0);
+        if (superblock == null) {
+            String reason =
+                    found instanceof Reading.Unusable(String text)
+                            ? text
+                            : "the size changed too much for its pages, from "
+                                    + channel.size()
+                                    + " bytes";
             report =
                     RecoveryReport.empty(
                             reason.isEmpty() ? Outcome.CREATED : Outcome.RECREATED, reason);
+            superblock = Superblock.create(Geometry.of(disk.sizeBytes()));
+            // So that it reads as zeros once it is allocated again.
+            channel.truncate(0);
         }
-        if (mode.equals(MapMode.READ_WRITE)) {
+        Geometry geometry = superblock.geometry();
+        boolean isChanged = channel.size() != geometry.sizeBytes;
+        channel.truncate(geometry.sizeBytes);
+        if (!disk.isSparse()) {
             allocate(geometry.sizeBytes);
         }
+        MappedMemory tables = memoryOf.apply(VirtualMemory.zeros(geometry.tablesBytes, arena));
         MappedMemory memory = memoryOf.apply(channel.map(mode, 0, geometry.sizeBytes, arena));
-        Reading.Valid superblock =
-                found instanceof Reading.Valid valid ? valid : Superblock.create(memory, geometry);
-        return new Mapped(new ObjectStore(memory, geometry, superblock), report);
+        DiskAccess access = new DiskAccess(this, memory, config);
+        if (isChanged) {
+            Superblock.write(memory, superblock);
+        }
+        return new Mapped(new ObjectStore(memory, tables, access, superblock, number), report);
+    }
+
+    /** Returns whether changes of the mapping do not reach the file. */
+    boolean isPrivate() {
+        return mode.equals(MapMode.PRIVATE);
     }
 
     Path path() {
@@ -126,9 +163,10 @@ final class SlabFile implements AutoCloseable {
         return channel;
     }
 
-    /** Allocates disk blocks for the whole file. If that fails, a new file is deleted. */
+    /** Allocates disk blocks for the whole file. If that fails, the file is as before. */
     private void allocate(long bytes) throws IOException {
-        boolean grows = channel.size() < bytes;
+        long before = channel.size();
+        boolean grows = before < bytes;
         try {
             if (grows && Files.getFileStore(path).getUsableSpace() < bytes - channel.size()) {
                 // This is known to fail, so do not take the last free blocks from other programs.
@@ -140,7 +178,7 @@ final class SlabFile implements AutoCloseable {
             }
         } catch (IOException e) {
             if (grows) {
-                channel.truncate(0);
+                channel.truncate(before);
                 if (created) {
                     Files.deleteIfExists(path);
                 }
@@ -170,7 +208,9 @@ final class SlabFile implements AutoCloseable {
      */
     @Override
     public void close() throws IOException {
-        arena.close();
+        if (arena.scope().isAlive()) {
+            arena.close();
+        }
         try (lockChannel) {
             channel.close();
         }

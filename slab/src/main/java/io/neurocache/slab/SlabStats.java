@@ -4,7 +4,7 @@ package io.neurocache.slab;
  * Usage statistics of a slab. They are collected without stopping writers, so the sums may be
  * slightly off.
  *
- * @param slabBytes the size of the file
+ * @param slabBytes the size of the files that work
  * @param dataBytes the size of the pages for descriptors and objects
  * @param usedBytes the size of all used slots, including descriptors
  * @param freeBytes the data bytes outside used slots
@@ -23,8 +23,11 @@ public record SlabStats(
         long objects,
         long indexCapacity) {
 
-    /** Sums up the page table. */
-    static SlabStats of(ObjectStore store) {
+    static final SlabStats EMPTY = new SlabStats(0, 0, 0, 0, 0, 0, 0, 0);
+
+    /** Adds the page table of a volume. */
+    SlabStats plus(Volume volume) {
+        ObjectStore store = volume.store;
         Geometry geometry = store.geometry;
         long used = 0;
         long unassigned = 0;
@@ -34,15 +37,16 @@ public record SlabStats(
                 unassigned += geometry.pageBytes;
             }
         }
+        used = Math.max(0, used - volume.space.readyBytes());
         return new SlabStats(
-                geometry.sizeBytes,
-                geometry.dataBytes(),
-                used,
-                geometry.dataBytes() - used,
-                unassigned,
-                store.payloadBytes(),
-                store.index.size(),
-                store.index.capacity());
+                slabBytes + geometry.sizeBytes,
+                dataBytes + geometry.dataBytes(),
+                usedBytes + used,
+                freeBytes + geometry.dataBytes() - used,
+                unassignedBytes + unassigned,
+                payloadBytes + store.payloadBytes(),
+                objects + store.index.size(),
+                indexCapacity + store.index.capacity());
     }
 
     /**

@@ -115,7 +115,7 @@ public final class SlabWriter {
             phase = Phase.REFUSED;
             return WriteResult.TOO_LARGE;
         }
-        if (!body.append(source)) {
+        if (store.disk.isFailed() || !body.append(source)) {
             phase = Phase.REFUSED;
             return WriteResult.FULL;
         }
@@ -135,6 +135,11 @@ public final class SlabWriter {
             phase = Phase.REFUSED;
         }
         return phase == Phase.WRITING;
+    }
+
+    /** Returns whether the first byte has a slot, and allocates that if necessary. */
+    boolean hasRoom() {
+        return handle != Slab.NONE && (expected == 0 || body.written() > 0 || body.findSpace());
     }
 
     /** Returns the number of bytes written so far. All of them can be read through the extents. */
@@ -213,7 +218,7 @@ public final class SlabWriter {
         Check.state(phase != Phase.ENDED, "the writer has ended");
         Check.state(phase != Phase.REFUSED, "an earlier write was rejected");
         phase = Phase.ENDED;
-        if (handle == Slab.NONE) {
+        if (handle == Slab.NONE || store.disk.isFailed()) {
             return Slab.NONE;
         }
         body.end();
@@ -297,7 +302,7 @@ public final class SlabWriter {
     public void abort() {
         if (phase != Phase.ENDED) {
             phase = Phase.ENDED;
-            if (handle != Slab.NONE) {
+            if (handle != Slab.NONE && !store.disk.isFailed()) {
                 discard();
             }
         }

@@ -8,6 +8,7 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first 4 KiB of the file: its format, its layout, and the seed of its hashes.
@@ -18,7 +19,7 @@ import java.security.SecureRandom;
  *   12 page size
  *   16 file size
  *   24 hash seed, 16 bytes
- *   40 first data page
+ *   40 the size in MiB for which pages and size classes were chosen
  *   44 CRC-32C of bytes 0 to 44
  *  128 epoch          the number of times the file was opened; the upper bits of sequence numbers
  *  136 clean          1 while closed properly
@@ -29,7 +30,7 @@ import java.security.SecureRandom;
  * <p>Confined to the thread that opens or closes the slab, except for the marks.
  */
 final class Superblock {
-    static final int FORMAT_VERSION = 2;
+    static final int FORMAT_VERSION = 3;
 
     /** "NEUROSLB" read as a little-endian long. */
     static final long MAGIC = 0x424c534f5255454eL;
@@ -47,8 +48,14 @@ final class Superblock {
 
     /** The result of reading the superblock. */
     sealed interface Reading {
-        /** A slab of the requested size, which can be recovered. */
-        record Valid(long seed0, long seed1) implements Reading {}
+        /** A slab that can be recovered. */
+        record Valid(Geometry geometry, long seed0, long seed1) implements Reading {
+            /** Returns the same for another size; null if that needs another layout. */
+            @Nullable Valid resized(long sizeBytes) {
+                Geometry next = Geometry.of(sizeBytes, geometry.layoutMib);
+                return next == null ? null : new Valid(next, seed0, seed1);
+            }
+        }
 
         /**
          * A slab that must be recreated, with the reason; empty if its creation was interrupted.
@@ -59,7 +66,7 @@ final class Superblock {
     private Superblock() {}
 
     /** Reads and validates the start of a file that is not empty. */
-    static Reading read(SlabFile file, Geometry geometry) throws IOException {
+    static Reading read(SlabFile file) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(CRC_OFFSET + 4).order(ByteOrder.LITTLE_ENDIAN);
         FileChannel channel = file.channel();
         while (bytes.hasRemaining() && channel.read(bytes, bytes.position()) > 0) {}
@@ -74,17 +81,12 @@ final class Superblock {
             return new Reading.Unusable("the superblock has a wrong checksum");
         }
         long size = bytes.getLong(16);
-        if (size != geometry.sizeBytes) {
-            return new Reading.Unusable(
-                    "the size changed from " + size + " to " + geometry.sizeBytes + " bytes");
-        }
-        if (channel.size() != size
-                || bytes.getInt(12) != geometry.pageBytes
-                || bytes.getInt(40) != geometry.firstDataPage) {
+        Geometry geometry = channel.size() == size ? Geometry.of(size, bytes.getInt(40)) : null;
+        if (geometry == null || bytes.getInt(12) != geometry.pageBytes) {
             return new Reading.Unusable(
                     "the length or layout of the file does not match its superblock");
         }
-        return new Reading.Valid(bytes.getLong(24), bytes.getLong(32));
+        return new Reading.Valid(geometry, bytes.getLong(24), bytes.getLong(32));
     }
 
     /** Throws if these first bytes of a file are those of a slab in another format. */
@@ -117,17 +119,23 @@ final class Superblock {
         return true;
     }
 
-    /** Writes a superblock with a new seed. The magic is written last. */
-    static Reading.Valid create(MappedMemory mappedMemory, Geometry geometry) {
+    /** Returns a superblock with a new seed. */
+    static Reading.Valid create(Geometry geometry) {
         SecureRandom random = new SecureRandom();
+        return new Reading.Valid(geometry, random.nextLong(), random.nextLong());
+    }
+
+    /** Writes the fields that describe the file. The magic is written last. */
+    static void write(MappedMemory mappedMemory, Reading.Valid superblock) {
+        Geometry geometry = superblock.geometry();
         ByteBuffer bytes = ByteBuffer.allocate(CRC_OFFSET + 4).order(ByteOrder.LITTLE_ENDIAN);
         bytes.putLong(0, MAGIC);
         bytes.putInt(8, FORMAT_VERSION);
         bytes.putInt(12, geometry.pageBytes);
         bytes.putLong(16, geometry.sizeBytes);
-        bytes.putLong(24, random.nextLong());
-        bytes.putLong(32, random.nextLong());
-        bytes.putInt(40, geometry.firstDataPage);
+        bytes.putLong(24, superblock.seed0());
+        bytes.putLong(32, superblock.seed1());
+        bytes.putInt(40, geometry.layoutMib);
         bytes.putInt(CRC_OFFSET, Crc32c.of(bytes.slice(0, CRC_OFFSET)));
         for (int i = 8; i < CRC_OFFSET + 4; i += 8) {
             mappedMemory.putLong(i, bytes.getLong(i));
@@ -135,7 +143,6 @@ final class Superblock {
         mappedMemory.putLongRelease(0, MAGIC);
         // After a power loss, a file with objects must not look like one of another program.
         mappedMemory.segment().asSlice(0, Geometry.SUPERBLOCK_BYTES).force();
-        return new Reading.Valid(bytes.getLong(24), bytes.getLong(32));
     }
 
     static long mark(MappedMemory mappedMemory, int number) {
@@ -149,7 +156,7 @@ final class Superblock {
     }
 
     private static long markOffset(int number) {
-        Check.argument(number >= 0 && number < Slab.MARKS, "no such mark", number);
+        Check.argument(number >= 0 && number < Volume.MARKS, "no such mark", number);
         return MARKS + 2L * Long.BYTES * number;
     }
 

@@ -47,12 +47,14 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyMemoryAndTablesTouchSegmentsAndOnlyPreallocationCallsC() {
+    void onlyMemoryAndTablesTouchSegmentsAndOnlyTwoClassesCallC() {
         noClasses()
                 .that()
                 .doNotHaveSimpleName("MappedMemory")
                 .and()
                 .doNotHaveSimpleName("OffHeapTable")
+                .and()
+                .doNotHaveSimpleName("VirtualMemory")
                 .should()
                 .callMethodWhere(
                         com.tngtech.archunit.core.domain.JavaCall.Predicates.target(
@@ -70,6 +72,8 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .doNotHaveSimpleName("Preallocation")
+                .and()
+                .doNotHaveSimpleName("VirtualMemory")
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("java.lang.foreign.Linker")

@@ -37,16 +37,16 @@ class CorruptionTest {
     @Test
     void aMarkSurvivesARestartAndIsZeroIfDamaged() throws IOException {
         try (Slab slab = TestSlab.open(file)) {
-            assertEquals(0, slab.mark(0));
-            slab.setMark(0, 41);
-            slab.setMark(1, 42);
+            assertEquals(0, slab.volumes().getFirst().mark(0));
+            slab.volumes().getFirst().setMark(0, 41);
+            slab.volumes().getFirst().setMark(1, 42);
         }
         try (RandomAccessFile raw = new RandomAccessFile(file.toFile(), "rw")) {
             flip(raw, 515);
         }
         try (Slab slab = TestSlab.open(file)) {
-            assertEquals(0, slab.mark(0));
-            assertEquals(42, slab.mark(1));
+            assertEquals(0, slab.volumes().getFirst().mark(0));
+            assertEquals(42, slab.volumes().getFirst().mark(1));
         }
     }
 
@@ -130,13 +130,13 @@ class CorruptionTest {
 
     /**
      * Returns the offsets of all objects' bytes. For a closed slab, also samples of the superblock,
-     * the descriptors and derived state.
+     * the descriptors and their marks.
      */
     private List<Long> offsets(boolean closed) throws IOException {
         List<Long> offsets = new ArrayList<>();
         try (Slab slab = TestSlab.open(file)) {
             ObjectStore store = slab.store();
-            Geometry geometry = store.geometry;
+
             slab.forEach(handle -> {
                 long descriptor = store.descriptors.offset(handle);
                 long head = store.descriptors.head(descriptor);
@@ -155,13 +155,7 @@ class CorruptionTest {
             if (closed) {
                 addRange(offsets, 0, 48, 1);
                 addRange(offsets, 128, 152, 1);
-                long entry = geometry.pageTable + geometry.firstDataPage * 16L;
-                addRange(offsets, entry, entry + 64, 1);
-                addRange(
-                        offsets,
-                        geometry.occupancy,
-                        geometry.pageStart(geometry.firstDataPage),
-                        4099);
+                addRange(offsets, Geometry.SUPERBLOCK_BYTES, Geometry.SUPERBLOCK_BYTES + 16, 1);
             }
         }
         return offsets;

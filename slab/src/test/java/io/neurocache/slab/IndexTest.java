@@ -105,7 +105,7 @@ class IndexTest {
         long sum = 0;
         for (long bucket = 0; bucket < geometry.buckets; bucket++) {
             long address = geometry.index + bucket * Geometry.BUCKET_BYTES;
-            sum += store.mappedMemory.getLong(address + Geometry.BUCKET_ENTRIES * 8L);
+            sum += store.tables.getLong(address + Geometry.BUCKET_ENTRIES * 8L);
         }
         return sum;
     }

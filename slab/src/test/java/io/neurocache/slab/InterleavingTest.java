@@ -27,6 +27,7 @@ class InterleavingTest {
     private ObjectStore store;
     private PageAllocator pages;
     private InterposedMemory memory;
+    private InterposedMemory tables;
 
     @BeforeEach
     void open() throws IOException {
@@ -38,6 +39,7 @@ class InterleavingTest {
         store = slab.store();
         pages = store.pages;
         memory = (InterposedMemory) store.mappedMemory;
+        tables = (InterposedMemory) store.tables;
     }
 
     @AfterEach
@@ -57,7 +59,7 @@ class InterleavingTest {
         int page = geometry.pageOf(slot);
         long inPage = slot - geometry.pageStart(page);
         long index = inPage / geometry.classes.slotBytes(sizeClass);
-        return geometry.occupancy + (long) page * geometry.occupancyBytes + index / 64 * 8;
+        return geometry.bitmapWord(page, (int) index / 64);
     }
 
     private long hintWordOf(int row, int page) {
@@ -108,7 +110,7 @@ class InterleavingTest {
             long descriptor = descriptorOf("k");
             long head = store.descriptors.head(descriptor);
             boolean[] committed = {true};
-            memory.beforeNextChange(
+            tables.beforeNextChange(
                     bitmapWordOf(head, store.headSlots.headClass(descriptor)),
                     () -> committed[0] = store.descriptors.isCommitted(descriptor));
             assertTrue(slab.remove(bytes("k")));
@@ -125,7 +127,7 @@ class InterleavingTest {
             slots.add(pages.allocate(sizeClass));
         }
         int page = store.geometry.pageOf(slots.getFirst());
-        memory.beforeNextChange(
+        tables.beforeNextChange(
                 hintWordOf(sizeClass, page), () -> pages.free(slots.getFirst(), sizeClass));
         assertEquals(page, store.geometry.pageOf(pages.allocate(sizeClass)), "the last room");
         assertEquals(
@@ -148,11 +150,11 @@ class InterleavingTest {
         long entry = store.geometry.pageTable + last * (long) Geometry.PAGE_ENTRY_BYTES;
         long hint = hintWordOf(SizeClasses.UNASSIGNED, last);
         // Another thread is faster and frees the page again before the hint is cleared.
-        memory.beforeNextChange(
+        tables.beforeNextChange(
                 entry,
                 () -> {
                     long taken = pages.allocate(whole);
-                    memory.beforeNextChange(hint, () -> pages.free(taken, whole));
+                    tables.beforeNextChange(hint, () -> pages.free(taken, whole));
                 });
         assertEquals(PageAllocator.NONE, pages.allocate(whole), "was taken when it was looked at");
         assertEquals(store.geometry.pageStart(last), pages.allocate(whole));

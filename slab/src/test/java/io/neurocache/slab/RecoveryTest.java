@@ -115,13 +115,13 @@ class RecoveryTest {
     }
 
     @Test
-    void differentSizeRecreatesTheFileAndIsReported() throws IOException {
-        SlabConfig other = SlabConfig.of(file, 2 * TestSlab.SMALL_BYTES);
+    void aSizeThatNeedsOtherPagesRecreatesTheFileAndIsReported() throws IOException {
+        SlabConfig other = SlabConfig.of(file, 17 * TestSlab.SMALL_BYTES);
         try (Slab slab = Slab.open(other, Reclaimer.NEVER)) {
             assertEquals(RecoveryReport.Outcome.RECREATED, slab.recovery().outcome());
             assertTrue(slab.recovery().detail().contains("size changed"));
             assertEquals(0, slab.stats().objects());
-            assertEquals(2 * TestSlab.SMALL_BYTES, Files.size(file));
+            assertEquals(17 * TestSlab.SMALL_BYTES, Files.size(file));
             assertTrue(TestSlab.put(slab, "k", body(1, 10)));
         }
     }
@@ -131,7 +131,7 @@ class RecoveryTest {
         patch(8, (byte) 9);
         SlabException e = assertThrows(SlabException.class, () -> TestSlab.open(file));
         assertTrue(message(e).contains("version 9"), message(e));
-        assertTrue(message(e).contains("only format 2 is supported"), message(e));
+        assertTrue(message(e).contains("only format 3 is supported"), message(e));
         patch(8, (byte) Superblock.FORMAT_VERSION);
         try (Slab slab = TestSlab.open(file)) {
             assertAllThere(slab);

@@ -140,8 +140,8 @@ class RotTest {
         int sizeClass = store.geometry.classes.largestFine();
         long first = store.pages.allocate(sizeClass);
         int page = store.geometry.pageOf(first);
-        long bitmap = store.geometry.occupancy + (long) page * store.geometry.occupancyBytes;
-        store.mappedMemory.putLong(bitmap, -1L);
+        long bitmap = store.geometry.bitmapWord(page, 0);
+        store.tables.putLong(bitmap, -1L);
         assertThrows(InvariantViolation.class, () -> store.pages.allocate(sizeClass));
     }
 }

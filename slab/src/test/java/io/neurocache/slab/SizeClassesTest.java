@@ -26,7 +26,7 @@ class SizeClassesTest {
                 sizes.add(classes.capacity(each));
             }
         }
-        assertEquals(Map.of(2, -126394367), Map.of(Superblock.FORMAT_VERSION, sizes.hashCode()));
+        assertEquals(Map.of(3, -126394367), Map.of(Superblock.FORMAT_VERSION, sizes.hashCode()));
     }
 
     @ParameterizedTest

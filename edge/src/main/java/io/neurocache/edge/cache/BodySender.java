@@ -48,6 +48,7 @@ final class BodySender implements Exchange.Listener {
 
     private final Supplier<Fields> trailers;
 
+    private final Runnable again = this::progress;
     private int part;
     private boolean beforeSent;
     private long sentOfPart;
@@ -114,6 +115,9 @@ final class BodySender implements Exchange.Listener {
         BodyReader.State state = source.state();
         long readable = Math.min(source.available() - position, current.length() - sentOfPart);
         if (readable > 0) {
+            if (source.isLoading(position, exchange.eventLoop(), again)) {
+                return false;
+            }
             var bytes = source.read(position, (int) Math.min(readable, CHUNK_BYTES));
             if (bytes == null) {
                 return abort();

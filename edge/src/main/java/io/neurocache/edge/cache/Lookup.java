@@ -59,6 +59,7 @@ import org.jspecify.annotations.Nullable;
  *            none, and a fill can get it              WAITING
  *            none, and the key may have an upload     LOCATING
  *            none, and the response is for it alone   DONE: a {@link Relay} takes over
+ *            one that is not in memory                LOOKING, after a disk thread has read it
  *            overtaken by a sweep or a new lease      LOOKING
  *            no lease, or only-if-cached              DONE: an error
  * LOCATING   the upload is staged here and confirmed  DONE: the next lookup checks and serves it
@@ -119,7 +120,21 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     /** Looks the object up, and serves it or starts to get it. */
     void start() {
         long seenIndex = cache.cluster.appliedIndex();
-        long handle = cache.variants.acquire(key(), routeIdentity(), head().fields());
+        long handle = cache.variants.tryAcquire(key(), routeIdentity(), head().fields());
+        if (handle == Slab.COLD) {
+            exchange.setListener(this);
+            cache.variants.load(
+                    key(),
+                    routeIdentity(),
+                    head().fields(),
+                    eventLoop(),
+                    () -> {
+                        if (!isGone) {
+                            start();
+                        }
+                    });
+            return;
+        }
         StoredHead head = cache.headOrRelease(handle);
         if (head != null) {
             found(handle, head, seenIndex);

@@ -15,6 +15,7 @@ import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.StoredHead;
+import io.neurocache.slab.Slab;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
@@ -258,7 +259,17 @@ public final class Refresher implements CacheRefresher {
 
     private void refresh(
             CacheRequest request, FillRequest fill, EventLoop loop, Consumer<Outcome> whenDone) {
-        long handle = acquire(request);
+        Fields fields = request.head().fields();
+        long handle = cache.variants.tryAcquire(request.key(), request.routeIdentity(), fields);
+        if (handle == Slab.COLD) {
+            cache.variants.load(
+                    request.key(),
+                    request.routeIdentity(),
+                    fields,
+                    loop,
+                    () -> refresh(request, fill, loop, whenDone));
+            return;
+        }
         StoredHead head = cache.headOrRelease(handle);
         try {
             if (head != null

@@ -67,9 +67,9 @@ final class SliceLookup implements WaitingRequest {
         this.slice = slice;
         // The head must be evicted last, also after a long download: nothing else finds the slices.
         long head =
-                cache.variants.acquire(
+                cache.variants.tryAcquire(
                         request.key(), request.routeIdentity(), request.head().fields());
-        if (head != Slab.NONE) {
+        if (head != Slab.NONE && head != Slab.COLD) {
             cache.store.touched(head);
             cache.store.slab().release(head);
         }
@@ -102,7 +102,20 @@ final class SliceLookup implements WaitingRequest {
     /** Runs an action when it is done, which may be within this call, unless it is closed. */
     void start(Runnable action) {
         onDone = action;
-        long handle = cache.variants.acquire(key(), routeIdentity(), Fields.EMPTY);
+        long handle = cache.variants.tryAcquire(key(), routeIdentity(), Fields.EMPTY);
+        if (handle == Slab.COLD) {
+            cache.variants.load(
+                    key(),
+                    routeIdentity(),
+                    Fields.EMPTY,
+                    eventLoop(),
+                    () -> {
+                        if (!isClosed) {
+                            start(action);
+                        }
+                    });
+            return;
+        }
         StoredHead head = cache.headOrRelease(handle);
         if (head != null) {
             cache.scrubber.served(handle);

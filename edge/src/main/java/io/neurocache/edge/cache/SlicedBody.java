@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
 import io.neurocache.base.Budget;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
@@ -280,6 +281,13 @@ final class SlicedBody implements BodyReader {
         hasRead = true;
         return Objects.requireNonNull(reader)
                 .read(position - held.getFirst().slice.first(), maxBytes);
+    }
+
+    @Override
+    public boolean isLoading(long position, EventLoop loop, Runnable again) {
+        return rest == null
+                && reader != null
+                && reader.isLoading(position - held.getFirst().slice.first(), loop, again);
     }
 
     @Override

@@ -14,9 +14,10 @@ public interface LocalCache {
      * @param owner identifies the log
      * @param appliedIndex the index after which the log will be applied
      * @param lastIndex the index of its last entry
+     * @param droppedIndex the last purge that it no longer remembers
      * @return the index up to which no object needs a purge, at most {@code appliedIndex}
      */
-    long attach(long owner, long appliedIndex, long lastIndex);
+    long attach(long owner, long appliedIndex, long lastIndex, long droppedIndex);
 
     /** Records that the log is applied up to an index, before objects are stored as of it. */
     void applied(long index);

@@ -10,4 +10,10 @@ public interface MappedBytes {
      * @param onRevoked must release the buffer soon. Called on any thread; must not block
      */
     void pin(Object client, Runnable onRevoked);
+
+    /**
+     * Makes Netty copy the bytes before it passes them to a library for TLS or QUIC. If a disk
+     * fails, its mapped pages raise SIGBUS, which the JVM survives only in its own code.
+     */
+    void hideFromNativeCode();
 }

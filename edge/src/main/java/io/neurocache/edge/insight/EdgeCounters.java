@@ -29,6 +29,13 @@ public final class EdgeCounters extends Counters {
     public final LongAdder prefetchesDropped =
             cache("prefetches_dropped", "Prefetches dropped by a limit or for lack of an origin.");
 
+    public final LongAdder diskReads =
+            cache("disk_reads", "Reads of objects, or parts of them, that were not in memory.");
+    public final LongAdder diskReadsDelayed =
+            cache(
+                    "disk_reads_delayed",
+                    "Reads put off because too many were waiting for their disk.");
+
     public final LongAdder purgesApplied =
             cache("purges", "Purges applied, including those of PUT requests.");
     public final LongAdder purged =

@@ -18,6 +18,7 @@ import io.neurocache.edge.exchange.SelectedVariant;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.http.MappedBytes;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -77,6 +78,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     private final RequestHead request;
     private final Visitor visitor;
     private final HttpVersion protocol;
+    private final boolean isEncrypted;
     private final long requestBodyLength;
     private final EventLoop eventLoop;
     private Phase phase = Phase.READY;
@@ -128,6 +130,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
         this.serverContext = serverContext;
         this.eventLoop = loop;
         this.protocol = connected.version();
+        this.isEncrypted = connected.scheme().equals("https");
         this.request = serverContext.handler.received(request);
         this.visitor = serverContext.handler.identify(this.request, connected);
         this.source =
@@ -337,7 +340,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
                 cookies.count() == 0
                         ? head
                         : head.withFields(head.fields().toBuilder().addAll(cookies).build()),
-                storedFields,
+                guarded(storedFields),
                 tunnel ? BodyKind.TUNNEL : kind(bodyless, bodyFollows, length));
         if (!bodyFollows && phase == Phase.STREAMING) {
             end(true);
@@ -362,7 +365,16 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
         }
         bodyBytes += bytes;
         serverContext.counters.bodyBytesSent.add(bytes);
-        sendData(data, remaining == 0);
+        sendData(guarded(data), remaining == 0);
+    }
+
+    /** Without encryption only the kernel reads a view of the slab, and reports errors. */
+    private ByteBuf guarded(ByteBuf data) {
+        MappedBytes view = isEncrypted ? MemoryBudget.viewOf(data) : null;
+        if (view != null) {
+            view.hideFromNativeCode();
+        }
+        return data;
     }
 
     @Override

@@ -181,7 +181,8 @@ final class StreamExchange extends BaseExchange {
             progressNanos = System.nanoTime();
         }
         pendingBytes += bytes;
-        hasUnchargedView = MemoryBudget.viewOf(data) != null;
+        // QUIC queues a copy.
+        hasUnchargedView = protocol() != HttpVersion.HTTP_3 && MemoryBudget.viewOf(data) != null;
         int memory = FRAME_BYTES + (hasUnchargedView ? 0 : bytes);
         // A stream that loses is reset soon. Until then it must not have gaps.
         share.charge(memory);

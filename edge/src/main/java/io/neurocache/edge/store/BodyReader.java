@@ -1,6 +1,7 @@
 package io.neurocache.edge.store;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,14 @@ public interface BodyReader {
      *     null if the bytes are damaged
      */
     @Nullable ByteBuf read(long position, int maxBytes);
+
+    /**
+     * Returns false if {@link #read} will not wait for a disk at this position. Otherwise another
+     * thread reads the bytes, and {@code again} runs on the event loop, where it repeats this call.
+     */
+    default boolean isLoading(long position, EventLoop loop, Runnable again) {
+        return false;
+    }
 
     /**
      * Returns the whole body as one buffer that the caller must release, instead of calling {@link

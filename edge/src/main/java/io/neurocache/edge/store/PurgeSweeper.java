@@ -28,6 +28,11 @@ final class PurgeSweeper implements AutoCloseable {
     private static final int STEP_OBJECTS = 256;
 
     private static final long STEP_PAUSE_NANOS = Duration.ofMillis(2).toNanos();
+
+    /** A sweep reads at most 4,000 heads a second from the disks, and for a quarter of the time. */
+    private static final long READ_PAUSE_NANOS = 250_000;
+
+    private static final int READ_PAUSE_FACTOR = 3;
     private static final long PUT_PAUSE_NANOS = Duration.ofMillis(200).toNanos();
     private static final long MIN_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long MAX_INTERVAL_NANOS = Duration.ofHours(1).toNanos();
@@ -71,6 +76,9 @@ final class PurgeSweeper implements AutoCloseable {
     private long sweepIndex;
 
     private long nextSettledIndex;
+
+    /** The pause that the reads of this step call for. */
+    private long readPauseNanos;
 
     PurgeSweeper(
             ResponseStore store,
@@ -161,7 +169,10 @@ final class PurgeSweeper implements AutoCloseable {
 
     private void step() {
         synchronized (progress) {
+            readPauseNanos = 0;
             long pauseNanos = advance(false) ? STEP_PAUSE_NANOS : PUT_PAUSE_NANOS;
+            // It hurries before the table fills, which would stop the log.
+            pauseNanos += activePurges.isSweepDue() ? 0 : readPauseNanos;
             if (cursor != 0) {
                 var _ = worker.schedule(this::step, pauseNanos);
                 return;
@@ -216,6 +227,15 @@ final class PurgeSweeper implements AutoCloseable {
      */
     private boolean visit(long handle, boolean isUrgent) {
         Slab slab = store.slab();
+        if (!slab.isHeadLoaded(slab.id(handle))) {
+            long startNanos = clock.nanoTime();
+            slab.loadHead(slab.id(handle));
+            readPauseNanos +=
+                    Math.max(READ_PAUSE_NANOS, READ_PAUSE_FACTOR * (clock.nanoTime() - startNanos));
+        }
+        if (slab.isLost(handle)) {
+            return true;
+        }
         if (variants.isList(handle)) {
             variants.prune(slab.key(handle));
             return true;

@@ -3,6 +3,7 @@ package io.neurocache.edge.store;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.config.OriginCost;
+import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.edge.insight.EvictionPolicy;
@@ -20,7 +21,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.IntUnaryOperator;
@@ -36,9 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class ResponseStore implements AutoCloseable {
     private static final int RECENCY_BUCKETS = 4096;
     private static final int COPY_BUFFER_BYTES = 64 * 1024;
-
-    /** Takes some 50 µs to verify. */
-    private static final int MAX_VERIFIED_AT_LOOKUP_BYTES = 512 << 10;
 
     private final Slab slab;
     private final Pins pins;
@@ -78,6 +78,20 @@ public final class ResponseStore implements AutoCloseable {
         evictor.copyInstead = copies::victim;
     }
 
+    /** Lets other threads wait for the disks from now on. Called once. */
+    void startDiskThreads(EdgeEnvironment environment) {
+        evictor.disks = new DiskThreads(slab, environment, evictor.counters);
+    }
+
+    DiskThreads disks() {
+        return Objects.requireNonNull(evictor.disks, "the disk threads are not started");
+    }
+
+    /** Starts to look for failed disks. */
+    public void checkDisks() {
+        disks().check();
+    }
+
     /** Returns the keys in the slab of the PUTs that were staged when it was opened. */
     List<byte[]> stagedKeys() {
         return List.copyOf(evictor.foundAside);
@@ -99,8 +113,12 @@ public final class ResponseStore implements AutoCloseable {
 
     /** Finds an object in order to serve it, if it {@linkplain #isIntact is intact}. */
     long acquireIntact(byte[] key) {
-        long handle = slab.acquire(key);
-        if (handle == Slab.NONE || isIntact(handle)) {
+        return ifIntact(slab.acquire(key));
+    }
+
+    /** Returns the result of a lookup in the slab, or releases it if it is a damaged object. */
+    long ifIntact(long handle) {
+        if (handle == Slab.NONE || handle == Slab.COLD || isIntact(handle)) {
             return handle;
         }
         slab.release(handle);
@@ -115,8 +133,7 @@ public final class ResponseStore implements AutoCloseable {
      */
     boolean isIntact(long handle) {
         return slab.isVerified(handle)
-                || (!slab.isInline(handle)
-                        && slab.bodyLength(handle) > MAX_VERIFIED_AT_LOOKUP_BYTES)
+                || (!slab.isInline(handle) && slab.bodyLength(handle) > Slab.SMALL_BODY_BYTES)
                 || verify(handle);
     }
 
@@ -174,7 +191,7 @@ public final class ResponseStore implements AutoCloseable {
     public boolean admits(byte[] key, long bytes, long fetchNanos, OriginCost cost) {
         boolean isAdmitted = evictor.policy.admit(slab.keyHash(key), bytes, fetchNanos, cost);
         if (isAdmitted) {
-            evictor.makeRoom(slab, bytes);
+            evictor.makeRoom(slab, key, bytes);
         }
         return isAdmitted;
     }
@@ -272,6 +289,9 @@ public final class ResponseStore implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        if (evictor.disks != null) {
+            evictor.disks.close();
+        }
         slab.close();
     }
 
@@ -310,6 +330,8 @@ public final class ResponseStore implements AutoCloseable {
         private final List<byte[]> foundAside = new ArrayList<>();
         private final RemovedKeys removedKeys = new RemovedKeys();
         private volatile IntUnaryOperator copyInstead = IntUnaryOperator.identity();
+        private final AtomicBoolean isEvictingCold = new AtomicBoolean();
+        private volatile @Nullable DiskThreads disks;
 
         @SuppressWarnings("NullAway.Init") // Set by start, before anything is written to the slab.
         private volatile EvictionPolicy policy;
@@ -371,7 +393,7 @@ public final class ResponseStore implements AutoCloseable {
         @Override
         public boolean reclaim(Slab slab, long bytesNeeded) {
             for (int i = 0; i < MAX_VICTIMS_A_CALL; i++) {
-                int victim = nextVictim(slab, policy::victim);
+                int victim = nextVictim(slab, () -> loaded(slab, policy.victim()));
                 if (victim == EvictionPolicy.NONE) {
                     return false;
                 }
@@ -414,15 +436,53 @@ public final class ResponseStore implements AutoCloseable {
             return isSpared;
         }
 
-        /** Evicts what the policy names for an admitted object. */
-        void makeRoom(Slab slab, long bytes) {
+        /**
+         * Evicts what the policy names for an admitted object. An eviction reads the victim's head,
+         * so another thread continues if that is not in memory. The policy leaves some space free
+         * for the meantime.
+         */
+        void makeRoom(Slab slab, byte[] key, long bytes) {
+            DiskThreads threads = disks;
+            boolean[] isCold = {false};
+            evictAll(
+                    slab,
+                    () -> {
+                        int victim =
+                                isEvictingCold.get() ? EvictionPolicy.NONE : policy.surplus(bytes);
+                        isCold[0] =
+                                threads != null
+                                        && victim != EvictionPolicy.NONE
+                                        && !slab.isHeadLoaded(victim);
+                        return isCold[0] ? EvictionPolicy.NONE : victim;
+                    });
+            if (isCold[0] && threads != null && isEvictingCold.compareAndSet(false, true)) {
+                threads.of(slab.volumeFor(key))
+                        .execute(() -> {
+                            try {
+                                evictAll(slab, () -> loaded(slab, policy.surplus(bytes)));
+                            } finally {
+                                isEvictingCold.set(false);
+                            }
+                        });
+            }
+        }
+
+        private void evictAll(Slab slab, IntSupplier named) {
             for (int i = 0; i < MAX_VICTIMS_A_CALL; i++) {
-                int victim = nextVictim(slab, () -> policy.surplus(bytes));
+                int victim = nextVictim(slab, named);
                 if (victim == EvictionPolicy.NONE) {
                     return;
                 }
                 evict(slab, victim);
             }
+        }
+
+        /** Reads the head of a victim, which would otherwise read the device's whole readahead. */
+        private static int loaded(Slab slab, int victim) {
+            if (victim != EvictionPolicy.NONE) {
+                slab.loadHead(victim);
+            }
+            return victim;
         }
 
         private boolean evict(Slab slab, int victim) {

@@ -25,7 +25,7 @@ public final class Scrubber implements AutoCloseable {
     /** The time between two walks. */
     static final Duration WALK_PAUSE = Duration.ofSeconds(30);
 
-    /** Walks the largest slab within a day. */
+    /** Walks a terabyte in three days. */
     static final long WALKED_BYTES_PER_SECOND = 4L << 20;
 
     static final long CHECKED_BYTES_PER_SECOND = 64L << 20;
@@ -99,6 +99,7 @@ public final class Scrubber implements AutoCloseable {
                             1,
                             handle -> {
                                 bytes[0] += Math.max(MIN_OBJECT_BYTES, slab.bodyLength(handle));
+                                slab.loadHead(slab.id(handle));
                                 add(handle);
                             });
         }

@@ -18,6 +18,7 @@ final class SlabBuffer extends UnpooledDirectByteBuf implements MappedBytes {
     private final long handle;
     private final long objectBytes;
     private Pins.@Nullable Pin pin;
+    private boolean isHidden;
 
     /** Creates a buffer on a view of an object. Takes over a reference of the caller. */
     SlabBuffer(ResponseStore store, long handle, long objectBytes, ByteBuffer window) {
@@ -32,6 +33,16 @@ final class SlabBuffer extends UnpooledDirectByteBuf implements MappedBytes {
         if (pin == null) {
             pin = store.pins().pin(handle, objectBytes, client, onRevoked);
         }
+    }
+
+    @Override
+    public void hideFromNativeCode() {
+        isHidden = true;
+    }
+
+    @Override
+    public boolean isDirect() {
+        return !isHidden;
     }
 
     @Override

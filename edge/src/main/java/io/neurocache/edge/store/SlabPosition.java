@@ -1,12 +1,15 @@
 package io.neurocache.edge.store;
 
 import io.neurocache.slab.Slab;
+import io.neurocache.slab.Volume;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A slab's position in the cluster's log. It is kept in the slab's own marks, so that an older copy
- * of the file says how old it is, and gets the purges since then.
+ * A slab's position in the cluster's log. Each volume keeps it in its own marks, so that an older
+ * copy of a file, or a disk that was missing or had failed, says how old it is and gets the purges
+ * since then.
  *
  * <p>After a power loss, any pages of the file may be older than others. So the checkpoint is set
  * only after everything before it is on disk. A mark that is damaged or missing is 0, and an owner
@@ -30,45 +33,69 @@ final class SlabPosition {
     private static final int DEFERRED = 3;
 
     private final Slab slab;
+    private final List<Volume> volumes;
 
     SlabPosition(Slab slab) {
         this.slab = slab;
+        this.volumes = slab.volumes();
     }
 
     /** See {@link io.neurocache.edge.coherence.LocalCache#attach}. */
-    long attach(long owner, long appliedIndex, long lastIndex) {
-        if (slab.mark(OWNER) != owner) {
-            removeAfter(Long.MIN_VALUE, "was not filled with this Raft directory");
-            slab.setMark(CHECKPOINT, appliedIndex);
-            slab.setMark(OWNER, owner);
-        } else if (slab.mark(APPLIED) > lastIndex) {
+    long attach(long owner, long appliedIndex, long lastIndex, long droppedIndex) {
+        volumes.forEach(each -> attach(each, owner, appliedIndex, lastIndex));
+        if (volumes.stream().anyMatch(each -> each.mark(CHECKPOINT) >= droppedIndex)) {
+            // Otherwise the caller would remove the old objects of the others, too.
+            for (Volume volume : volumes) {
+                if (volume.mark(CHECKPOINT) < droppedIndex) {
+                    removeAfter(
+                            volume,
+                            Long.MIN_VALUE,
+                            "has missed purges that the cluster no longer remembers");
+                    volume.setMark(CHECKPOINT, droppedIndex);
+                }
+            }
+        }
+        volumes.forEach(Volume::forceMarks);
+        return volumes.stream().mapToLong(each -> each.mark(CHECKPOINT)).min().orElseThrow();
+    }
+
+    private void attach(Volume volume, long owner, long appliedIndex, long lastIndex) {
+        if (volume.mark(OWNER) != owner) {
+            removeAfter(volume, Long.MIN_VALUE, "was not filled with this Raft directory");
+            volume.setMark(CHECKPOINT, appliedIndex);
+            volume.setMark(OWNER, owner);
+        } else if (volume.mark(APPLIED) > lastIndex) {
             // The log may use the lost indexes again, and may never repeat their purges.
-            boolean isPurgeLost = slab.mark(DEFERRED) > Math.max(lastIndex, checkpoint());
+            boolean isPurgeLost =
+                    volume.mark(DEFERRED) > Math.max(lastIndex, volume.mark(CHECKPOINT));
             removeAfter(
+                    volume,
                     isPurgeLost ? Long.MIN_VALUE : lastIndex,
                     "is newer than the Raft directory, which may be a restored backup");
         }
         // Until the log is applied again, peers may send objects that its purges cover.
-        slab.setMark(CHECKPOINT, Math.min(checkpoint(), appliedIndex));
-        slab.forceMarks();
-        return checkpoint();
+        volume.setMark(CHECKPOINT, Math.min(volume.mark(CHECKPOINT), appliedIndex));
     }
 
-    private void removeAfter(long index, String problem) {
-        long before = slab.stats().objects();
-        slab.forEach(handle -> {
+    private void removeAfter(Volume volume, long index, String problem) {
+        long before = volume.objects();
+        volume.forEach(handle -> {
             StoredHead head = index == Long.MIN_VALUE ? null : StoredHead.read(slab.meta(handle));
             if (head == null || head.asOfIndex() > index) {
                 slab.remove(handle);
             }
         });
-        long removed = before - slab.stats().objects();
+        long removed = before - volume.objects();
         if (removed > 0) {
-            LOG.warn("removed {} objects that purges could miss: the slab {}", removed, problem);
-            slab.force();
+            LOG.warn(
+                    "removed {} objects that purges could miss: the slab {} {}",
+                    removed,
+                    volume.path(),
+                    problem);
+            volume.force();
         }
-        slab.setMark(APPLIED, Math.max(index, 0));
-        slab.setMark(DEFERRED, 0);
+        volume.setMark(APPLIED, Math.max(index, 0));
+        volume.setMark(DEFERRED, 0);
     }
 
     /** Records an index before any object is stored as of it. */
@@ -83,20 +110,20 @@ final class SlabPosition {
     }
 
     private void raise(int mark, long index) {
-        if (index > slab.mark(mark)) {
-            slab.setMark(mark, index);
+        for (Volume volume : volumes) {
+            if (index > volume.mark(mark)) {
+                volume.setMark(mark, index);
+            }
         }
-    }
-
-    long checkpoint() {
-        return slab.mark(CHECKPOINT);
     }
 
     /** Records that no object needs a purge up to an index. Blocks until the slab is on disk. */
     void saveCheckpoint(long index) {
-        if (index > checkpoint()) {
-            slab.force();
-            slab.setMark(CHECKPOINT, index);
+        for (Volume volume : volumes) {
+            if (index > volume.mark(CHECKPOINT)) {
+                volume.force();
+                volume.setMark(CHECKPOINT, index);
+            }
         }
     }
 }

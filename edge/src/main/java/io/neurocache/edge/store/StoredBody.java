@@ -1,6 +1,7 @@
 package io.neurocache.edge.store;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
 import io.neurocache.slab.Slab;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -44,18 +45,31 @@ public final class StoredBody implements BodyReader {
 
     @Override
     public @Nullable ByteBuf read(long position, int maxBytes) {
+        return reader().read(offset + position, maxBytes);
+    }
+
+    @Override
+    public boolean isLoading(long position, EventLoop loop, Runnable again) {
+        return reader().isLoading(offset + position, loop, again);
+    }
+
+    private ExtentReader reader() {
         ExtentReader opened = reader;
         if (opened == null) {
             opened = new ExtentReader(store, handle);
             reader = opened;
         }
-        return opened.read(offset + position, maxBytes);
+        return opened;
     }
 
     @Override
     public @Nullable ByteBuf takeWhole(int maxBytes) {
         Slab slab = store.slab();
-        if (length == 0 || length > maxBytes || !slab.isVerified(handle)) {
+        // Only a small object was loaded with its head.
+        if (length == 0
+                || length > maxBytes
+                || slab.bodyLength(handle) > Slab.SMALL_BODY_BYTES
+                || !slab.isVerified(handle)) {
             return null;
         }
         long start = offset;

@@ -38,6 +38,7 @@ public final class StoredObjects implements AutoCloseable {
             int maxVariants,
             EdgeEnvironment environment) {
         this.store = store;
+        store.startDiskThreads(environment);
         this.clock = environment.clock();
         this.counters = counters;
         this.scrubber = new Scrubber(store, environment.worker("edge-scrub"));
@@ -73,8 +74,8 @@ public final class StoredObjects implements AutoCloseable {
     }
 
     /** See {@link LocalCache#attach}. */
-    public long attach(long owner, long appliedIndex, long lastIndex) {
-        return position.attach(owner, appliedIndex, lastIndex);
+    public long attach(long owner, long appliedIndex, long lastIndex, long droppedIndex) {
+        return position.attach(owner, appliedIndex, lastIndex, droppedIndex);
     }
 
     /** See {@link LocalCache#applied}. */
@@ -129,7 +130,9 @@ public final class StoredObjects implements AutoCloseable {
 
     private boolean exists(String key) {
         byte[] bytes = CacheKey.bytes(key);
-        return bytes.length > 0 && bytes.length <= Slab.MAX_KEY_BYTES && variants.exists(bytes);
+        return bytes.length > 0
+                && bytes.length <= Slab.MAX_KEY_BYTES
+                && store.slab().volumeFor(bytes).guard(() -> variants.exists(bytes));
     }
 
     @Override

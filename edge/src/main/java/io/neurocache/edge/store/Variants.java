@@ -1,5 +1,6 @@
 package io.neurocache.edge.store;
 
+import io.netty.channel.EventLoop;
 import io.neurocache.base.Check;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -90,9 +92,34 @@ public final class Variants {
      * @param route the identity of its route, 0 if it has none; or {@link VariantSet#ANY_ROUTE}
      */
     public long acquire(String cacheKey, long route, Fields request) {
+        return find(cacheKey, route, request, Slab::acquire);
+    }
+
+    /**
+     * Does the same for an event loop: returns {@link Slab#COLD} instead of waiting for a disk.
+     * Then call {@link #load}.
+     */
+    public long tryAcquire(String cacheKey, long route, Fields request) {
+        return find(cacheKey, route, request, Slab::tryAcquire);
+    }
+
+    /** Reads a response on another thread. Runs {@code again} on the loop, to repeat the lookup. */
+    public void load(String cacheKey, long route, Fields request, EventLoop loop, Runnable again) {
+        Runnable read =
+                () -> {
+                    long handle = find(cacheKey, route, request, Slab::load);
+                    if (handle != Slab.NONE) {
+                        store.slab().release(handle);
+                    }
+                };
+        store.disks().read(store.slab().volumeFor(CacheKey.bytes(cacheKey)), read, loop, again);
+    }
+
+    private long find(
+            String cacheKey, long route, Fields request, ToLongBiFunction<Slab, byte[]> lookup) {
         byte[] key = CacheKey.bytes(cacheKey);
-        long handle = store.acquireIntact(key);
-        if (handle == Slab.NONE) {
+        long handle = store.ifIntact(lookup.applyAsLong(store.slab(), key));
+        if (handle == Slab.NONE || handle == Slab.COLD) {
             return handle;
         }
         MemorySegment meta = store.slab().meta(handle);
@@ -108,7 +135,9 @@ public final class Variants {
         store.slab().release(handle);
         return chosen == null
                 ? Slab.NONE
-                : store.acquireIntact(StoredKey.ofVariant(key, chosen.variantId()));
+                : store.ifIntact(
+                        lookup.applyAsLong(
+                                store.slab(), StoredKey.ofVariant(key, chosen.variantId())));
     }
 
     /**
@@ -327,7 +356,7 @@ public final class Variants {
     private boolean purgeOne(String cacheKey, long index) {
         byte[] key = CacheKey.bytes(cacheKey);
         synchronized (lock(cacheKey)) {
-            boolean isRemoved = removeOlder(key, index);
+            boolean isRemoved = store.slab().volumeFor(key).guard(() -> removeOlder(key, index));
             // After the removal: a fetch that does not see this change sees that the object is
             // gone.
             changes.changed(cacheKey);

@@ -14,6 +14,7 @@ import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,10 +36,13 @@ class CopiesTest {
         SlabConfig config =
                 new SlabConfig(
                         folder.resolve("slab"),
-                        SlabConfig.MIN_SIZE_BYTES,
+                        List.of(
+                                new SlabConfig.Disk(
+                                        folder.resolve("slab"), SlabConfig.MIN_SIZE_BYTES, false)),
                         SlabConfig.DEFAULT_VERIFY_INTERVAL,
                         () -> Instant.ofEpochSecond(seconds),
-                        _ -> {});
+                        _ -> {},
+                        _ -> true);
         store =
                 ResponseStore.open(
                         config, LruPolicy::new, EvictionListener.NONE, new EdgeCounters());

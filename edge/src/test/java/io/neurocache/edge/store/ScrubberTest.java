@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -54,10 +55,11 @@ class ScrubberTest {
         SlabConfig config =
                 new SlabConfig(
                         folder.resolve("slab"),
-                        64 << 20,
+                        List.of(new SlabConfig.Disk(folder.resolve("slab"), 64 << 20, false)),
                         SlabConfig.DEFAULT_VERIFY_INTERVAL,
                         environment.clock(),
-                        MemorySegment::force);
+                        MemorySegment::force,
+                        MemorySegment::isLoaded);
         store = ResponseStore.open(config, LruPolicy::new, EvictionListener.NONE, counters);
         slab = store.slab();
         scrubber = new Scrubber(store, environment.worker("scrub"));

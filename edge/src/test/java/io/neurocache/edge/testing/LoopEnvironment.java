@@ -5,6 +5,8 @@ import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.environment.Worker;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoopEnvironment implements EdgeEnvironment, EdgeClock {
     private final EventLoop loop;
+    private final List<Runnable> held = new ArrayList<>();
+    private @Nullable String heldPrefix;
     private final RandomGenerator random;
     private final long startMillis;
     private final long startNanos;
@@ -49,6 +53,18 @@ public final class LoopEnvironment implements EdgeEnvironment, EdgeClock {
         return random;
     }
 
+    /** Keeps the workers whose names start like this from running tasks. */
+    void hold(String prefix) {
+        heldPrefix = prefix;
+    }
+
+    /** Runs the tasks that were held. */
+    void release() {
+        heldPrefix = null;
+        held.forEach(loop::execute);
+        held.clear();
+    }
+
     @Override
     public Worker worker(String name) {
         return new Worker() {
@@ -60,6 +76,10 @@ public final class LoopEnvironment implements EdgeEnvironment, EdgeClock {
             }
 
             private void run(Runnable task) {
+                if (heldPrefix != null && name.startsWith(heldPrefix)) {
+                    held.add(() -> run(task));
+                    return;
+                }
                 try {
                     if (!isClosed) {
                         task.run();

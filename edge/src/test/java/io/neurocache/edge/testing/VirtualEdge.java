@@ -23,16 +23,20 @@ import io.neurocache.edge.server.ServerOptions;
 import io.neurocache.edge.testing.EdgeRig.PurgeExecutor;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +52,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VirtualEdge implements AutoCloseable {
     private static final int PORT = 8080;
+
     private static final Instant FIRST_START = Instant.parse("2026-01-01T00:00:00Z");
     private static final Duration RESTART = Duration.ofSeconds(1);
 
@@ -116,8 +121,36 @@ public final class VirtualEdge implements AutoCloseable {
                 new Hooks(LruPolicy::new, observers));
     }
 
-    private record Hooks(Function<ObjectWords, EvictionPolicy> policy, EdgeObservers observers) {
+    /** Starts an edge whose slab is in memory as far as a test says. */
+    public static VirtualEdge startOnDisk(
+            Path folder, Routes routes, Predicate<MemorySegment> isLoaded) throws IOException {
+        return startOnDisk(folder, routes, isLoaded, LruPolicy::new);
+    }
+
+    public static VirtualEdge startOnDisk(
+            Path folder,
+            Routes routes,
+            Predicate<MemorySegment> isLoaded,
+            Function<ObjectWords, EvictionPolicy> policy)
+            throws IOException {
+        return new VirtualEdge(
+                folder,
+                routes,
+                Limits.DEFAULTS,
+                EdgeRig.SLAB_BYTES,
+                edge -> new FakeCluster(edge::apply),
+                new Hooks(policy, EdgeObservers.NONE, isLoaded));
+    }
+
+    private record Hooks(
+            Function<ObjectWords, EvictionPolicy> policy,
+            EdgeObservers observers,
+            @Nullable Predicate<MemorySegment> isLoaded) {
         static final Hooks DEFAULT = new Hooks(LruPolicy::new, EdgeObservers.NONE);
+
+        Hooks(Function<ObjectWords, EvictionPolicy> policy, EdgeObservers observers) {
+            this(policy, observers, null);
+        }
     }
 
     private VirtualEdge(
@@ -151,11 +184,20 @@ public final class VirtualEdge implements AutoCloseable {
                         ? new StandaloneCluster(executor::apply, 1000 * start.toEpochMilli())
                         : clusterOf.apply(executor);
         EdgeConfig config = EdgeRig.config(limits);
+        SlabConfig usual = SlabConfig.of(folder.resolve("slab"), slabBytes);
+        InstantSource clock = hooks.isLoaded == null ? usual.clock() : environment.clock();
+        SlabConfig slab =
+                new SlabConfig(
+                        usual.home(),
+                        usual.disks(),
+                        usual.verifyInterval(),
+                        clock,
+                        usual.sync(),
+                        Objects.requireNonNullElse(hooks.isLoaded, _ -> true));
         edge =
                 new EdgeCore(
                         config,
-                        new EdgeCore.Storage(
-                                SlabConfig.of(folder.resolve("slab"), slabBytes), hooks.policy),
+                        new EdgeCore.Storage(slab, hooks.policy),
                         new EdgeCore.Outside(environment, time.loop(), origins, peers),
                         cluster,
                         new LocalCatalog(cluster),
@@ -243,6 +285,17 @@ public final class VirtualEdge implements AutoCloseable {
     /** Lets happen what needs no time, such as the effects of a purge or of an opened latch. */
     public void settle() {
         time.settle();
+    }
+
+    /** Keeps the workers whose names start like this from running tasks. */
+    public void holdWorkers(String prefix) {
+        environment.hold(prefix);
+    }
+
+    /** Runs the tasks that were held. */
+    public void releaseWorkers() {
+        environment.release();
+        settle();
     }
 
     /** Lets time pass. */

@@ -72,7 +72,7 @@ public final class CacheUpdates implements CacheListener {
         long settledIndex =
                 isStarted
                         ? cluster.appliedIndex()
-                        : cache.attach(directoryId, appliedIndex, lastIndex);
+                        : cache.attach(directoryId, appliedIndex, lastIndex, purges.lastDropped());
 
         isStarted = true;
         long objects = cache.objectCount();

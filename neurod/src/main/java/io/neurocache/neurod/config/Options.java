@@ -159,8 +159,14 @@ public final class Options {
         @Option(
                 names = "--slab-size",
                 paramLabel = "SIZE",
-                description = "Cache size, on disk and in memory, 8MiB to 256GiB. Default: 1GiB.")
+                description = "Cache size, on disk and in memory, 8MiB to 8TiB. Default: 1GiB.")
         Value slabSize = Value.NONE;
+
+        @Option(
+                names = "--slab",
+                paramLabel = "DIR:SIZE,...",
+                description = "Cache on other disks, instead of --slab-size: /mnt/a:2t,/mnt/b:2t")
+        Value slab = Value.NONE;
 
         @Option(
                 names = "--eviction",

@@ -12,6 +12,7 @@ import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SecurityFiles;
 import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.raft.auth.TlsFiles;
+import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param id this node's id
  * @param zone its zone; empty for the default zone
  * @param dataDirectory the data directory
- * @param slabBytes size of the cache
+ * @param disks the files of the cache
  * @param eviction the eviction policy
  * @param objective what the learned eviction policy maximizes
  * @param prefetchBudget limits prefetching
@@ -61,7 +62,7 @@ public record Settings(
         int id,
         String zone,
         Path dataDirectory,
-        long slabBytes,
+        List<SlabConfig.Disk> disks,
         Eviction eviction,
         CacheObjective objective,
         PrefetchBudget prefetchBudget,
@@ -90,6 +91,9 @@ public record Settings(
 
     /** The secret in the data directory, for a node that is not given one. */
     public static final String SECRET_FILE = "secret";
+
+    /** The name of the file of the cache, on each of its disks. */
+    static final String SLAB_FILE = "slab.dat";
 
     public Settings {
         nodes = List.copyOf(nodes);
@@ -226,7 +230,7 @@ public record Settings(
         line.append("id=").append(id);
         line.append(zone.isEmpty() ? "" : " zone=" + zone);
         line.append(" data-dir=").append(dataDirectory);
-        line.append(" slab-size=").append(Units.formatSize(slabBytes));
+        line.append(" slab-size=").append(Units.formatSize(slabBytes()));
         line.append(" eviction=").append(eviction.label());
         line.append(" objective=").append(Values.label(objective));
         line.append(" prefetch-budget=").append(prefetchBudget);
@@ -243,5 +247,15 @@ public record Settings(
             line.append(Values.format(limit.unit(), entry.getValue()));
         }
         return line.toString();
+    }
+
+    /** Returns the size of the cache on all disks. */
+    public long slabBytes() {
+        return disks.stream().mapToLong(SlabConfig.Disk::sizeBytes).sum();
+    }
+
+    /** Returns the file of the cache if no disks are configured. */
+    public static Path slabFile(Path dataDirectory) {
+        return dataDirectory.resolve("slab").resolve(SLAB_FILE);
     }
 }

@@ -11,24 +11,29 @@ import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.raft.auth.SecurityFiles;
 import io.neurocache.raft.auth.TlsFiles;
+import io.neurocache.slab.SlabConfig;
+import io.neurocache.slab.SlabConfig.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Merges flags, environment, files and defaults. Collects all errors before it throws. */
 final class SettingsReader {
     private static final int DEFAULT_ID = 1;
-    private static final long MIN_SLAB_BYTES = 8L << 20;
     private static final long DEFAULT_SLAB_BYTES = 1L << 30;
-    private static final long MAX_SLAB_BYTES = 256L << 30;
+    private static final Pattern DISK = Pattern.compile("(.+):(\\d\\w*)(:sparse)?");
 
     /** An object may take at most the slab size divided by this. */
     private static final int LARGEST_OBJECT_DIVISOR = 4;
@@ -68,8 +73,7 @@ final class SettingsReader {
                         : OriginsFile.read(activeOrigins, originsErrors);
         boolean hasOrigins = originsErrors.count() == before;
         Origins origins = hasOrigins || !isShared ? parsed : Origins.NONE;
-        long slabBytes =
-                value(options.cache.slabSize, SettingsReader::slabBytes, DEFAULT_SLAB_BYTES);
+        List<Disk> disks = disks(dataDirectory);
         Eviction eviction = choice(options.cache.eviction, Eviction.PPO);
         SecurityFiles raftSecurity = raftSecurity();
         HostPort listen = listen(nodes, id);
@@ -80,7 +84,7 @@ final class SettingsReader {
                         nodesFile == null ? join.identity().id() : id,
                         zone(nodes.find(id), join.identity()),
                         dataDirectory,
-                        slabBytes,
+                        disks,
                         eviction,
                         objective(eviction),
                         value(
@@ -93,7 +97,9 @@ final class SettingsReader {
                         nodes.timing(),
                         listen,
                         certificates(dataDirectory),
-                        limits(nodes, slabBytes),
+                        limits(
+                                nodes,
+                                disks.stream().mapToLong(Disk::sizeBytes).min().orElseThrow()),
                         originsFile,
                         origins,
                         value(
@@ -320,8 +326,41 @@ final class SettingsReader {
         }
     }
 
+    private List<Disk> disks(Path dataDirectory) {
+        Options.CacheGroup cache = options.cache;
+        if (cache.slab.text() != null && cache.slabSize.text() != null) {
+            configErrors.add(
+                    cache.slab.source(), "cannot be combined with " + cache.slabSize.source());
+        }
+        long bytes = value(cache.slabSize, SettingsReader::slabBytes, DEFAULT_SLAB_BYTES);
+        return value(
+                cache.slab,
+                SettingsReader::disks,
+                List.of(new Disk(Settings.slabFile(dataDirectory), bytes, false)));
+    }
+
+    private static List<Disk> disks(String text) {
+        List<Disk> disks = new ArrayList<>();
+        for (String each : text.split(",", -1)) {
+            Matcher parts = DISK.matcher(each.strip());
+            if (!parts.matches()) {
+                throw new IllegalArgumentException(
+                        "must be directories with sizes, such as /mnt/a:2t,/mnt/b:2t");
+            }
+            Path file = Values.path(parts.group(1)).resolve(Settings.SLAB_FILE).normalize();
+            disks.add(new Disk(file, slabBytes(parts.group(2)), parts.group(3) != null));
+        }
+        if (disks.size() > SlabConfig.MAX_DISKS
+                || disks.stream().map(Disk::file).distinct().count() < disks.size()) {
+            throw new IllegalArgumentException(
+                    "must be at most " + SlabConfig.MAX_DISKS + " different directories");
+        }
+        return disks;
+    }
+
     private static long slabBytes(String text) {
-        return Values.parse(Limit.Unit.BYTES, MIN_SLAB_BYTES, MAX_SLAB_BYTES, text);
+        return Values.parse(
+                Limit.Unit.BYTES, SlabConfig.MIN_SIZE_BYTES, SlabConfig.MAX_SIZE_BYTES, text);
     }
 
     private LogSettings log() {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +29,9 @@ import java.util.function.Supplier;
 public final class PolicyEviction implements EvictionPolicy {
     private static final int BYTES = 0;
     private static final int MEMBER = 1;
+
+    /** Takes about a millisecond. */
+    private static final int MAX_LOST_A_CALL = 1024;
 
     private final ObjectWords words;
     private final CacheObjective objective;
@@ -132,7 +136,7 @@ public final class PolicyEviction implements EvictionPolicy {
         lock.lock();
         try {
             readBuffer.drain(hitConsumer);
-            return inSlab.victim();
+            return skipLost(inSlab::victim);
         } finally {
             lock.unlock();
         }
@@ -142,10 +146,22 @@ public final class PolicyEviction implements EvictionPolicy {
     public int surplus(long bytes) {
         lock.lock();
         try {
-            return inSlab.surplus(bytes);
+            return skipLost(() -> inSlab.surplus(bytes));
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Drops the named objects whose disk has failed. Their words are lost with it. */
+    private int skipLost(IntSupplier named) {
+        for (int i = 0; i < MAX_LOST_A_CALL; i++) {
+            int victim = named.getAsInt();
+            if (victim == NONE || isMember(victim)) {
+                return victim;
+            }
+            inSlab.lost(victim);
+        }
+        return NONE;
     }
 
     /** Returns the comparison with the fixed policies, if the policy is guarded by them. */

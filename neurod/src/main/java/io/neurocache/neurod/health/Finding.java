@@ -26,6 +26,7 @@ record Finding(
         ONLY_MEMBER(Severity.ERROR, 0),
         DISK_FULL(Severity.ERROR, 1),
         DISK_READ_ONLY(Severity.ERROR, 1),
+        DISK_FAILED(Severity.ERROR, 0),
         CERTIFICATE_EXPIRING(Severity.WARNING, 1),
         RELOAD_FAILED(Severity.WARNING, 0),
         RESTART_NEEDED(Severity.WARNING, 0),

@@ -68,10 +68,20 @@ public final class NodeCheck {
         if (calls++ % PERIOD == 0) {
             slow.clear();
             disk(slow);
+            edge.checkDisks();
+
             certificates(edge, security.get())
                     .forEach((name, each) -> certificate(slow, name, each, Instant.now()));
         }
         findings.addAll(slow);
+        edge.diskFailures()
+                .forEach((file, reason) ->
+                        findings.add(
+                                Kind.DISK_FAILED.about(
+                                        file.toString(),
+                                        "This part of the cache is not used: " + reason + ".",
+                                        "Mount, repair or replace the disk, or free space on it."
+                                                + " Then restart neurod.")));
         accessLog(findings, droppedLogLines.getAsLong());
     }
 

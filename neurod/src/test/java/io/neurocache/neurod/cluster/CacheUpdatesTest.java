@@ -9,6 +9,7 @@ import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.cluster.state.SmallMachines;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.store.StoredHead.Provenance;
+import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +17,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Purges reach the slab, also across restarts, snapshots and restored backups. */
@@ -78,6 +81,53 @@ class CacheUpdatesTest {
         try (PurgedNode node = start()) {
             assertFalse(node.serves("a/1"));
             assertTrue(node.serves("b/1"));
+        }
+    }
+
+    private PurgedNode startOn(String... disks) throws IOException {
+        List<SlabConfig.Disk> files =
+                Stream.of(disks)
+                        .map(name -> new SlabConfig.Disk(folder.resolve(name), 8 << 20, true))
+                        .toList();
+        return new PurgedNode(SlabConfig.of(folder.resolve("slab"), files), DIRECTORY, machine);
+    }
+
+    private static long served(PurgedNode node, String prefix) {
+        return IntStream.range(0, 40).filter(i -> node.serves(prefix + i)).count();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"keys, missing", "keys, failed", "tags, missing", "tags, failed"})
+    void aDiskThatComesBackGetsThePurgesThatItMissed(String target, String state)
+            throws IOException {
+        try (PurgedNode node = startOn("a", "b")) {
+            IntStream.range(0, 40).forEach(i -> node.store("purged" + i, "purged" + i));
+            IntStream.range(0, 40).forEach(i -> node.store("kept" + i, "u"));
+        }
+        try (PurgedNode node = state.equals("missing") ? startOn("a") : startOn("a", "b")) {
+            node.slab().volumes().stream().skip(1).forEach(each -> each.fail("test"));
+            IntStream.range(0, 40).forEach(i -> node.purge("'" + target + "':['purged" + i + "']"));
+            node.pass(Duration.ofHours(2));
+        }
+        try (PurgedNode node = startOn("a", "b")) {
+            assertEquals(0, served(node, "purged"));
+            assertEquals(40, served(node, "kept"));
+        }
+    }
+
+    @Test
+    void aDiskThatMissedMoreThanTheHistoryLosesOnlyItsOwnObjects() throws IOException {
+        machine = machine(100);
+        try (PurgedNode node = startOn("a", "b")) {
+            IntStream.range(0, 40).forEach(i -> node.store("k" + i, "t"));
+        }
+        long share;
+        try (PurgedNode node = startOn("a")) {
+            share = served(node, "k");
+            IntStream.range(0, 10).forEach(_ -> node.purge("'keys':['x']"));
+        }
+        try (PurgedNode node = startOn("a", "b")) {
+            assertEquals(share, served(node, "k"));
         }
     }
 

@@ -57,18 +57,17 @@ final class PurgedNode implements LocalCache, AutoCloseable {
 
     /** Starts a node whose Raft directory has this ID, and a log that is applied to its end. */
     PurgedNode(Path slab, long directoryId, KvStateMachine machine) throws IOException {
+        this(SlabConfig.of(slab, SlabConfig.MIN_SIZE_BYTES), directoryId, machine);
+    }
+
+    PurgedNode(SlabConfig slab, long directoryId, KvStateMachine machine) throws IOException {
         this.machine = machine;
         time.freezeTime();
         LoopEnvironment environment =
                 new LoopEnvironment(time.eventLoop(), Instant.EPOCH, new SplittableRandom(1));
         FakeClusterAccess access = new FakeClusterAccess();
         cluster = new RaftCluster(access, environment::nanoTime);
-        store =
-                ResponseStore.open(
-                        SlabConfig.of(slab, SlabConfig.MIN_SIZE_BYTES),
-                        LruPolicy::new,
-                        EvictionListener.NONE,
-                        counters);
+        store = ResponseStore.open(slab, LruPolicy::new, EvictionListener.NONE, counters);
         objects = new StoredObjects(store, cluster.activePurges(), counters, 8, environment);
         updates =
                 new CacheUpdates(
@@ -126,14 +125,18 @@ final class PurgedNode implements LocalCache, AutoCloseable {
         return isHit;
     }
 
+    Slab slab() {
+        return store.slab();
+    }
+
     void pass(Duration duration) {
         time.advanceTimeBy(duration.toNanos(), TimeUnit.NANOSECONDS);
         time.runPendingTasks();
     }
 
     @Override
-    public long attach(long owner, long appliedIndex, long lastIndex) {
-        return objects.attach(owner, appliedIndex, lastIndex);
+    public long attach(long owner, long appliedIndex, long lastIndex, long droppedIndex) {
+        return objects.attach(owner, appliedIndex, lastIndex, droppedIndex);
     }
 
     @Override

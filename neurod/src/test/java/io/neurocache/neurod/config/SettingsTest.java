@@ -8,6 +8,7 @@ import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.tls.CertificateSource;
+import io.neurocache.slab.SlabConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -210,6 +211,38 @@ final class SettingsTest {
     }
 
     @Test
+    void readsSeveralDisks() throws Exception {
+        environment.put("NEURO_SLAB", "/mnt/a:2t, /mnt/b:c:4g:sparse");
+
+        assertEquals(
+                List.of(
+                        new SlabConfig.Disk(Path.of("/mnt/a/slab.dat"), 2L << 40, false),
+                        new SlabConfig.Disk(Path.of("/mnt/b:c/slab.dat"), 4L << 30, true)),
+                read().disks());
+        assertEquals(1L << 30, read().limits().get(Limit.MAX_BODY));
+
+        flag("--slab-size", "1g");
+        assertEquals(List.of("NEURO_SLAB: cannot be combined with --slab-size"), errors());
+    }
+
+    @Test
+    void rejectsDisksWithoutSizeOrNamedTwice() {
+        Map.of(
+                        "/a",
+                        "with sizes",
+                        "/a:1g,",
+                        "with sizes",
+                        "/a:9t",
+                        "8192GiB",
+                        "/a:1g,/a/:2g",
+                        "different")
+                .forEach((text, reason) -> {
+                    environment.put("NEURO_SLAB", text);
+                    assertTrue(errors().getFirst().contains(reason), errors()::toString);
+                });
+    }
+
+    @Test
     void anEmptyVariableCountsAsNotSet() throws Exception {
         environment.put("NEURO_SLAB_SIZE", "");
 
@@ -234,7 +267,7 @@ final class SettingsTest {
         for (String expected :
                 List.of(
                         "origins.yaml:1:1: unknown key \"x\"",
-                        "--slab-size: \"1m\": must be between 8MiB and 256GiB",
+                        "--slab-size: \"1m\": must be between 8MiB and 8192GiB",
                         "--eviction: \"clock\": must be lru, s3fifo, gdsf or ppo",
                         "--edge-listen: \"8080\": no port",
                         "--tls-cert: requires --tls-key",

@@ -100,7 +100,7 @@ enum NodeBug implements SimulatedBug {
             3873,
             NodeBug::hasOldSlabs,
             "edge/store/SlabPosition.java",
-            "[Math.min(checkpoint(), appliedIndex)]",
+            "[Math.min(volume.mark(CHECKPOINT), appliedIndex)]",
             "appliedIndex"),
     LEASE_DOES_NOT_END(
             858,

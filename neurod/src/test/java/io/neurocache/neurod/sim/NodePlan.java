@@ -114,6 +114,11 @@ record NodePlan(
         return (seed & 5) == 4;
     }
 
+    /** Returns whether pages of the slab are not in memory at times. */
+    boolean hasColdPages() {
+        return seed % 8 == 6;
+    }
+
     int leaseMillis() {
         return tuning.leaseMillis();
     }

@@ -115,10 +115,15 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                         new EdgeCore.Storage(
                                 new SlabConfig(
                                         disk.file(),
-                                        SlabConfig.MIN_SIZE_BYTES,
+                                        List.of(
+                                                new SlabConfig.Disk(
+                                                        disk.file(),
+                                                        SlabConfig.MIN_SIZE_BYTES,
+                                                        false)),
                                         SlabConfig.DEFAULT_VERIFY_INTERVAL,
                                         this,
-                                        disk::sync),
+                                        disk::sync,
+                                        _ -> !life.plan().hasColdPages() || random.chance(600)),
                                 words -> new Evicting(new LruPolicy(words))),
                         new EdgeCore.Outside(this, loops.getFirst(), upstreams, upstreams),
                         cluster,

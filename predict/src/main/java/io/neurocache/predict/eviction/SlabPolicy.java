@@ -12,6 +12,7 @@ public final class SlabPolicy {
     private final DenseIds ids;
     private final CapacityEstimator capacity;
     private long usedBytes;
+    private long objects;
 
     /** Adapts an empty policy. */
     public SlabPolicy(Policy policy, long slabBytes) {
@@ -32,6 +33,7 @@ public final class SlabPolicy {
     /** Records that an object has entered the slab, with the size of its slots. */
     public void added(int id, long hash, long bytes) {
         usedBytes += bytes;
+        objects++;
         policy.added(ids.allocate(id), hash, bytes);
     }
 
@@ -42,9 +44,14 @@ public final class SlabPolicy {
 
     /** Records that an object has left the slab, with the size with which it was added. */
     public void removed(int id, long bytes) {
-        usedBytes -= bytes;
+        usedBytes = --objects == 0 ? 0 : Math.max(0, usedBytes - bytes);
         policy.removed(ids.of(id));
         ids.release(id);
+    }
+
+    /** Records that an object of unknown size has left the slab. It counts as an average one. */
+    public void lost(int id) {
+        removed(id, usedBytes / objects);
     }
 
     /** Returns the object to evict because the slab is full, or {@link Policy#NONE}. */

@@ -1,0 +1,158 @@
+package io.neurocache.edge.store;
+
+import io.netty.channel.EventLoop;
+import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.environment.Worker;
+import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.slab.Slab;
+import io.neurocache.slab.Volume;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The threads that wait for the disks instead of the event loops. Each volume has its own, so a
+ * slow disk delays only its keys. Safe from any thread.
+ */
+final class DiskThreads implements AutoCloseable {
+    /** For each volume. They exist only while they have work. */
+    static final int THREADS = 16;
+
+    /** For each volume. A further request tries again after a pause, and holds nothing here. */
+    static final int MAX_WAITING = 1024;
+
+    static final long RETRY_MILLIS = 50;
+
+    /** A volume fails if none of its tasks ends for this long. */
+    static final long STALL_SECONDS = 60;
+
+    private final Map<Volume, Lane> lanes = new ConcurrentHashMap<>();
+    private final EdgeEnvironment environment;
+    private final EdgeCounters counters;
+
+    DiskThreads(Slab slab, EdgeEnvironment environment, EdgeCounters counters) {
+        this.environment = environment;
+        this.counters = counters;
+        for (Volume volume : slab.volumes()) {
+            lanes.put(volume, new Lane());
+            volume.prepareSlotsOn(of(volume));
+        }
+    }
+
+    /** Returns the threads of a volume, for callers that limit their own tasks. */
+    Executor of(Volume volume) {
+        return lane(volume);
+    }
+
+    private Lane lane(Volume volume) {
+        return Objects.requireNonNull(lanes.get(volume));
+    }
+
+    /**
+     * Reads from a volume unless too many reads wait for it. Either way {@code again} runs later on
+     * the event loop, and has to check whether its bytes are in memory.
+     */
+    void read(Volume volume, Runnable read, EventLoop loop, Runnable again) {
+        Lane lane = lane(volume);
+        if (lane.isFull()) {
+            counters.diskReadsDelayed.increment();
+            var _ = loop.schedule(again, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            return;
+        }
+        counters.diskReads.increment();
+        lane.execute(() -> {
+            try {
+                var _ =
+                        volume.guard(() -> {
+                            read.run();
+                            return true;
+                        });
+            } finally {
+                if (!loop.isShuttingDown()) {
+                    loop.execute(again);
+                }
+            }
+        });
+    }
+
+    /** Starts to look for failed disks. Call it every few seconds. */
+    void check() {
+        lanes.forEach((volume, lane) -> {
+            if (lane.isStalled()) {
+                volume.fail("no response for " + STALL_SECONDS + " s");
+            } else if (volume.failure() == null && !lane.isFull()) {
+                lane.execute(volume::check);
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        lanes.values().forEach(lane -> lane.stop().forEach(Worker::close));
+    }
+
+    /** Gives each task to the worker that has the fewest. */
+    private final class Lane implements Executor {
+        // Guarded by this.
+        private final List<Worker> workers = new ArrayList<>();
+        private final int[] tasks = new int[THREADS];
+        private int waiting;
+        private long progressNanos;
+        private boolean isStopped;
+
+        @Override
+        public synchronized void execute(Runnable task) {
+            if (isStopped) {
+                return;
+            }
+            int chosen = leastBusy();
+            if (chosen == workers.size()) {
+                workers.add(environment.worker("edge-disk"));
+            }
+            tasks[chosen]++;
+            if (waiting++ == 0) {
+                progressNanos = environment.clock().nanoTime();
+            }
+            workers.get(chosen)
+                    .execute(() -> {
+                        try {
+                            task.run();
+                        } finally {
+                            ended(chosen);
+                        }
+                    });
+        }
+
+        private int leastBusy() {
+            int least = 0;
+            for (int i = 1; i < THREADS; i++) {
+                least = tasks[i] < tasks[least] ? i : least;
+            }
+            return least;
+        }
+
+        private synchronized void ended(int worker) {
+            tasks[worker]--;
+            waiting--;
+            progressNanos = environment.clock().nanoTime();
+        }
+
+        synchronized boolean isFull() {
+            return waiting >= MAX_WAITING;
+        }
+
+        synchronized boolean isStalled() {
+            long nanos = environment.clock().nanoTime() - progressNanos;
+            return waiting > 0 && nanos > TimeUnit.SECONDS.toNanos(STALL_SECONDS);
+        }
+
+        synchronized List<Worker> stop() {
+            isStopped = true;
+            return List.copyOf(workers);
+        }
+    }
+}

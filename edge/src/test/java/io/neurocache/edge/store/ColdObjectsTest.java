@@ -1,0 +1,208 @@
+package io.neurocache.edge.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.OriginCost;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.insight.EvictionPolicy;
+import io.neurocache.edge.testing.Call;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.TaggedOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Objects that are not in memory are read by the disk threads. */
+class ColdObjectsTest {
+    private static final Duration UNTIL_COLD = Duration.ofSeconds(5);
+
+    @TempDir Path folder;
+
+    private boolean isCold;
+    private final List<String> readers = new ArrayList<>();
+
+    /** Records which classes have read from the disk outside the disk threads. */
+    private boolean isLoaded(MemorySegment range) {
+        List<StackWalker.StackFrame> frames = StackWalker.getInstance().walk(s -> s.toList());
+        if (isCold
+                && frames.stream().anyMatch(f -> f.getMethodName().equals("load"))
+                && frames.stream().noneMatch(f -> f.getClassName().contains("DiskThreads"))) {
+            readers.add(range.byteSize() + " bytes by " + frames);
+        }
+        return !isCold;
+    }
+
+    private VirtualEdge start(Routes routes) throws IOException {
+        return VirtualEdge.startOnDisk(folder, routes, this::isLoaded);
+    }
+
+    private void cool(VirtualEdge rig) {
+        rig.pass(UNTIL_COLD);
+        isCold = true;
+    }
+
+    @Test
+    void aColdVariantCostsOneReadAndTheNextHitNone() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = start(EdgeRig.routes(origin.origin().address()))) {
+            origin.adds("Vary: Accept-Language\r\n");
+            String body = rig.get("/cache/a", "Accept-Language", "de").body();
+            cool(rig);
+            for (int i = 0; i < 2; i++) {
+                assertEquals(body, rig.get("/cache/a", "Accept-Language", "de").body());
+                assertEquals(1, rig.edge().counters().diskReads.sum());
+            }
+            assertEquals(1, rig.edge().counters().originFetches.sum());
+            assertEquals(List.of(), readers);
+        }
+    }
+
+    @Test
+    void aRangeOfALargeBodyReadsOnlyItsPart() throws Exception {
+        try (VirtualEdge rig = start(Routes.NONE)) {
+            String body = "0123456789".repeat(150_000);
+            rig.send("PUT", "/cache/a", body);
+            cool(rig);
+            assertEquals("345", rig.get("/cache/a", "Range", "bytes=1000003-1000005").body());
+            assertEquals(2, rig.edge().counters().diskReads.sum(), "the head and one window");
+            assertEquals(body, rig.get("/cache/a").body());
+            assertTrue(rig.edge().counters().diskReads.sum() > 6);
+            assertEquals(List.of(), readers);
+        }
+    }
+
+    @Test
+    void aFullQueueDelaysRequestsAndAClientMayLeave() throws Exception {
+        try (VirtualEdge rig = start(Routes.NONE)) {
+            rig.send("PUT", "/cache/a", "x");
+            cool(rig);
+            rig.holdWorkers("edge-disk");
+            List<Call> calls = new ArrayList<>();
+            for (int i = 0; i < DiskThreads.MAX_WAITING + 2; i++) {
+                calls.add(rig.begin("/cache/a"));
+            }
+            rig.settle();
+            assertEquals(DiskThreads.MAX_WAITING, rig.edge().counters().diskReads.sum());
+            assertEquals(2, rig.edge().counters().diskReadsDelayed.sum());
+            assertFalse(calls.stream().anyMatch(Call::isDone));
+            assertEquals(404, rig.get("/cache/other").statusCode(), "the loop does not wait");
+
+            calls.removeFirst().disconnect();
+            calls.removeLast().disconnect();
+            rig.releaseWorkers();
+            rig.pass(Duration.ofMillis(DiskThreads.RETRY_MILLIS));
+            for (Call call : calls) {
+                assertEquals("x", call.get().body());
+            }
+        }
+    }
+
+    @Test
+    void aPurgeWhileTheDiskIsReadIsObeyed() throws Exception {
+        try (VirtualEdge rig = start(Routes.NONE)) {
+            rig.send("PUT", "/cache/a", "x", "Cache-Tag", "t");
+            cool(rig);
+            rig.holdWorkers("edge-");
+            Call call = rig.begin("/cache/a");
+            rig.settle();
+            rig.cluster().apply(new Purge(Purge.Target.TAGS, List.of("t"), false));
+            rig.releaseWorkers();
+            assertEquals(404, call.get().statusCode());
+        }
+    }
+
+    @Test
+    void aDiskThatDoesNotRespondFailsAndTheOriginServesItsKeys() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = start(EdgeRig.routes(origin.origin().address()))) {
+            rig.get("/cache/a");
+            rig.holdWorkers("edge-disk");
+            rig.edge().checkDisks();
+            assertEquals(0, rig.edge().diskFailures().size());
+            rig.pass(Duration.ofSeconds(DiskThreads.STALL_SECONDS + 1));
+            rig.edge().checkDisks();
+            assertEquals(
+                    List.of("no response for 60 s"),
+                    List.copyOf(rig.edge().diskFailures().values()));
+            assertEquals(200, rig.get("/cache/a").statusCode());
+            assertEquals(2, rig.edge().counters().originFetches.sum());
+        }
+    }
+
+    @Test
+    void coldVictimsAreEvictedByADiskThread() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig =
+                        VirtualEdge.startOnDisk(
+                                folder,
+                                EdgeRig.routes(origin.origin().address()),
+                                this::isLoaded,
+                                _ -> new KeepsNone())) {
+            rig.get("/cache/a");
+            cool(rig);
+            rig.holdWorkers("edge-disk");
+            assertEquals(200, rig.get("/cache/b").statusCode());
+            assertEquals(0, rig.edge().counters().evictions.sum());
+            rig.releaseWorkers();
+            assertTrue(rig.edge().counters().evictions.sum() > 0);
+            assertEquals(List.of(), readers);
+        }
+    }
+
+    /** Names every object as surplus. */
+    private static final class KeepsNone implements EvictionPolicy {
+        private final List<Integer> ids = new ArrayList<>();
+
+        @Override
+        public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
+            return true;
+        }
+
+        @Override
+        public void added(int id, long keyHash, long bytes) {
+            ids.add(id);
+        }
+
+        @Override
+        public void hit(int id) {}
+
+        @Override
+        public void removed(int id) {
+            ids.removeIf(each -> each == id);
+        }
+
+        @Override
+        public int victim() {
+            return ids.isEmpty() ? NONE : ids.getFirst();
+        }
+
+        @Override
+        public int surplus(long bytes) {
+            return victim();
+        }
+    }
+
+    @Test
+    void aSweepReadsAtMostFourThousandHeadsASecond() throws Exception {
+        try (VirtualEdge rig = VirtualEdge.startOnDisk(folder, Routes.NONE, _ -> !isCold)) {
+            for (int i = 0; i < 600; i++) {
+                rig.send("PUT", "/cache/" + i, "x", "Cache-Tag", "t");
+            }
+            cool(rig);
+            rig.cluster().apply(new Purge(Purge.Target.TAGS, List.of("t"), false));
+            rig.pass(Duration.ofMillis(60));
+            assertEquals(256, rig.edge().counters().swept.sum());
+            rig.pass(Duration.ofMillis(100));
+            assertEquals(600, rig.edge().counters().swept.sum());
+        }
+    }
+}

@@ -1,0 +1,230 @@
+package io.neurocache.slab;
+
+import io.neurocache.base.Hashes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a slab that is in one file, usually on a disk of its own. It has its own objects,
+ * index and marks, so it can fail, be missing or come back without the others. Safe from any
+ * thread.
+ */
+public final class Volume {
+    /** The number of {@linkplain #mark marks}. */
+    public static final int MARKS = 8;
+
+    private static final int EPOCH_SHIFT = 40;
+
+    /** Limits the time that a start takes after the file was made smaller. */
+    private static final long MAX_MOVED_BYTES = 4L << 30;
+
+    final ObjectStore store;
+    final DiskAccess disk;
+    final EvictingAllocator space;
+    final Replacement replacement;
+    final RecoveryReport recovery;
+
+    /** Never waits: whether the descriptor with an id, its head and a small body are in memory. */
+    final IntPredicate isLoaded = this::isObjectLoaded;
+
+    /** Reads the descriptor with an id and its head; false if the disk has failed. */
+    final IntPredicate loadHead = this::loadHead;
+
+    private final SlabFile file;
+    private final long epoch;
+    private final AtomicLongArray marks = new AtomicLongArray(MARKS);
+
+    /** Recovers the objects of a mapped file. */
+    Volume(SlabFile file, SlabFile.Mapped open, Slab slab, Reclaimer reclaimer) {
+        this.file = file;
+        this.store = open.store();
+        this.disk = store.disk;
+        this.space = new EvictingAllocator(slab, store, reclaimer);
+        this.replacement = new Replacement(store, space);
+        boolean clean = Superblock.wasClean(store.mappedMemory, store.stateHash);
+        Recovery found = new Recovery(store);
+        RecoveryReport report = found.run(clean);
+        boolean kept = open.report().outcome() == RecoveryReport.Outcome.RECOVERED;
+        this.recovery = kept ? report : open.report();
+        long epochOfObjects = found.highestSequence() >>> EPOCH_SHIFT;
+        this.epoch = Superblock.nextEpoch(store.mappedMemory, store.stateHash, epochOfObjects);
+        store.startSequence(epoch << EPOCH_SHIFT);
+        for (int i = 0; i < MARKS; i++) {
+            marks.set(i, Superblock.mark(store.mappedMemory, i));
+        }
+        Superblock.writeState(store.mappedMemory, store.stateHash, epoch, false);
+    }
+
+    /** Returns its rank for a key, by weighted rendezvous hashing. The highest has the key. */
+    double rank(int placement) {
+        double uniform = (Hashes.mix(store.identity + placement) >>> 11) * 0x1p-53;
+        return store.geometry.sizeBytes / -Math.log(uniform);
+    }
+
+    /** Moves the objects out of the pages from this one on, or removes those that do not fit. */
+    void evacuate(int page) {
+        long end = store.geometry.pageStart(page);
+        long[] moved = {0};
+        store.pages.limit(page);
+        forEach(handle -> {
+            long descriptor = store.descriptors.offset(handle);
+            boolean stays =
+                    descriptor < end
+                            && store.headSlots.allRanges(
+                                    descriptor, Long.MAX_VALUE, (offset, _) -> offset < end);
+            if (!stays && moved[0] < MAX_MOVED_BYTES && replacement.move(handle)) {
+                moved[0] += store.headSlots.slotBytes(descriptor);
+            } else if (!stays) {
+                store.remove(handle);
+            }
+        });
+        force();
+    }
+
+    private boolean isObjectLoaded(int id) {
+        return test(id, Slab.SMALL_BODY_BYTES, disk::isLoaded);
+    }
+
+    boolean isHeadLoaded(int id) {
+        return test(id, 0, disk::isLoaded);
+    }
+
+    private boolean loadHead(int id) {
+        return test(id, 0, disk::load);
+    }
+
+    boolean loadObject(int id) {
+        return test(id, Slab.SMALL_BODY_BYTES, disk::load);
+    }
+
+    /** Tests each range of an object before it reads from it where the next ones are. */
+    private boolean test(int id, int maxBodyBytes, HeadSlots.RangeTest isInMemory) {
+        long descriptor = Descriptors.offset(id);
+        long name = descriptor + Integer.signum(maxBodyBytes);
+        if (disk.isTrusted(name)) {
+            return true;
+        }
+        boolean isWhole =
+                isInMemory.test(descriptor, Descriptors.BYTES)
+                        && store.headSlots.allRanges(descriptor, maxBodyBytes, isInMemory);
+        if (isWhole) {
+            disk.trust(name);
+        }
+        return isWhole;
+    }
+
+    /**
+     * Runs work on its objects for a thread that must survive a failing disk.
+     *
+     * @return the result of the work; false if that met a lost page, which makes the volume fail
+     */
+    public boolean guard(BooleanSupplier work) {
+        try {
+            boolean result = work.getAsBoolean();
+            // Compiled code continues after a SIGBUS, and throws at its next call into the JVM.
+            var _ = Thread.holdsLock(this);
+            return result;
+        } catch (InternalError e) {
+            disk.fail(e);
+            return false;
+        }
+    }
+
+    /** Returns the file. */
+    public Path path() {
+        return file.path();
+    }
+
+    /** Returns why it is no longer used; null while it works. */
+    public @Nullable String failure() {
+        return disk.failure();
+    }
+
+    /** Stops using it until the slab is opened again. Its keys move to the other volumes. */
+    public void fail(String reason) {
+        disk.fail(reason);
+    }
+
+    /** Makes it fail if its file is gone, truncated or read-only. Blocks. */
+    public void check() {
+        disk.check();
+    }
+
+    /** Sets the threads that free slots and bring them into memory before writers need them. */
+    public void prepareSlotsOn(Executor threads) {
+        space.prepareSlotsOn(threads);
+    }
+
+    /** Returns the number of its objects. */
+    public long objects() {
+        return store.index.size();
+    }
+
+    /** Like {@link Slab#forEach}, for its objects. */
+    public void forEach(LongConsumer visitor) {
+        store.visit(1, Integer.MAX_VALUE, visitor);
+    }
+
+    /** Returns a number that the user keeps in the superblock; 0 if it is not set or damaged. */
+    public long mark(int number) {
+        return marks.get(number);
+    }
+
+    /**
+     * Sets a mark. The file of a failed volume keeps the old one, as it may have missed what the
+     * mark records. Each mark is confined to one thread at a time.
+     */
+    public void setMark(int number, long value) {
+        marks.set(number, value);
+        var _ =
+                !disk.isFailed()
+                        && guard(() -> {
+                            Superblock.setMark(store.mappedMemory, number, value);
+                            return true;
+                        });
+    }
+
+    /** Writes the marks to disk. Blocks. */
+    public void forceMarks() {
+        disk.force(Geometry.SUPERBLOCK_BYTES);
+    }
+
+    /** Writes all changed pages to disk, so that they survive a power loss. Blocks. */
+    public void force() {
+        disk.force(store.geometry.sizeBytes);
+    }
+
+    /** See {@link Slab#close}. */
+    void close() throws IOException {
+        if (!file.channel().isOpen()) {
+            return;
+        }
+
+        check();
+        force();
+        writeState(true);
+        force();
+        try {
+            abandon();
+        } catch (IllegalStateException e) {
+            writeState(false);
+            throw e;
+        }
+    }
+
+    private void writeState(boolean isClean) {
+        if (!disk.isFailed()) {
+            Superblock.writeState(store.mappedMemory, store.stateHash, epoch, isClean);
+        }
+    }
+
+    void abandon() throws IOException {
+        file.close();
+    }
+}

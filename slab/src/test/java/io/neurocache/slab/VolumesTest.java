@@ -1,0 +1,366 @@
+package io.neurocache.slab;
+
+import static io.neurocache.slab.TestSlab.body;
+import static io.neurocache.slab.TestSlab.bytes;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.slab.SlabConfig.Disk;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Several files, files that change their size or fail, and pages that are not in memory. */
+class VolumesTest {
+    private static final long MIB = 1 << 20;
+    private static final int OBJECTS = 4000;
+
+    @TempDir Path directory;
+
+    private long millis = 1_800_000_000_000L;
+    private Predicate<MemorySegment> isLoaded = MemorySegment::isLoaded;
+    private boolean isSyncFailing;
+
+    private Disk disk(String name, long bytes) {
+        return new Disk(directory.resolve(name), bytes, true);
+    }
+
+    private Slab open(Disk... disks) throws IOException {
+        return Slab.open(
+                new SlabConfig(
+                        directory,
+                        List.of(disks),
+                        SlabConfig.DEFAULT_VERIFY_INTERVAL,
+                        () -> Instant.ofEpochMilli(millis),
+                        _ -> {
+                            if (isSyncFailing) {
+                                throw new UncheckedIOException(new IOException("EIO"));
+                            }
+                        },
+                        range -> isLoaded.test(range)),
+                Reclaimer.NEVER);
+    }
+
+    private Slab open(String names) throws IOException {
+        return open(names.chars().mapToObj(c -> disk("" + (char) c, 8 * MIB)).toArray(Disk[]::new));
+    }
+
+    private static void fill(Slab slab) {
+        for (int i = 0; i < OBJECTS; i++) {
+            assertTrue(TestSlab.put(slab, "k" + i, body(i, 100)));
+        }
+    }
+
+    /** Returns how many of the first keys are found, all with the right body. */
+    private static int found(Slab slab, int keys) {
+        int found = 0;
+        for (int i = 0; i < keys; i++) {
+            Optional<byte[]> body = TestSlab.get(slab, bytes("k" + i));
+            if (body.isPresent()) {
+                assertArrayEquals(body(i, body.get().length), body.get());
+                found++;
+            }
+        }
+        return found;
+    }
+
+    @Test
+    void aFourthDiskKeepsSeventyPercentInAnyOrder() throws IOException {
+        try (Slab slab = open("abc")) {
+            fill(slab);
+        }
+        try (Slab slab = open("dcab")) {
+            int kept = found(slab, OBJECTS);
+            // The mean is 75 %, seven standard deviations above the limit.
+            assertTrue(kept >= 0.7 * OBJECTS && kept < 0.8 * OBJECTS, "kept " + kept);
+            assertEquals(kept, slab.stats().objects(), "the others are removed");
+        }
+    }
+
+    @Test
+    void disksGetKeysInProportionToTheirSizes() throws IOException {
+        try (Slab slab = open(disk("a", 8 * MIB), disk("b", 24 * MIB))) {
+            fill(slab);
+            assertEquals(
+                    OBJECTS / 4.0, (double) slab.volumes().getFirst().objects(), OBJECTS / 20.0);
+            assertEquals(32 * MIB, slab.stats().slabBytes());
+            assertEquals(2 * MIB, slab.maxBodyBytes());
+        }
+    }
+
+    @Test
+    void idsAndSequenceNumbersAreUniqueAndAVisitCoversAllDisks() throws IOException {
+        try (Slab slab = open("abc")) {
+            fill(slab);
+            Set<Integer> ids = new HashSet<>();
+            Set<Long> sequences = new HashSet<>();
+            for (int next = 1; next != 0; ) {
+                next =
+                        slab.visit(
+                                next,
+                                100,
+                                handle -> {
+                                    ids.add(slab.id(handle));
+                                    sequences.add(slab.sequence(handle));
+                                    assertEquals(
+                                            slab.keyHash(slab.key(handle)), slab.keyHash(handle));
+                                });
+            }
+            assertEquals(OBJECTS, sequences.size());
+            assertEquals(OBJECTS, ids.stream().filter(slab::removeById).count());
+            assertEquals(0, slab.stats().objects());
+        }
+    }
+
+    @Test
+    void keysThatDifferOnlyAfterAZeroShareADisk() throws IOException {
+        try (Slab slab = open("abc")) {
+            for (int i = 0; i < 50; i++) {
+                assertEquals(
+                        slab.volumeFor(bytes("k" + i)), slab.volumeFor(bytes("k" + i + "\0v")));
+            }
+        }
+    }
+
+    @Test
+    void aRemovedObjectDoesNotReturnFromItsFormerDisk() throws IOException {
+        try (Slab slab = open("a")) {
+            fill(slab);
+        }
+        try (Slab slab = open("ab")) {
+            for (int i = 0; i < OBJECTS; i++) {
+                slab.remove(bytes("k" + i));
+            }
+            slab.volumes().getLast().fail("test");
+            assertEquals(0, found(slab, OBJECTS));
+        }
+    }
+
+    @Test
+    void aMissingDiskCostsItsShareAndItsDirectoryIsNotCreated() throws IOException {
+        Disk mounted = disk("mount/c", 8 * MIB);
+        Files.createDirectory(directory.resolve("mount"));
+        long share;
+        try (Slab slab = open(disk("a", 8 * MIB), mounted, disk("b", 8 * MIB))) {
+            fill(slab);
+            share = slab.volumes().get(1).objects();
+        }
+        Files.move(directory.resolve("mount"), directory.resolve("away"));
+        try (Slab slab = open(disk("a", 8 * MIB), mounted, disk("b", 8 * MIB))) {
+            assertEquals(OBJECTS - share, found(slab, OBJECTS));
+            assertEquals(Set.of(mounted.file()), slab.failures().keySet());
+            fill(slab);
+            assertEquals(OBJECTS, found(slab, OBJECTS));
+        }
+        assertThrows(SlabException.class, () -> open(mounted));
+        assertFalse(Files.exists(directory.resolve("mount")));
+    }
+
+    @Test
+    void aTruncatedFileCostsItsShareWhetherItsPagesAreTrustedOrNot() throws IOException {
+        for (long pause : new long[] {0, 10_000}) {
+            try (Slab slab = open("ab")) {
+                fill(slab);
+                assertEquals(OBJECTS, found(slab, OBJECTS));
+                Volume lost = slab.volumes().getFirst();
+                long share = lost.objects();
+                truncate(lost.path());
+                millis += pause;
+                assertFalse(lost.guard(() -> found(slab, OBJECTS) == OBJECTS));
+                assertEquals(Set.of(lost.path()), slab.failures().keySet());
+                assertEquals(OBJECTS - share, found(slab, OBJECTS));
+                fill(slab);
+                assertEquals(OBJECTS, found(slab, OBJECTS));
+            }
+        }
+    }
+
+    @Test
+    void aLostPageEndsNeitherAVerificationNorTheWriteOfAMark() throws IOException {
+        isLoaded = _ -> true;
+        try (Slab slab = open("a")) {
+            assertTrue(TestSlab.put(slab, "k", body(1, 1 << 20)));
+            Volume volume = slab.volumes().getFirst();
+            long offset = slab.extentOffset(slab.acquire(bytes("k")), 0);
+            truncate(volume.path());
+            volume.setMark(0, 1);
+            assertEquals("a mapped page is lost (SIGBUS)", volume.failure());
+            for (int i = 0; i < 100; i++) {
+                assertFalse(volume.guard(() -> volume.store.headSlots.crc(offset, 50_000) != 1));
+            }
+        }
+    }
+
+    private static void truncate(Path file) throws IOException {
+        try (RandomAccessFile raw = new RandomAccessFile(file.toFile(), "rw")) {
+            raw.setLength(0);
+        }
+    }
+
+    @Test
+    void aDiskWhoseSyncFailsKeepsItsOldMarksAndStoresNothing() throws IOException {
+        try (Slab slab = open("a")) {
+            Volume volume = slab.volumes().getFirst();
+            volume.setMark(1, 5);
+            isSyncFailing = true;
+            volume.force();
+            volume.setMark(1, 6);
+            assertEquals(Map.of(volume.path(), "EIO"), slab.failures());
+            assertFalse(TestSlab.put(slab, "k", body(1, 100)));
+        }
+        try (Slab slab = open("a")) {
+            assertEquals(5, slab.volumes().getFirst().mark(1));
+            isSyncFailing = false;
+        }
+    }
+
+    @Test
+    void aCheckFindsADeletedFile() throws IOException {
+        try (Slab slab = open("ab")) {
+            Files.delete(directory.resolve("b"));
+            slab.volumes().forEach(Volume::check);
+            assertEquals(Set.of(directory.resolve("b")), slab.failures().keySet());
+        }
+    }
+
+    /** Fills a file with objects of many sizes, and replaces them until their parts are mixed. */
+    private int churn(long bytes, int keys) throws IOException {
+        SplittableRandom random = new SplittableRandom(1);
+        try (Slab slab = open(disk("a", bytes))) {
+            for (int i = 0; i < 3 * keys; i++) {
+                int key = random.nextInt(keys);
+                slab.remove(bytes("k" + key));
+                var _ = TestSlab.put(slab, "k" + key, body(key, 1000 * random.nextInt(1, 20)));
+            }
+            return found(slab, keys);
+        }
+    }
+
+    @Test
+    void aLargerFileKeepsEverythingAndUsesItsNewSpace() throws IOException {
+        int before = churn(8 * MIB, 1000);
+        try (Slab slab = open(disk("a", 32 * MIB))) {
+            assertEquals(before, found(slab, 1000));
+            for (int i = 0; i < 20; i++) {
+                assertTrue(TestSlab.put(slab, "new" + i, body(i, 1_000_000)));
+            }
+            Audit.check(slab);
+        }
+    }
+
+    @Test
+    void aSmallerFileKeepsWhatFits() throws IOException {
+        int before = churn(16 * MIB, 2000);
+        try (Slab slab = open(disk("a", 12 * MIB))) {
+            int kept = found(slab, 2000);
+            assertTrue(kept > 0.68 * before, kept + " of " + before);
+            assertEquals(12 * MIB, Files.size(directory.resolve("a")));
+            Audit.check(slab);
+        }
+    }
+
+    @Test
+    void objectsMoveOutOfThePartThatIsCutWithTheirTimes() throws IOException {
+        long storedAt = millis;
+        try (Slab slab = open(disk("a", 16 * MIB))) {
+            for (int i = 0; i < 140; i++) {
+                assertTrue(TestSlab.put(slab, "k" + i, body(i, 100_000)));
+            }
+            for (int i = 0; i < 90; i++) {
+                assertTrue(slab.remove(bytes("k" + i)));
+            }
+        }
+        millis += 60_000;
+        try (Slab slab = open(disk("a", 8 * MIB))) {
+            assertEquals(50, found(slab, 140));
+            slab.forEach(handle -> assertEquals(storedAt, slab.storedAtMillis(handle)));
+        }
+    }
+
+    @Test
+    void aTerabyteHasItsDescriptorsAtTheStartAndASmallIndex() throws IOException {
+        Disk large = disk("a", 1L << 40);
+        try (Slab slab = open(large)) {
+            Geometry geometry = slab.store().geometry;
+            assertTrue(geometry.tablesBytes - geometry.index < 500 * MIB);
+            // All pages but the last get a slot, which is never written.
+            for (int i = geometry.reservedPages; i < geometry.pages - 1; i++) {
+                assertTrue(
+                        slab.store()
+                                .pages
+                                .tryClaim(geometry.pageStart(i), geometry.classes.wholePage()));
+            }
+            assertTrue(TestSlab.put(slab, "k0", body(0, 100)));
+        }
+        try (Slab slab = open(large)) {
+            assertEquals(1, found(slab, 1));
+            long handle = slab.acquire(bytes("k0"));
+            assertTrue(slab.metaOffset(handle) > (1L << 40) - 4 * MIB);
+            slab.release(handle);
+        }
+    }
+
+    @Test
+    void aColdObjectIsNotTouchedAndAHotOneCostsNoSystemCall() throws IOException {
+        try (Slab slab = open(disk("a", 1024 * MIB))) {
+            assertTrue(TestSlab.put(slab, "k", body(1, 65_536)));
+            List<Long> tested = new ArrayList<>();
+            isLoaded = range -> !tested.add(range.byteSize());
+            assertEquals(Slab.COLD, slab.tryAcquire(bytes("k")));
+            assertEquals(List.of((long) Descriptors.BYTES), tested);
+
+            slab.release(slab.load(bytes("k")));
+            long read = tested.stream().skip(1).mapToLong(n -> n).sum();
+            assertTrue(read > 65_536 && read < 66_000, "read " + read);
+
+            tested.clear();
+            slab.release(slab.tryAcquire(bytes("k")));
+            assertEquals(List.of(), tested);
+            millis += 5000;
+            assertEquals(Slab.COLD, slab.tryAcquire(bytes("k")));
+        }
+    }
+
+    @Test
+    void afterAColdSlotOtherThreadsPrepareTheNextOnes() throws IOException {
+        try (Slab slab = open(disk("a", 256 * MIB))) {
+            Queue<Runnable> tasks = new ArrayDeque<>();
+            Volume volume = slab.volumes().getFirst();
+            volume.prepareSlotsOn(tasks::add);
+            isLoaded = _ -> false;
+            assertTrue(TestSlab.put(slab, "k0", body(0, 8000)));
+            long used = slab.stats().usedBytes();
+            while (!tasks.isEmpty()) {
+                tasks.remove().run();
+            }
+            assertEquals(used, slab.stats().usedBytes());
+
+            isLoaded = _ -> true;
+            long ready = volume.space.readyBytes();
+            for (int i = 1; i < 10; i++) {
+                assertTrue(TestSlab.put(slab, "k" + i, body(i, 8000)));
+            }
+            assertEquals(9 * used, ready - volume.space.readyBytes());
+            assertEquals(10, found(slab, 10));
+        }
+    }
+}
