@@ -13,6 +13,8 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Effect;
 import io.neurocache.raft.Event;
+import io.neurocache.raft.Joins;
+import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.store.SnapshotStore.SnapshotOutput;
 import java.io.IOException;
@@ -22,6 +24,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +65,36 @@ class SnapshotStoreTest {
     private static byte[] read(SnapshotStore store) throws IOException {
         try (InputStream input = store.open()) {
             return input.readAllBytes();
+        }
+    }
+
+    @Test
+    void theLargestClusterFitsIntoTheHeader() throws IOException {
+        List<Integer> all = IntStream.rangeClosed(1, Configuration.MAX_MEMBERS).boxed().toList();
+        Configuration members =
+                Configuration.of(List.of(1))
+                        .withRoles(all.subList(0, Configuration.MAX_VOTERS), all);
+        // 48 KiB of addresses, which is the limit of a change.
+        MemberEndpoints endpoints =
+                new MemberEndpoints("r".repeat(94) + ":1", "e".repeat(94) + ":2");
+        Joins joins = Joins.NONE;
+        for (int id = 1; id <= Joins.MAX_DIRECTORIES; id++) {
+            joins = joins.with(id, id);
+        }
+        members =
+                members.withAddresses(
+                                all.stream().collect(Collectors.toMap(id -> id, _ -> endpoints)))
+                        .withJoins(joins);
+        for (int voter : members.voters()) {
+            members = members.foundedBy(voter, voter);
+        }
+        SnapshotMeta meta = new SnapshotMeta(70, 3, members);
+        try (SnapshotStore store = open(disk)) {
+            write(store, meta, json(1));
+        }
+        try (SnapshotStore store = open(disk)) {
+            assertEquals(meta, store.current());
+            assertArrayEquals(json(1), read(store));
         }
     }
 
