@@ -15,14 +15,14 @@ enum ServerBug implements SimulatedBug {
                             + " !now.contains(member));]",
                     "edges.keySet().retainAll(now.all()); holders.keySet().retainAll(now.all());")),
     VOTER_DROPPED_DURING_ITS_RESTART(
-            ServerPlan.FIRST_JOINING_SEED,
+            ServerPlan.FIRST_JOINING_SEED + 4,
             ServerPlan::isJoining,
             new Place(
                     "cluster/server/Autopilot.java",
                     "hasBeen(id, State.AWAY, [maxAbsence])",
                     "Duration.ZERO")),
     OWN_REQUEST_SERVED_DURING_A_STEP(
-            1,
+            4,
             _ -> true,
             new Place(
                     "cluster/server/RequestHandler.java",
@@ -36,7 +36,7 @@ enum ServerBug implements SimulatedBug {
                     "if ([unansweredHellos == MAX_UNANSWERED_HELLOS]) {",
                     "false")),
     SNAPSHOT_TRANSFER_THAT_CANNOT_RESUME(
-            723,
+            4781,
             ServerBug::interruptsSnapshots,
             new Place(
                     "raft/SnapshotReceiver.java",
@@ -60,7 +60,7 @@ enum ServerBug implements SimulatedBug {
                     "[adoptTerm(state, view.term(view.lastIndex()));]",
                     "")),
     TRUNCATED_WRITE_REPORTED_AS_REJECTED(
-            28,
+            245,
             ServerPlan::hasFigureEight,
             new Place(
                     "raft/server/PendingWrites.java",
@@ -93,7 +93,7 @@ enum ServerBug implements SimulatedBug {
                     "[isCopy] ? state.rolledBack() : state,",
                     "false")),
     FIRST_ELECTION_BY_MAJORITY(
-            83,
+            409,
             plan -> plan.losesDisk() && plan.voters() == 3 && !plan.isGrown(),
             new Place(
                     "raft/RoleTransitions.java",
@@ -116,14 +116,14 @@ enum ServerBug implements SimulatedBug {
             plan -> plan.storesObjects() && hasBusyOperator(plan),
             new Place("cluster/state/Catalog.java", "|| [members.contains(edge)]", "true")),
     FOLLOWER_WITH_A_SHORTER_LOG_IGNORED(
-            218,
+            443,
             plan -> plan.damagesDisk() && plan.isCheap(),
             new Place(
                     "raft/Replication.java",
                     "if ([member.hasLostEntries(prev, reply.round())]) {",
                     "false")),
     DAMAGED_COPY_OF_THE_KEYS(
-            7,
+            49,
             ServerBug::restoresOneOfThree,
             new Place(
                     "cluster/server/ReplicatedState.java",
