@@ -762,7 +762,11 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         cache.recorder.originFailed(request, failure);
         StaleResponse held = stale;
         int status = failure.kind().status();
-        if (held == null || held.fallback() == Fallback.FORBIDDEN || isPurged || isPurged(held)) {
+        if (held == null
+                || held.fallback() == Fallback.FORBIDDEN
+                || isPurged
+                || isPurged(held)
+                || request.peer() != null) {
             error(failure, status);
         } else if (request.mayServeStale(
                 CacheControl.ofRequest(head().fields()),

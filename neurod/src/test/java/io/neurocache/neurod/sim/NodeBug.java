@@ -44,6 +44,24 @@ enum NodeBug implements SimulatedBug {
             "edge/cache/Cache.java",
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
             "true"),
+    PEER_JOINS_ANY_FILL(
+            1,
+            NodeBug::hasOneZone,
+            "edge/fill/Fill.java",
+            "&& [path.hasReached(firstHop)]",
+            "true"),
+    REVALIDATION_SKIPS_THE_OWNER(
+            1,
+            NodeBug::hasOneZone,
+            "edge/fill/Fill.java",
+            "return [!fillKey.isEmpty()] &&",
+            "!fillKey.isEmpty() && validation == null"),
+    OWNER_IS_IN_ANY_ZONE(
+            1,
+            plan -> !hasOneZone(plan),
+            "edge/upstream/PeerSet.java",
+            "return [peer.place().zone().equals(place.zone())];",
+            "true"),
     FORGOTTEN_PURGES_ARE_VALIDATED(
             31810,
             NodeBug::hasShortHistory,
@@ -181,6 +199,10 @@ enum NodeBug implements SimulatedBug {
         return plan.staleMillis() == 0
                 && plan.tuning().longLeasePermille() == 0
                 && plan.purgeMillis() < 300;
+    }
+
+    private static boolean hasOneZone(NodePlan plan) {
+        return plan.zones() == 1;
     }
 
     private static boolean hasLongLeases(NodePlan plan) {

@@ -42,6 +42,8 @@ final class NodeLife implements Edges {
     /** The timeout of a request to the leader. */
     private static final int REQUEST_SECONDS = 5;
 
+    private static final int MAX_SMALL_HOSTS = 7;
+
     private static final Map<Integer, Routes> ROUTES = new ConcurrentHashMap<>();
 
     /** In memory if possible: syncs of slabs to a real disk would take most of the time. */
@@ -57,6 +59,7 @@ final class NodeLife implements Edges {
     private final SimRandom random;
     private final Origin origin;
     private final Traffic traffic;
+    private final SimZones zones;
     private final Map<String, Long> counts;
     private final Map<Integer, SlabDisk> disks = new HashMap<>();
     private final Map<Integer, SimEdge> edges = new HashMap<>();
@@ -75,10 +78,11 @@ final class NodeLife implements Edges {
         this.directory = directory;
         this.life = life;
         this.counts = counts;
-        plan = NodePlan.of(seed);
+        plan = isLarge() ? NodePlan.large(seed) : NodePlan.of(seed);
         random = SimRandom.of(seed, STREAM);
         origin = new Origin(plan.pages(), plan.hasFilms());
         traffic = new Traffic(this);
+        zones = new SimZones(this);
         world().trace(plan.toString());
     }
 
@@ -87,6 +91,19 @@ final class NodeLife implements Edges {
         try (Series series = new Series()) {
             return series.live(seed, tracer);
         }
+    }
+
+    /**
+     * Runs the simulation of three voters and many learners on three continents; throws if a rule
+     * is broken.
+     *
+     * @return how often things have happened
+     */
+    static Map<String, Long> liveLarge(long seed, int nodes, Path directory) throws IOException {
+        Map<String, Long> counts = new TreeMap<>();
+        ServerLife.liveWithLearners(
+                seed, nodes - 3, directory, life -> new NodeLife(life, seed, directory, counts));
+        return counts;
     }
 
     /** Runs that use the same slab files, one after the other. */
@@ -142,6 +159,13 @@ final class NodeLife implements Edges {
     @Override
     public Tuning tuning() {
         return plan.tuning();
+    }
+
+    @Override
+    public int roundTripMillis(int one, int other) {
+        int from = zones.zoneNumber(one);
+        int to = zones.zoneNumber(other);
+        return from == to ? 0 : 10 + 80 * (from + to);
     }
 
     @Override
@@ -245,10 +269,13 @@ final class NodeLife implements Edges {
         isCalm = true;
         origin.setDown(false);
         Objects.requireNonNull(troubles).stop();
+        zones.confuse(false);
     }
 
     @Override
-    public void check(List<Integer> members) {
+    public void check(List<Integer> all) {
+        // Each step is followed by reads on all edges.
+        List<Integer> members = isLarge() ? List.of(all.getFirst()) : all;
         // A removed node may serve until its lease and the time after it are over.
         int seconds = 2 * REQUEST_SECONDS + (int) ClusterServerConfig.LEASE.toSeconds();
         Key page = new Key(0, false);
@@ -307,6 +334,8 @@ final class NodeLife implements Edges {
         // The other nodes have no leader, and there a PUT takes two timeouts to fail.
         awaitRelease(List.copyOf(edges.keySet()), 2 * REQUEST_SECONDS);
         traffic.checkUploads();
+        zones.check(all);
+        awaitRelease(all, REQUEST_SECONDS);
     }
 
     private void awaitRelease(List<Integer> ids, int seconds) {
@@ -369,7 +398,8 @@ final class NodeLife implements Edges {
 """
 origins:
   - { pattern: "a/**", origin: "http://localhost:1", stale-when-partitioned: %dms }
-  - { pattern: "b/**", origin: "http://localhost:1", stale-when-partitioned: 0s }
+  - { pattern: "b/**", origin: "http://localhost:1", stale-when-partitioned: 0s,
+                      allow: 192.0.2.1 }
 """
                         .formatted(staleMillis);
         try {
@@ -397,6 +427,19 @@ origins:
     /** Returns the running process of a host. */
     @Nullable SimEdge edge(int id) {
         return edges.get(id);
+    }
+
+    List<SimEdge> edges() {
+        return List.copyOf(edges.values());
+    }
+
+    SimZones zones() {
+        return zones;
+    }
+
+    /** Returns whether the run is one of {@link #liveLarge}. */
+    boolean isLarge() {
+        return life.maxId() > MAX_SMALL_HOSTS;
     }
 
     /** Returns whether the faults and the clients have stopped. */

@@ -25,6 +25,7 @@ import java.util.List;
  * @param stallPermille how often a thread stops for a while when it reads the clock
  * @param evictPermille how often a new object evicts another one
  * @param oldSlabPermille how often a process starts with an older copy of its slab
+ * @param zones the number of zones
  */
 record NodePlan(
         long seed,
@@ -42,7 +43,8 @@ record NodePlan(
         int faultMillis,
         int stallPermille,
         int evictPermille,
-        int oldSlabPermille) {
+        int oldSlabPermille,
+        int zones) {
     private static final int STREAM = 1_001;
     private static final int HOUR_MILLIS = 3_600_000;
 
@@ -69,7 +71,11 @@ record NodePlan(
                 Fault.REMOVE_UNNOTICED,
                 Fault.CHANGE_TWICE,
                 Fault.CHANGE_AND_DISRUPT_LEADER,
-                Fault.FENCE);
+                Fault.FENCE),
+        /**
+         * The last one is only for large clusters, whose power failures would take too much memory.
+         */
+        PROCESSES(Fault.ISOLATE, Fault.PAUSE, Fault.KILL, Fault.STOP, Fault.DISRUPT_LEADER);
 
         @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list of constants
         final List<Fault> faults;
@@ -85,7 +91,7 @@ record NodePlan(
         long clockOffset = random.chance(200) ? Long.MAX_VALUE - (1L << 29) * World.MICRO : 0;
         return new NodePlan(
                 seed,
-                Focus.values()[random.nextInt(Focus.values().length)],
+                Focus.values()[random.nextInt(Focus.values().length - 1)],
                 new Edges.Tuning(
                         random.between(150, 1_000),
                         random.chance(150) ? 500 : 0,
@@ -106,7 +112,32 @@ record NodePlan(
                 random.between(500, 2_500),
                 random.chance(600) ? random.between(1, 10) : 0,
                 random.chance(500) ? random.between(10, 300) : 0,
-                random.chance(300) ? random.between(200, 800) : 0);
+                random.chance(300) ? random.between(200, 800) : 0,
+                random.between(1, 3));
+    }
+
+    /**
+     * Returns a plan for many nodes in three zones. Each confirmed change is read on all of them.
+     */
+    static NodePlan large(long seed) {
+        return new NodePlan(
+                seed,
+                Focus.PROCESSES,
+                new Edges.Tuning(1_000, 0, PurgeHistory.MAX_BYTES, 1, 0),
+                0,
+                RaftCluster.MAX_TRACKED_NAMES,
+                1,
+                8,
+                1,
+                10,
+                1_000,
+                Integer.MAX_VALUE / 2_000,
+                20,
+                500,
+                0,
+                50,
+                0,
+                3);
     }
 
     /** Returns whether some pages are stored in slices, as in a quarter of the runs. */

@@ -70,7 +70,7 @@ final class Origin {
     }
 
     int version(Key key) {
-        return versions[key.number()];
+        return key.number() < versions.length ? versions[key.number()] : 0;
     }
 
     void hold(int page) {
@@ -94,7 +94,7 @@ final class Origin {
             return new Response(new ResponseHead(503, Fields.of("Content-Length", "0")), "");
         }
         Key key = Key.ofPage(request.target());
-        int version = versions[key.number()];
+        int version = version(key);
         Fields.Builder fields =
                 Fields.builder()
                         .add("ETag", "\"same\"")

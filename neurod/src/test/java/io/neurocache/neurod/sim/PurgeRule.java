@@ -116,7 +116,8 @@ final class PurgeRule {
         String status = String.valueOf(read.head().fields().first("Cache-Status"));
         boolean replacesError = status.contains("stale-if-error") || status.contains("unreachable");
         boolean isStale = replacesError || status.contains("ttl=-");
-        for (Ban ban : bans.get(read.key().number())) {
+        int page = read.key().number();
+        for (Ban ban : page < bans.size() ? bans.get(page) : List.<Ban>of()) {
             Purge purge = ban.order().purge;
             boolean isByHead = purge.isSoft() || isOfPassingTag(purge);
             boolean isCovered =

@@ -76,6 +76,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     private final CacheListener listener;
     private @Nullable ExchangeHandler handler;
     private @Nullable SimLoop running;
+    private PeerSet published = PeerSet.ALONE;
     private long causeIndex;
     private boolean isAlive = true;
 
@@ -129,15 +130,17 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                         cluster,
                         new RaftCatalog(server, id),
                         EdgeObservers.NONE);
-        disk.opened();
+        if (!life.isLarge()) {
+            disk.opened();
+        }
 
         membership =
                 new EdgeMembership(
                         server,
                         id,
-                        PeerSet.Place.DEFAULT,
-                        PeerSet.Shields.NONE,
-                        core::replacePeers);
+                        life.zones().place(id),
+                        life.zones().shields(),
+                        this::publishPeers);
         reporter = new CatalogReporter(server, cluster, id, () -> 1, core);
         listener =
                 new CacheUpdates(
@@ -155,6 +158,21 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                             }
                         });
         main.execute(() -> awaitLease(world.nowNanos() + LEASE_WAIT_NANOS));
+    }
+
+    private void publishPeers(PeerSet peers) {
+        published = peers;
+        republishPeers();
+    }
+
+    void republishPeers() {
+        core.replacePeers(life.zones().view(published));
+    }
+
+    void prefetch(Key key) {
+        if (handler != null) {
+            main.execute(() -> core.prefetch(List.of(key.url())));
+        }
     }
 
     private HostPort address() {
@@ -183,7 +201,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         var _ =
                 main.schedule(
                         () -> {
-                            if (!life.isCalm()) {
+                            if (!life.isCalm() && !life.isLarge()) {
                                 NodeLife.unchecked(disk::writeBack);
                                 writeBackLater();
                             }
@@ -328,7 +346,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     @Override
     public long millis() {
         stallSometimes(appliedIndex() > 0 && appliedIndex() < life.confirmedIndex());
-        return EPOCH_MILLIS + world.nowNanos() / World.MILLI;
+        return EPOCH_MILLIS + life.zones().skippedMillis() + world.nowNanos() / World.MILLI;
     }
 
     @Override

@@ -57,6 +57,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
             Caller caller,
             OriginListener listener) {
         Call call = new Call(loop, "origin", listener);
+        life.zones().askedOrigin(id, request);
         long askedIndex = Objects.requireNonNull(life.edge(id)).appliedIndex();
         world.after(
                 originDelay(),
@@ -101,6 +102,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
     public OriginCall fetch(
             EventLoop loop, PeerAddress address, RequestHead request, OriginListener listener) {
         int peer = member(address);
+        life.zones().askedPeer(id, peer, request);
         Call call = new Call(loop, address.hostAndPort(), listener);
         SimExchange.Receiver back =
                 new SimExchange.Receiver() {
@@ -120,6 +122,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
                                         + " "
                                         + head.fields().first(PeerRequestInfo.NAME));
                         checkIndex(peer, head);
+                        life.zones().peerResponded(request, head);
                         life.network().send(peer, id, () -> call.head(head));
                     }
 
@@ -144,7 +147,9 @@ final class SimUpstreams implements OriginClient, PeerClient {
                             }
                         });
         world.after(
-                PEER_TIMEOUT_MILLIS * World.MILLI,
+                life.zones().isWatched(request)
+                        ? 60 * World.SECOND
+                        : PEER_TIMEOUT_MILLIS * World.MILLI,
                 () -> {
                     if (!call.isOver) {
                         failedNanos.put(peer, world.nowNanos());
@@ -165,7 +170,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
     }
 
     private static int member(PeerAddress address) {
-        return address.host().charAt(1) - '0';
+        return Traffic.number(address.host());
     }
 
     @Override

@@ -77,6 +77,14 @@ final class Traffic {
             // Without a purge.
             every(400, () -> life.origin().publish(anyPage().number()));
         }
+        every(
+                500,
+                () -> {
+                    SimEdge edge = life.edge(anyNode());
+                    if (edge != null) {
+                        edge.prefetch(anyPage());
+                    }
+                });
         every(700, () -> life.origin().setDown(random.chance(200)));
     }
 

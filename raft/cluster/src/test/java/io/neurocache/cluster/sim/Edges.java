@@ -27,6 +27,11 @@ public interface Edges {
             int slowdown,
             long clockOffsetNanos) {}
 
+    /** Returns the distance of two hosts in {@link ServerLife#liveWithLearners}. */
+    default int roundTripMillis(int one, int other) {
+        return 0;
+    }
+
     /** Starts the edge of a server that is about to start, and returns its side of the server. */
     CacheListener started(int id, SimulatedServer server);
 

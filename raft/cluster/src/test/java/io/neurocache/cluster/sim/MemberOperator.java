@@ -42,10 +42,23 @@ final class MemberOperator {
                 () -> hasCommittedVoter(id));
     }
 
+    void addLearner(int id) {
+        insist(
+                "n" + id + " is not added",
+                () ->
+                        new MemberRequest.AddMember(
+                                1, id, Network.host(id) + ":" + Network.PORT, "", true),
+                () -> life.configuration().contains(id) && isConfigurationCommitted());
+    }
+
     private boolean hasCommittedVoter(int id) {
         if (!life.configuration().voters().contains(id) || life.configuration().isJoint()) {
             return false;
         }
+        return isConfigurationCommitted();
+    }
+
+    private boolean isConfigurationCommitted() {
         RaftNode leader = life.member(life.leader());
         return leader.commitIndex() >= leader.configurationIndex();
     }

@@ -32,7 +32,8 @@ public final class QuietLogs implements BeforeAllCallback, AfterAllCallback {
         LOGGERS.forEach(name -> logger(name).setLevel(before.get(name)));
     }
 
-    static void set() {
+    /** Quiets the logs of this process. */
+    public static void set() {
         Level level = Level.toLevel(System.getProperty("sim.log"), Level.OFF);
         LOGGERS.forEach(name -> logger(name).setLevel(level));
     }

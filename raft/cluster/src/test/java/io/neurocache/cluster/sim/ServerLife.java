@@ -45,6 +45,8 @@ public final class ServerLife implements AutoCloseable {
     /** The time for a backup to get old, and for what follows its restore. */
     private static final int RESTORE_SECONDS = 4;
 
+    private static final int LARGE_SECONDS = 3;
+
     /**
      * The result of a run.
      *
@@ -119,6 +121,51 @@ public final class ServerLife implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * Runs three voters and many learners, with the limits of production. Only the edges add
+     * clients and faults. Throws if an invariant is violated.
+     */
+    public static void liveWithLearners(
+            long seed, int learners, Path directory, Function<ServerLife, Edges> newEdges) {
+        try (ServerLife life =
+                new ServerLife(ServerPlan.calm(seed, learners, 5), directory, newEdges, null)) {
+            life.liveWithLearners();
+        }
+    }
+
+    private void liveWithLearners() {
+        for (int one = 1; one <= maxId(); one++) {
+            for (int other = 1; other < one; other++) {
+                network.distance(one, other, edges.roundTripMillis(one, other));
+            }
+        }
+        hosts.subList(0, voters()).forEach(SimHost::start);
+        MemberOperator operator = new MemberOperator(this, visitors);
+        for (int id = voters() + 1; id <= maxId(); id++) {
+            operator.addLearner(id);
+        }
+        hosts.forEach(SimHost::start);
+        awaitLeases();
+        edges.startClients();
+        runFor(LARGE_SECONDS);
+        edges.stopClients();
+        network.heal();
+        hosts.forEach(SimHost::heal);
+        // Until graceful stops have ended, and no peer backs off.
+        runFor(LARGE_SECONDS);
+        awaitLeases();
+        edges.check(members());
+    }
+
+    private void awaitLeases() {
+        await(
+                "some edges get no lease",
+                30,
+                () ->
+                        hosts.stream()
+                                .allMatch(host -> edges.isLeasedBefore(host.id(), Long.MAX_VALUE)));
     }
 
     /**

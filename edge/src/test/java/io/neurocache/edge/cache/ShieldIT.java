@@ -1,0 +1,232 @@
+package io.neurocache.edge.cache;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.Limit;
+import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.testing.Await;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeCluster;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Purges;
+import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.SharedCatalog;
+import io.neurocache.edge.upstream.PeerSet;
+import io.neurocache.edge.upstream.PeerSet.Peer;
+import io.neurocache.edge.upstream.PeerSet.Place;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.apache.commons.codec.digest.Crypt;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three edges in a row: the visitor's, the owner in its zone, and the shield. */
+@SuppressWarnings("NullAway.Init") // by start
+class ShieldIT {
+    private static final List<Place> PLACES =
+            List.of(new Place("syd", 1), new Place("syd", 1L << 50), new Place("fra", 1));
+    private static final int OWNERS_MAX_BODY = 64 << 10;
+
+    @TempDir Path folder;
+
+    private final List<EdgeRig> rigs = new ArrayList<>();
+    private final SharedCatalog catalog = new SharedCatalog();
+    private FakeOrigin origin;
+    private EdgeRig front;
+    private EdgeRig shield;
+    private volatile String page = "v1";
+    private volatile String tag = "news";
+    private volatile boolean hangs;
+
+    private void start(UnaryOperator<Rule> keys) throws IOException {
+        origin = FakeOrigin.start(FakeOrigin.each(this::respond));
+        Routes routes =
+                new Routes(List.of(keys.apply(Rules.of(Glob.of("**"), List.of(origin.address())))));
+        List<Peer> peers = new ArrayList<>();
+        for (int id = 1; id <= PLACES.size(); id++) {
+            int member = id;
+            Limits limits =
+                    id == 2
+                            ? new Limits(Map.of(Limit.MAX_BODY, (long) OWNERS_MAX_BODY))
+                            : Limits.DEFAULTS;
+            rigs.add(
+                    EdgeRig.start(
+                            Files.createDirectory(folder.resolve("n" + id)),
+                            routes,
+                            limits,
+                            EdgeRig.SLAB_BYTES,
+                            edge -> new FakeCluster(edge::apply),
+                            cluster -> catalog.of(member, cluster)));
+            peers.add(new Peer(id, rigs.getLast().peerAddress(), PLACES.get(id - 1)));
+        }
+        for (Peer self : peers) {
+            PeerSet set =
+                    new PeerSet(
+                            self.member(),
+                            peers,
+                            new PeerSet(1, peers).keys(),
+                            7,
+                            List.of(),
+                            self.place(),
+                            _ -> "fra");
+            rigs.get(self.member() - 1).edge().replacePeers(set);
+        }
+        front = rigs.getFirst();
+        shield = rigs.getLast();
+        // A call waits only a second for a handshake, which may take longer on a busy machine.
+        for (int i = 0; shield.edge().counters().peerRequests.sum() < 8 && i < 1_000; i++) {
+            front.ask("GET", "a", "/connect" + i);
+        }
+    }
+
+    /** The validator does not change with the page. */
+    private void respond(Conversation.Request request, Conversation with) throws IOException {
+        String fields =
+                "Cache-Control: max-age=600, stale-if-error=600\r\nETag: \"e\"\r\nCache-Tag: "
+                        + tag
+                        + "\r\n";
+        if (request.field("If-None-Match") == null) {
+            with.send(
+                    "HTTP/1.1 200 OK\r\n"
+                            + fields
+                            + "Content-Type: image/png\r\nContent-Length: "
+                            + page.length()
+                            + "\r\n\r\n"
+                            + page);
+        } else if (!hangs) {
+            with.send("HTTP/1.1 304 Not Modified\r\n" + fields + "\r\n");
+        }
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (EdgeRig rig : rigs) {
+            rig.close();
+        }
+        origin.close();
+    }
+
+    private List<Conversation.Request> fetches() {
+        return origin.requests().stream().filter(request -> request.target().equals("/p")).toList();
+    }
+
+    private void purge(String name, boolean isSoft) {
+        rigs.forEach(
+                rig -> rig.cluster().apply(new Purge(Purge.Target.TAGS, List.of(name), isSoft)));
+    }
+
+    /** Waits for the sweeps, too: they replace the heads that a validation would update. */
+    private void expire() {
+        purge("news", true);
+        rigs.forEach(
+                rig -> Await.until(() -> rig.edge().counters().sweeps.sum() > 0, () -> "no sweep"));
+    }
+
+    private static void assertGets(String status, String body, String response) {
+        assertTrue(response.contains(status) && response.endsWith("\r\n" + body), response);
+    }
+
+    @Test
+    void aRevalidationGoesThroughTheShieldAndBringsItsHeadAndTags() throws Exception {
+        start(rule -> rule);
+        assertGets("detail=fill-2", "v1", front.ask("GET", "a", "/p"));
+        tag = "sports";
+        expire();
+
+        String response = front.ask("GET", "a", "/p");
+
+        assertGets("fwd-status=304; detail=", "v1", response);
+        assertTrue(response.contains("image/png"), response);
+        for (EdgeRig rig : rigs) {
+            assertGets("; hit", "v1", rig.ask("GET", "a", "/p"));
+        }
+        assertEquals(2, fetches().size());
+        page = "v2";
+        purge("sports", false);
+        assertGets("stored", "v2", front.ask("GET", "a", "/p"));
+    }
+
+    @Test
+    void aPeerWithAnotherBodySendsItAlthoughTheValidatorIsTheSame() throws Exception {
+        start(rule -> rule);
+        front.ask("GET", "a", "/p");
+        page = "v2";
+        shield.edge().apply(shield.cluster().appliedIndex() + 1, Purges.key("http://a/p"));
+        expire();
+
+        assertGets("fwd-status=200", "v2", front.ask("GET", "a", "/p"));
+    }
+
+    @Test
+    void aPageWithAPasswordIsSharedAndStaysProtected() throws Exception {
+        String hash = Crypt.crypt("word", "$6$rounds=1000$salt");
+        start(rule -> rule);
+        Rule closed =
+                Rules.of(Glob.of("**"), List.of(origin.address()))
+                        .with(RouteKey.BASIC_AUTH, Map.of("ali", hash));
+        for (EdgeRig rig : rigs) {
+            rig.edge().replaceRoutes(new Routes(List.of(closed)));
+        }
+        String login =
+                "Authorization: Basic "
+                        + Base64.getEncoder().encodeToString("ali:word".getBytes(UTF_8));
+        String forged =
+                "NeuroCache-Peer: member=1, ordered=0, page, key=:a2V5:, origins="
+                        + front.edge().routes().all().getFirst().route().identity();
+
+        for (EdgeRig rig : rigs) {
+            assertGets("HTTP/1.1 200", "v1", rig.ask("GET", "a", "/p", login));
+            assertTrue(rig.ask("GET", "a", "/p").startsWith("HTTP/1.1 401"));
+            assertTrue(rig.ask("GET", "a", "/p", forged).startsWith("HTTP/1.1 401"));
+        }
+        assertEquals(1, fetches().size());
+        assertNull(fetches().getFirst().field("Authorization"));
+    }
+
+    @Test
+    void anOwnerThatCannotStoreACopyPassesOnWhereItIsFrom() throws Exception {
+        start(rule -> rule);
+        page = "x".repeat(2 * OWNERS_MAX_BODY);
+        shield.ask("GET", "a", "/p");
+
+        assertGets("detail=peer-2", page, front.ask("GET", "a", "/p"));
+    }
+
+    @Test
+    void anOriginThatHangsGetsOneRequestForAllHops() throws Exception {
+        start(rule -> rule.with(RouteKey.RESPONSE_TIMEOUT, Duration.ofMillis(500)));
+        front.ask("GET", "a", "/p");
+        hangs = true;
+        expire();
+
+        assertGets("detail=unreachable", "v1", front.ask("GET", "a", "/p"));
+
+        Await.until(() -> fetches().size() > 1, () -> "no validation");
+        assertEquals(2, fetches().size());
+    }
+
+    @Test
+    void aZoneAsksTheOriginIfTheShieldIsDown() throws Exception {
+        start(rule -> rule);
+        rigs.removeLast().close();
+
+        assertGets("detail=fill-2", "v1", front.ask("GET", "a", "/p"));
+    }
+}

@@ -1,0 +1,246 @@
+package io.neurocache.neurod.sim;
+
+import io.neurocache.cluster.sim.World;
+import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.upstream.PeerSet;
+import io.neurocache.edge.upstream.PeerSet.Peer;
+import io.neurocache.edge.upstream.PeerSet.Place;
+import io.neurocache.raft.sim.SimRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The zones of a run, and the rules for the path of a miss: {@code TowardsTheOrigin} at all times,
+ * {@code OneOriginRequest} and {@code NoDeadlock} in the calm phase. Single-threaded.
+ */
+final class SimZones {
+    private static final int STREAM = 1_007;
+    private static final int ROUND_SECONDS = 4;
+    private static final long HOURS_MILLIS = 7_200_000;
+
+    /** A lease may end or a peer may back off in a calm phase, too, if leases are short. */
+    private static final int MAX_ATTEMPTS = 10;
+
+    /** {@link Origin} and {@link Key} treat numbers alike if they differ by this. */
+    private static final int SAME_KIND = 60;
+
+    private final NodeLife life;
+    private final World world;
+    private final SimRandom random;
+    private final int count;
+    private final @Nullable String shield;
+
+    /** Whether each edge has its own idea of the weights and the shield. */
+    private boolean isConfused;
+
+    private boolean wasConfused;
+    private int lastKey = 100 * SAME_KIND;
+    private long skippedMillis;
+
+    /** The key of the current round, the nodes that have asked the origin for it, and the rest. */
+    private @Nullable Key watched;
+
+    private final List<Integer> askers = new ArrayList<>();
+    private int bodiesFromPeers;
+    private int unserved;
+
+    SimZones(NodeLife life) {
+        this.life = life;
+        this.world = life.world();
+        this.random = SimRandom.of(life.plan().seed(), STREAM);
+        this.count = life.plan().zones();
+        this.shield = count > 1 && (life.isLarge() || random.chance(800)) ? anyZone() : null;
+        this.isConfused = count > 1 && !life.isLarge() && random.chance(300);
+        this.wasConfused = isConfused;
+    }
+
+    private String anyZone() {
+        return "zone" + random.nextInt(count);
+    }
+
+    /** Returns the number of a host's zone. A large cluster has its voters in one. */
+    int zoneNumber(int id) {
+        return (life.isLarge() ? (id - 1) / 3 : id) % count;
+    }
+
+    Place place(int id) {
+        return new Place("zone" + zoneNumber(id), 1 + id % 4);
+    }
+
+    PeerSet.Shields shields() {
+        return _ -> shield;
+    }
+
+    /**
+     * Returns what an edge believes, given what the cluster has published. If it is confused, it
+     * overrates the others, and so takes one of them for the owner.
+     */
+    PeerSet view(PeerSet real) {
+        if (!isConfused) {
+            return real;
+        }
+        String believed = anyZone();
+        List<Peer> others =
+                real.others().stream()
+                        .map(peer ->
+                                new Peer(
+                                        peer.member(),
+                                        peer.address(),
+                                        new Place(peer.place().zone(), random.between(1, 1_000))))
+                        .toList();
+        return new PeerSet(
+                real.self(),
+                others,
+                real.keys(),
+                real.clusterId(),
+                real.drained(),
+                real.place(),
+                _ -> believed);
+    }
+
+    /** Returns how far the wall clocks have been moved, so that responses expire. */
+    long skippedMillis() {
+        return skippedMillis;
+    }
+
+    /** Returns whether a request is part of a round, in which no peer times out. */
+    boolean isWatched(RequestHead request) {
+        return watched != null && request.target().equals(watched.path());
+    }
+
+    // ---- What the connections report.
+
+    void askedPeer(int from, int to, RequestHead request) {
+        PeerRequestInfo info = Objects.requireNonNull(PeerRequestInfo.of(request.fields()));
+        boolean leavesZone = zoneNumber(from) != zoneNumber(to);
+        boolean isToShield = info.isForShield() && (wasConfused || place(to).zone().equals(shield));
+        if (info.isPage() && leavesZone && !isToShield) {
+            world.violated(
+                    "TowardsTheOrigin",
+                    "n%d asks n%d for %s, and the shield is %s"
+                            .formatted(from, to, request.target(), shield));
+        }
+        if (leavesZone && isToShield) {
+            life.count("to the shield");
+        }
+    }
+
+    void peerResponded(RequestHead request, ResponseHead head) {
+        bodiesFromPeers += isWatched(request) && head.status() == 200 ? 1 : 0;
+    }
+
+    void askedOrigin(int from, RequestHead request) {
+        if (isWatched(request)) {
+            askers.add(from);
+        }
+    }
+
+    // ---- The calm phase.
+
+    /** Lets all edges agree, or disagree. */
+    void confuse(boolean confused) {
+        isConfused = confused;
+        wasConfused |= confused;
+        life.edges().forEach(SimEdge::republishPeers);
+    }
+
+    /** Lets all members request new and expired pages at about the same time. */
+    void check(List<Integer> members) {
+        String failure = attempt(members);
+        for (int i = 1; !failure.isEmpty() && !life.isLarge() && i < MAX_ATTEMPTS; i++) {
+            life.count("repeated rounds");
+            await(() -> false, 300 * World.MILLI);
+            failure = attempt(members);
+        }
+        if (!failure.isEmpty()) {
+            world.violated("OneOriginRequest", failure);
+        }
+
+        confuse(true);
+        Key key = newKey(0);
+        round(members, key, id -> read(id, key));
+        if (unserved > 0) {
+            world.violated("NoDeadlock", unserved + " edges do not serve " + key);
+        }
+        watched = null;
+    }
+
+    /** Returns what went wrong; empty if nothing. */
+    private String attempt(List<Integer> members) {
+        Key restricted = newKey(7);
+        Key refreshed = newKey(2);
+        Key prefetched = newKey(0);
+        String failure = once("a miss", members, restricted, id -> read(id, restricted));
+        failure +=
+                once(
+                        "a prefetch",
+                        members,
+                        prefetched,
+                        id -> Objects.requireNonNull(life.edge(id)).prefetch(prefetched));
+        round(members, refreshed, id -> read(id, refreshed));
+        skippedMillis += 10_000;
+        failure += once("a refresh", members, refreshed, id -> read(id, refreshed));
+        skippedMillis += HOURS_MILLIS;
+        failure += once("a revalidation", members, restricted, id -> read(id, restricted));
+        return bodiesFromPeers == 0 ? failure : failure + "a revalidation transfers bodies";
+    }
+
+    private Key newKey(int kind) {
+        lastKey += SAME_KIND;
+        return new Key(lastKey + kind, false);
+    }
+
+    private void read(int id, Key key) {
+        unserved++;
+        life.traffic().read(id, key, head -> unserved -= head.status() == 200 ? 1 : 0);
+    }
+
+    private String once(String what, List<Integer> members, Key key, IntConsumer request) {
+        round(members, key, request);
+        boolean hasShield = members.stream().anyMatch(id -> place(id).zone().equals(shield));
+        List<String> expected =
+                members.stream()
+                        .map(id -> place(id).zone())
+                        .filter(zone -> !hasShield || zone.equals(shield))
+                        .distinct()
+                        .sorted()
+                        .toList();
+        List<String> asking = askers.stream().map(id -> place(id).zone()).sorted().toList();
+        return unserved == 0 && asking.equals(expected)
+                ? ""
+                : "for %s, %s ask the origin, and %d do not serve; "
+                        .formatted(what, askers, unserved);
+    }
+
+    private void round(List<Integer> members, Key key, IntConsumer request) {
+        watched = key;
+        askers.clear();
+        bodiesFromPeers = 0;
+        unserved = 0;
+        int micros = 1_000 * life.plan().originMillis();
+        members.forEach(id ->
+                world.after(random.between(1, micros) * World.MICRO, () -> request.accept(id)));
+        await(() -> false, micros * World.MICRO + World.MILLI);
+        await(
+                () -> unserved == 0 && members.stream().allMatch(this::isIdle),
+                ROUND_SECONDS * World.SECOND);
+    }
+
+    private boolean isIdle(int id) {
+        SimEdge edge = life.edge(id);
+        return edge == null || edge.core().activeFills() == 0;
+    }
+
+    private void await(BooleanSupplier isDone, long maxNanos) {
+        long end = world.nowNanos() + maxNanos;
+        while (world.nowNanos() < end && !isDone.getAsBoolean()) {
+            world.step();
+        }
+    }
+}
