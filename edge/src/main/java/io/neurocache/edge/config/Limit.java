@@ -32,7 +32,7 @@ public enum Limit {
             64L << 30,
             "Maximum size of a stored object, from a PUT or an origin; a larger PUT gets 413, a"
                 + " larger response is stored in slices or passed through. By default a quarter of"
-                + " the slab, and never more."),
+                + " the slab or of its smallest disk, and never more."),
     MAX_STREAMS(
             "max-streams",
             Unit.COUNT,
