@@ -101,13 +101,13 @@ enum NodeBug implements SimulatedBug {
             "if ([!purgeGuard.isCurrent()])",
             "false"),
     SLICES_OF_TWO_VERSIONS_ARE_MIXED(
-            4,
+            38,
             NodePlan::hasFilms,
             "edge/rules/Slice.java",
             "return [id.startsWith(Slices.version(response, wholeLength))];",
             "true"),
     SLICES_OUTLIVE_THEIR_HEAD(
-            4, NodePlan::hasFilms, "edge/rules/Slices.java", "toHexDigits([generation])", "0L"),
+            38, NodePlan::hasFilms, "edge/rules/Slices.java", "toHexDigits([generation])", "0L"),
     PURGES_OF_A_SNAPSHOT_ARE_SKIPPED(
             3873,
             NodeBug::hasRestarts,
