@@ -10,6 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.Slices;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
@@ -21,6 +24,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -143,6 +147,51 @@ class SlicesTest {
         assertEquals("", field(hit, Slices.FIELD));
         assertEquals(
                 LENGTH, Objects.requireNonNull(rig.edge().inspector().find("http:" + URL)).bytes());
+    }
+
+    @Test
+    void operatorsSeeOneObjectWithItsWholeLength() throws Exception {
+        start();
+        assertRange(1, 0, 10);
+        List<Long> listed = new ArrayList<>();
+        rig.edge().inspector().visit(1, 1_000_000, _ -> true, object -> listed.add(object.bytes()));
+        assertEquals(List.of((long) LENGTH), listed);
+        RequestHead asked = new RequestHead("GET", "http", "127.0.0.1:8080", "/", Fields.EMPTY);
+        assertEquals(
+                LENGTH,
+                Objects.requireNonNull(rig.edge().explain("http:" + URL, asked).copy()).bytes());
+    }
+
+    @Test
+    void aClientCannotNameASlice() throws Exception {
+        start();
+        assertWhole(
+                1,
+                "NeuroCache-Peer",
+                "member=2, ordered=0, origins=0, " + new Slice("0".repeat(32), 0, 9).toPeer());
+    }
+
+    @Test
+    void aRelayedRestGoesAtThePaceOfItsClient() throws Exception {
+        file.length = 1_000 * SLICE;
+        CountDownLatch isStalled = new CountDownLatch(1);
+        file.before =
+                (request, with) -> {
+                    with.await(isStalled);
+                    if (String.valueOf(request.field("Range")).startsWith("bytes=" + SLICE)) {
+                        file.fields = "Cache-Control: private\r\nETag: \"%d\"\r\n";
+                    }
+                };
+        start();
+        Call call = rig.begin(FILM);
+        call.stopReading();
+        isStalled.countDown();
+        rig.pass(Duration.ofSeconds(2));
+        assertEquals(
+                "bytes=" + SLICE + "-" + (file.length - 1),
+                origin.requests().getLast().field("Range"));
+        assertTrue(file.sentBytes.get() < 2 * MIB, file.sentBytes.toString());
+        call.disconnect();
     }
 
     @Test
