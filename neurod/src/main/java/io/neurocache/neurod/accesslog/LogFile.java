@@ -85,9 +85,7 @@ final class LogFile implements AutoCloseable {
         if (directory != null) {
             Files.createDirectories(directory);
         }
-        // Logback only logs why it cannot open a file.
-        Files.newByteChannel(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
-        RollingFileAppender<byte[]> rolling = new RollingFileAppender<>();
+                RollingFileAppender<byte[]> rolling = new RollingFileAppender<>();
         rolling.setFile(file.toString());
         SizeAndTimeBasedRollingPolicy<byte[]> policy = new SizeAndTimeBasedRollingPolicy<>();
         policy.setContext(context);
@@ -98,6 +96,9 @@ final class LogFile implements AutoCloseable {
         policy.setMaxHistory(MAX_DAYS);
         policy.start();
         rolling.setRollingPolicy(policy);
+        // Logback only logs why it cannot open a file. Not earlier, because the policy warns of a
+        // file that was modified in the millisecond in which it starts.
+        Files.newByteChannel(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
         return rolling;
     }
 
