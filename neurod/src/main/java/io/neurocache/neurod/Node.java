@@ -443,6 +443,8 @@ final class Node implements AutoCloseable {
     private String obstacle() {
         if (joiner.isSwitching()) {
             return "this node is changing its cluster";
+        } else if (joiner.isSuperseded()) {
+            return "a restored cluster has replaced that of this node; empty its data directory";
         } else if (cluster.isRemoved()) {
             return "this node was removed from the cluster";
         }

@@ -6,7 +6,9 @@ import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.JoiningNode;
+import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.recovery.ClusterRecovery;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.neurod.cluster.EdgeMembership;
@@ -69,11 +71,13 @@ public final class Joiner implements AutoCloseable {
 
     private final Thread thread = Thread.ofVirtual().name("joiner").unstarted(this::run);
     private volatile Identity identity;
+    private volatile boolean isSuperseded;
     private Runnable onSwitch = () -> {};
     private boolean isClosed;
 
     // Confined to the thread.
     private Set<Integer> knownMembers = Set.of();
+    private Set<Long> otherClusters = Set.of();
     private String lastProblem = "";
 
     public Joiner(
@@ -105,6 +109,11 @@ public final class Joiner implements AutoCloseable {
     /** Returns whether the node is looking for its cluster. */
     public boolean isWaiting() {
         return identity.state() == State.WAITING;
+    }
+
+    /** Returns whether {@code --join} leads to a cluster that was restored in place of this one. */
+    public boolean isSuperseded() {
+        return isSuperseded;
     }
 
     /** Returns the host at which other nodes reach this one. */
@@ -213,7 +222,7 @@ public final class Joiner implements AutoCloseable {
             }
         }
         if (!members.isEmpty()) {
-            Collection<Endpoint> clusters = clustersAt(members).values();
+            Collection<Cluster> clusters = clustersAt(members).values();
             if (clusters.size() > 1) {
                 throw new IOException(clusters + " are in different clusters");
             }
@@ -264,9 +273,11 @@ public final class Joiner implements AutoCloseable {
         Set<Integer> members = edges.members();
         boolean isAlone = members.size() == 1 && identity.peers().isEmpty();
         boolean isLost = raft.status().leader() == HardState.NONE || cluster.isRemoved();
-        if (isAlone && settings.join().name() != null) {
-            reportOtherCluster();
-        } else if (!isAlone && (isLost || !members.equals(knownMembers))) {
+        boolean hasChanged = isLost || !members.equals(knownMembers);
+        if (settings.join().name() != null && (isAlone || hasChanged) && !isSuperseded) {
+            compareClusters();
+        }
+        if (!isAlone && hasChanged && !isSuperseded) {
             announce();
             knownMembers = members;
             lastProblem = "";
@@ -274,28 +285,43 @@ public final class Joiner implements AutoCloseable {
     }
 
     /**
-     * A node that has run before it got {@code --join} is a cluster of its own. So is a restored
-     * one, and only an operator knows which data counts.
+     * A node that has run before it got {@code --join} is a cluster of its own, and so is one that
+     * returns after a restore. Only an operator may delete its data.
      */
-    private void reportOtherCluster() throws IOException {
-        Map<Long, Endpoint> others = clustersAt(addresses());
-        others.remove(raft.status().clusterId());
-        String problem =
-                others.isEmpty()
-                        ? ""
-                        : others.values() + " and this node are in different clusters";
-        if (!problem.isEmpty() && !problem.equals(lastProblem)) {
-            LOG.warn("{}; empty the data directories of one of them", problem);
+    private void compareClusters() throws IOException {
+        NodeStatus own = raft.status();
+        if (own.clusterId() == 0) {
+            return; // It has joined, and not heard from its leader yet.
         }
-        lastProblem = problem;
+        Map<Long, Cluster> others = clustersAt(addresses());
+        others.remove(own.clusterId());
+        isSuperseded =
+                others.values().stream()
+                        .anyMatch(other -> ClusterRecovery.supersedes(other.term(), own.term()));
+        if (!others.isEmpty() && !others.keySet().equals(otherClusters)) {
+            LOG.warn(
+                    "{} and this node are in different clusters; empty the data {}",
+                    others.values(),
+                    isSuperseded ? "directory of this node" : "directories of one of them");
+        }
+        otherClusters = others.keySet();
     }
 
-    /** Returns one address for each cluster that responds, by the cluster's id. */
-    private Map<Long, Endpoint> clustersAt(List<Endpoint> addresses) {
-        Map<Long, Endpoint> clusters = new TreeMap<>();
+    /** A cluster, as one of its members shows it. */
+    private record Cluster(Endpoint member, long term) {
+        @Override
+        public String toString() {
+            return member.toString();
+        }
+    }
+
+    /** Returns the clusters that respond, by their ids. */
+    private Map<Long, Cluster> clustersAt(List<Endpoint> addresses) {
+        Map<Long, Cluster> clusters = new TreeMap<>();
         for (Endpoint each : addresses) {
             try (RaftClient client = clientOf(each)) {
-                clusters.putIfAbsent(client.status().clusterId(), each);
+                NodeStatus status = client.status();
+                clusters.putIfAbsent(status.clusterId(), new Cluster(each, status.term()));
             } catch (IOException e) {
                 LOG.debug("no status of {}: {}", each, e.getMessage());
             }

@@ -220,6 +220,31 @@ class JoinSlowIT {
         }
     }
 
+    @Test
+    void aNodeWithDataFromBeforeARestoreIsNotReadyAndNoNodeJoins() throws Exception {
+        Files.writeString(folder.resolve("hosts"), "127.0.0.1 cache\n127.0.0.2 cache\n");
+        Files.writeString(folder.resolve("secret"), "s".repeat(32));
+        NeurodProcess before = host("127.0.0.2");
+        awaitStartAndStop(before);
+        String source = folder.resolve("127.0.0.2").toString();
+        String target = folder.resolve("127.0.0.1").toString();
+        neuroctl(before, 0, "snapshot", "restore", source, "--data-dir", target);
+        int port = FreePorts.next();
+
+        NeurodProcess restored = pod("127.0.0.1", port);
+        NeurodProcess old = pod("127.0.0.2", port);
+        old.await(() -> old.log().contains("empty the data directory of this node"), "it warns");
+        assertEquals(503, old.get("/health").statusCode());
+        awaitHealthy(restored);
+
+        NeurodProcess empty = pod("127.0.0.3", port);
+        empty.await(() -> empty.log().contains("are in different clusters"), "it waits");
+        assertEquals(503, empty.get("/health").statusCode());
+        assertEquals(0, old.stop());
+        awaitHealthy(empty);
+        assertEquals(2, members("", "127.0.0.1", port).size());
+    }
+
     private static void awaitStartAndStop(NeurodProcess node) {
         node.awaitReady();
         awaitHealthy(node);

@@ -66,6 +66,11 @@ public final class ClusterRecovery {
     /** The highest term that the source knows. */
     private long term;
 
+    /** Returns whether a cluster in this term was restored more recently than one in another. */
+    public static boolean supersedes(long term, long other) {
+        return term - other > SKIPPED_TERMS / 2;
+    }
+
     /**
      * What was restored. Of several sources, the one with the highest term lacks the least, then
      * the one with the highest index.
