@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import io.neurocache.cluster.client.FakeServer;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
@@ -19,6 +20,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -29,19 +32,36 @@ import org.junit.jupiter.api.Test;
 
 /** Creates and revokes tokens on a server that stores one key. */
 class TokenCommandsIT {
+    private static final String CA = "0123456789abcdef".repeat(2);
+
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private volatile Content stored = new Content.Absent();
     private FakeServer server;
+    private HttpServer edge;
 
     @BeforeEach
     void start() throws IOException {
+        edge = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        edge.createContext(
+                "/",
+                exchange -> {
+                    byte[] session =
+                            "{\"scope\":\"admin\",\"ca\":\"%s\"}"
+                                    .formatted(CA + CA)
+                                    .getBytes(UTF_8);
+                    exchange.sendResponseHeaders(200, session.length);
+                    exchange.getResponseBody().write(session);
+                    exchange.close();
+                });
+        edge.start();
         server = new FakeServer(request -> Optional.of(reply(request)));
     }
 
     @AfterEach
     void stop() throws IOException {
         server.close();
+        edge.stop(0);
     }
 
     private Reply reply(Request request) {
@@ -54,7 +74,15 @@ class TokenCommandsIT {
                 yield new Reply.Written(1);
             }
             case KvRequest.Cas _ -> new Reply.CasFailed(stored, "changed");
-            case ServerRequest.Members _ -> new Reply.Members(List.of());
+            case ServerRequest.Members _ ->
+                    new Reply.Members(
+                            List.of(
+                                    new Reply.Member(
+                                            1,
+                                            server.endpoint().toString(),
+                                            "127.0.0.1:" + edge.getAddress().getPort(),
+                                            Reply.MemberKind.VOTER,
+                                            false)));
             default -> new Reply.Purged(2, false, List.of());
         };
     }
@@ -77,11 +105,12 @@ class TokenCommandsIT {
     void onlyTheHashOfATokenIsStored() {
         assertEquals(0, run("token", "create", "--scope", "purge", "--name", "the shop"));
         String secret = out.toString(UTF_8).strip();
-        assertTrue(secret.matches("nc_[A-Za-z0-9_-]{43}"), secret);
+        assertTrue(secret.matches("nc_[A-Za-z0-9_-]{43}\\." + CA), secret);
         List<TokenList.Token> tokens = TokenList.of(stored).tokens();
         assertEquals(1, tokens.size());
         assertEquals("purge", tokens.getFirst().scope());
         assertTrue(tokens.getFirst().sha256().matches("[0-9a-f]{64}"));
+        assertEquals(CA, tokens.getFirst().authority());
         assertFalse(stored.toString().contains(secret));
         // The purge returns when all nodes have applied the change.
         assertTrue(

@@ -3,8 +3,6 @@ package io.neurocache.edge.access;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,11 +13,10 @@ import org.jspecify.annotations.Nullable;
  * the node knows of those that operators created.
  */
 public final class AccessTokens {
-    private static final Pattern GENERATED =
-            Pattern.compile("nc_[\\w-]{43}(?:\\.(\\p{XDigit}{32}))?");
+    private static final Pattern GENERATED = Pattern.compile("nc_[\\w-]{43}(\\.\\p{XDigit}{32})?");
 
     private final String own;
-    private volatile Supplier<List<String>> authorities = List::of;
+
     private volatile String local = "";
     private volatile List<String> derived = List.of();
     private volatile Map<String, Scope> shared = Map.of();
@@ -54,13 +51,6 @@ public final class AccessTokens {
         local = token == null ? "" : token.hash();
     }
 
-    /**
-     * Replaces the hashes of the cluster's CAs. A token that ends with another one is not valid.
-     */
-    public void replaceAuthorities(Supplier<List<String>> hashes) {
-        authorities = hashes;
-    }
-
     /** Returns whether a secret has the form of those that nodes and neuroctl generate. */
     static boolean isGenerated(String secret) {
         return GENERATED.matcher(secret).matches();
@@ -73,19 +63,12 @@ public final class AccessTokens {
 
     /** Returns the hash of a secret; null if the secret is not valid. */
     @Nullable String find(String secret) {
-        if (secret.length() > AccessToken.MAX_CHARS || isOfOtherAuthority(secret)) {
+        if (secret.length() > AccessToken.MAX_CHARS) {
             return null;
         }
         // The time that a lookup takes depends on the hash, which reveals nothing about the secret.
         String hash = AccessToken.hashOf(secret);
         return hash.equals(local) ? own : scopeOf(hash) == null ? null : hash;
-    }
-
-    private boolean isOfOtherAuthority(String secret) {
-        Matcher token = GENERATED.matcher(secret);
-        @Nullable String start = token.matches() ? token.group(1) : null;
-        return start != null
-                && authorities.get().stream().noneMatch(hash -> hash.startsWith(start));
     }
 
     /** Returns the hashes of all valid tokens. */

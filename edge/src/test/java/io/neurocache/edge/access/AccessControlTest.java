@@ -2,7 +2,6 @@ package io.neurocache.edge.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -58,17 +57,6 @@ class AccessControlTest {
                         request.target(),
                         request.fields());
         return check(accessControl, Scope.READ, get, remote);
-    }
-
-    @Test
-    void aTokenEndsWithTheAuthorityThatItNames() {
-        String token = "nc_" + "a".repeat(43) + "." + "1".repeat(32);
-        tokens.replaceShared(Map.of(AccessToken.hashOf(token), Scope.ADMIN));
-
-        tokens.replaceAuthorities(() -> List.of("2".repeat(64), "1".repeat(64)));
-        assertNotNull(tokens.find(token));
-        tokens.replaceAuthorities(() -> List.of("2".repeat(64)));
-        assertNull(tokens.find(token));
     }
 
     @Test

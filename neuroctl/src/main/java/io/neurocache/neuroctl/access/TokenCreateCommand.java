@@ -9,6 +9,7 @@ import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Settings;
+import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -16,6 +17,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -63,16 +65,20 @@ public final class TokenCreateCommand implements Action {
         SecureRandom random = new SecureRandom();
         byte[] bytes = new byte[SECRET_BYTES];
         random.nextBytes(bytes);
+        String authority = TokenList.authorityOf(authority(io));
         String secret =
                 PREFIX
                         + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes)
-                        + authority(io);
+                        + "."
+                        + authority;
         String id = HexFormat.of().toHexDigits(random.nextInt());
         String scopeName = scope.name().toLowerCase(Locale.ROOT);
         String hash = HexFormat.of().formatHex(Sha256.of(secret));
         long now = Instant.now().getEpochSecond();
         Tokens.change(
-                tokens -> tokens.with(new TokenList.Token(id, scopeName, hash, now, name)), io);
+                tokens ->
+                        tokens.with(new TokenList.Token(id, scopeName, hash, authority, now, name)),
+                io);
         io.data(new Created(id, scopeName, secret), List.of(secret));
         io.info("created token " + id + " with scope " + scopeName + "; it is not shown again");
         try {
@@ -83,16 +89,12 @@ public final class TokenCreateCommand implements Action {
         io.info("to use it on another machine: neuroctl login " + urls);
     }
 
-    /** Returns the end of a token, by which neuroctl recognizes the nodes of this cluster. */
+    /** Returns the hash of the cluster's CA, by which neuroctl later recognizes the nodes. */
     private static String authority(Io io) throws IOException {
-        String hash =
-                io.config().relay() == null
-                        ? io.settings().secret().map(each -> each.authority().hash()).orElse("")
-                        : new EdgeOption()
-                                .client(io)
-                                .json("/admin/session", AdminReply.Session.class)
-                                .ca();
-        return hash.isEmpty() ? "" : ".%.32s".formatted(hash);
+        Optional<SharedSecret> secret = io.settings().secret();
+        return io.config().relay() == null && secret.isPresent()
+                ? secret.get().authority().hash()
+                : new EdgeOption().client(io).json("/admin/session", AdminReply.Session.class).ca();
     }
 
     /** Returns the URLs of this login, or else those of the members. */

@@ -13,10 +13,15 @@ import picocli.CommandLine.Command;
         header = "List the tokens. Their secrets are not stored.",
         footer = {"neuroctl token list", "neuroctl token list --json"})
 public final class TokenListCommand implements Action {
-    private record Token(String id, String scope, String created, String name) {
+    private record Token(String id, String scope, String ca, String created, String name) {
         static Token of(TokenList.Token token) {
             String created = Instant.ofEpochSecond(token.created()).toString();
-            return new Token(token.id(), token.scope(), created, token.name());
+            return new Token(
+                    token.id(),
+                    token.scope(),
+                    "%.8s".formatted(token.authority()),
+                    created,
+                    token.name());
         }
     }
 
@@ -25,7 +30,13 @@ public final class TokenListCommand implements Action {
         io.list(
                 "tokens",
                 Tokens.all(io).stream().map(Token::of).toList(),
-                List.of("ID", "SCOPE", "CREATED", "NAME"),
-                token -> List.of(token.id(), token.scope(), token.created(), token.name()));
+                List.of("ID", "SCOPE", "CA", "CREATED", "NAME"),
+                token ->
+                        List.of(
+                                token.id(),
+                                token.scope(),
+                                token.ca(),
+                                token.created(),
+                                token.name()));
     }
 }

@@ -85,7 +85,7 @@ final class LogFile implements AutoCloseable {
         if (directory != null) {
             Files.createDirectories(directory);
         }
-                RollingFileAppender<byte[]> rolling = new RollingFileAppender<>();
+        RollingFileAppender<byte[]> rolling = new RollingFileAppender<>();
         rolling.setFile(file.toString());
         SizeAndTimeBasedRollingPolicy<byte[]> policy = new SizeAndTimeBasedRollingPolicy<>();
         policy.setContext(context);

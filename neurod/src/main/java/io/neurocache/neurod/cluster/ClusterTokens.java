@@ -13,8 +13,10 @@ import io.neurocache.edge.coherence.Purge;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.SharedSecret;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Gives the edge the access tokens of the cluster, which {@code neuroctl} writes to the key-value
@@ -32,8 +34,11 @@ public final class ClusterTokens {
     private final AccessTokens tokens;
     private final BrowserSessions sessions;
 
+    // Guarded by this.
+    private Content current = new Content.Absent();
+    private Supplier<List<String>> authorities = List::of;
+
     // Changed on Raft's event loop.
-    private volatile Content current = new Content.Absent();
     private volatile long writtenNanos = System.nanoTime() - MIN_WRITE_INTERVAL_NANOS;
 
     public ClusterTokens(ClusterAccess cluster, AccessControl access) {
@@ -44,10 +49,11 @@ public final class ClusterTokens {
     }
 
     /** Uses the tokens and the keys of sessions that all nodes with this secret derive. */
-    public void useSecret(SharedSecret secret) {
+    public synchronized void useSecret(SharedSecret secret) {
         tokens.replaceDerived(secret.adminTokens());
-        tokens.replaceAuthorities(secret.authority()::hashes);
         sessions.replaceKeys(secret.keys("session"));
+        authorities = secret.authority()::hashes;
+        share();
     }
 
     /**
@@ -78,19 +84,24 @@ public final class ClusterTokens {
         }
     }
 
-    private void use(Content found) {
-        if (found.equals(current)) {
-            return;
+    private synchronized void use(Content found) {
+        if (!found.equals(current)) {
+            current = found;
+            share();
         }
+    }
+
+    /** Omits the tokens of other CAs, so that nobody keeps access through a replaced secret. */
+    private void share() {
         Map<String, Scope> scopes = new HashMap<>();
-        for (TokenList.Token token : TokenList.of(found).tokens()) {
+        for (TokenList.Token token : TokenList.of(current).tokens()) {
             for (Scope scope : Scope.values()) {
-                if (scope.name().toLowerCase(Locale.ROOT).equals(token.scope())) {
+                if (scope.name().toLowerCase(Locale.ROOT).equals(token.scope())
+                        && authorities.get().stream().anyMatch(token::isOf)) {
                     scopes.put(token.sha256(), scope);
                 }
             }
         }
         tokens.replaceShared(scopes);
-        current = found;
     }
 }

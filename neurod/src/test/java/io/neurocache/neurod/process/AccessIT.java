@@ -1,9 +1,9 @@
 package io.neurocache.neurod.process;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.base.Sha256;
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
@@ -11,6 +11,7 @@ import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.cluster.protocol.TokenList.Token;
 import io.neurocache.edge.testing.Await;
+import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpClient;
@@ -19,8 +20,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends a request for every kind of path, from near and far, with every scope of token. */
 class AccessIT {
@@ -50,10 +50,14 @@ class AccessIT {
         replace(tokens);
     }
 
-    private static Token token(String id, String scope) throws NoSuchAlgorithmException {
-        byte[] secret = secret(id).getBytes(US_ASCII);
-        byte[] hash = MessageDigest.getInstance("SHA-256").digest(secret);
-        return new Token(id, scope, HexFormat.of().formatHex(hash), 0, "for a test");
+    private static Token token(String id, String scope) throws IOException {
+        SharedSecret secret = SharedSecret.read(folder.resolve("data/secret"));
+        return token(id, scope, TokenList.authorityOf(secret.authority().hash()));
+    }
+
+    private static Token token(String id, String scope, String authority) {
+        String hash = HexFormat.of().formatHex(Sha256.of(secret(id)));
+        return new Token(id, scope, hash, authority, 0, "for a test");
     }
 
     @AfterAll
@@ -222,5 +226,13 @@ class AccessIT {
         assertEquals(200, status("GET", "/metrics.json", true, "extra"));
         replace(tokens);
         assertEquals(401, status("GET", "/metrics.json", true, "extra"));
+    }
+
+    /** Whoever had an earlier secret could write any line. */
+    @ParameterizedTest
+    @ValueSource(strings = {"0123456789abcdef0123456789abcdef", ""})
+    void aTokenOfAnotherAuthorityIsNotValid(String authority) throws Exception {
+        replace(tokens.with(token("planted", "admin", authority)));
+        assertEquals(401, status("GET", "/metrics.json", true, "planted"));
     }
 }

@@ -21,7 +21,7 @@ public record TokenList(List<Token> tokens) {
     /** The maximum number of tokens. */
     public static final int MAX_TOKENS = 1000;
 
-    private static final int FIELDS = 5;
+    private static final int FIELDS = 6;
 
     /**
      * A token.
@@ -29,26 +29,39 @@ public record TokenList(List<Token> tokens) {
      * @param id selects it for operators
      * @param scope {@code read}, {@code purge} or {@code admin}
      * @param sha256 the hash of the secret, in lower-case hexadecimal
+     * @param authority the first 32 digits of the hash of the cluster's CA, with which it ends
      * @param created in seconds since the epoch
      * @param name says what it is for; without line breaks, may be empty
      */
-    public record Token(String id, String scope, String sha256, long created, String name) {
+    public record Token(
+            String id, String scope, String sha256, String authority, long created, String name) {
         private static Stream<Token> parse(String line) {
             String[] fields = line.split(" ", FIELDS);
-            if (fields.length < FIELDS || !fields[3].matches("\\d{1,18}")) {
+            if (fields.length < FIELDS || !fields[4].matches("\\d{1,18}")) {
                 return Stream.empty();
             }
-            long created = Long.parseLong(fields[3]);
-            return Stream.of(new Token(fields[0], fields[1], fields[2], created, fields[4]));
+            long created = Long.parseLong(fields[4]);
+            return Stream.of(
+                    new Token(fields[0], fields[1], fields[2], fields[3], created, fields[5]));
+        }
+
+        /** Returns whether the token was created under the CA with this hash. */
+        public boolean isOf(String hash) {
+            return authority.equals(authorityOf(hash));
         }
 
         private String line() {
-            return String.join(" ", id, scope, sha256, Long.toString(created), name);
+            return String.join(" ", id, scope, sha256, authority, Long.toString(created), name);
         }
     }
 
     public TokenList {
         tokens = List.copyOf(tokens);
+    }
+
+    /** Returns the part of a CA's hash that a token has. */
+    public static String authorityOf(String hash) {
+        return "%.32s".formatted(hash);
     }
 
     /** Parses the stored form. Ignores lines that are not valid. */

@@ -8,8 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TokenListTest {
-    private static final Token CI = new Token("a1", "purge", "00ff", 17, "deploy of the shop");
-    private static final Token NAMELESS = new Token("b2", "read", "11ee", 18, "");
+    private static final Token CI =
+            new Token("a1", "purge", "00ff", "ca", 17, "deploy of the shop");
+    private static final Token NAMELESS = new Token("b2", "read", "11ee", "ca", 18, "");
 
     private static TokenList stored(String text) {
         return TokenList.of(new Content.Value(ByteString.utf8(text)));
@@ -25,7 +26,7 @@ class TokenListTest {
 
     @Test
     void invalidLinesAreIgnored() {
-        String valid = "a1 purge 00ff 17 deploy of the shop";
-        assertEquals(List.of(CI), stored("\n\0\na b c\na b c x d\n" + valid + "\n").tokens());
+        String valid = "a1 purge 00ff ca 17 deploy of the shop";
+        assertEquals(List.of(CI), stored("\n\0\na b c\na b c d x e\n" + valid + "\n").tokens());
     }
 }
