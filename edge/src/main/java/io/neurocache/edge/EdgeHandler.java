@@ -133,7 +133,7 @@ final class EdgeHandler implements ExchangeHandler {
             responses.text(
                     exchange, 503, "This node does not have the configuration of its cluster yet.");
         } else if (!isReserved(path.literal()) || isPageForPeer(request)) {
-            handleOpenPage(exchange, path);
+            handlePage(exchange, path);
         } else if (request.target().startsWith(CacheRequest.CACHE_PATH)) {
             handleObject(exchange, request.target().substring(CacheRequest.CACHE_PATH.length()));
         } else if (path.literal().equals("purge")) {
@@ -141,7 +141,7 @@ final class EdgeHandler implements ExchangeHandler {
                 objectApi.purge(exchange);
             }
         } else if (isOwnPageOfHost(request, path.literal())) {
-            handleOpenPage(exchange, path);
+            handlePage(exchange, path);
         } else if (path.literal().startsWith(PURGE_STATUS)) {
             if (isAllowed(exchange, Scope.PURGE)) {
                 objectApi.purgeStatus(exchange, path.literal().substring(PURGE_STATUS.length()));
@@ -192,22 +192,6 @@ final class EdgeHandler implements ExchangeHandler {
         }
         exchange.describe(Outcome.OPERATOR, "");
         operations.handle(exchange);
-    }
-
-    /**
-     * Handles a page on the node's own listener, which asks no client for a certificate. So sites
-     * that need one are only served to peers whose visitor has shown it.
-     */
-    private void handleOpenPage(Exchange exchange, UrlPath path) {
-        String authority = exchange.request().authority();
-        Site site = routes.get().sites().find(authority);
-        if (site != null
-                && site.needsClientCertificate()
-                && !exchange.visitor().isCertifiedFor(authority)) {
-            responses.text(exchange, 421, "This host is only served by its own listeners.");
-        } else {
-            handlePage(exchange, path);
-        }
     }
 
     /**
@@ -323,6 +307,17 @@ final class EdgeHandler implements ExchangeHandler {
         RequestHead request = exchange.request();
         PeerRequestInfo peer = PeerRequestInfo.of(request.fields());
         Routes active = routes.get();
+        Site site = active.sites().find(request.authority());
+        if (site != null
+                && site.needsClientCertificate()
+                && !exchange.visitor().isCertifiedFor(request.authority())) {
+            // Browsers reuse a connection for other hosts, and open a new one after 421.
+            responses.text(
+                    exchange,
+                    421,
+                    "This host needs a client certificate, on a connection to its own listener.");
+            return;
+        }
         String scheme = exchange.visitor().scheme();
         CacheRequest cacheRequest =
                 CacheRequest.ofPage(active, request, scheme, path, cache.lastFill(), peer);
@@ -355,7 +350,8 @@ final class EdgeHandler implements ExchangeHandler {
         }
         if (route != null
                 && !active.permitsDestination(route, request, exchange.visitor().address())) {
-            responses.text(exchange, 403, "The Destination has stricter rules than this URL.");
+            responses.text(
+                    exchange, 403, "The Destination or a folder's content has stricter rules.");
         } else if (route == null || !RouteGate.hasRules(route)) {
             serve(exchange, cacheRequest);
         } else {
@@ -384,7 +380,11 @@ final class EdgeHandler implements ExchangeHandler {
         InetAddress client = exchange.visitor().address();
         if (accessControl.mayPurge(
                 request, exchange::isFromOwnUser, connection, client, permitted)) {
-            objectApi.purgePage(exchange);
+            boolean mayPurgeAll =
+                    routes.get().mayPurgeAll(client)
+                            || accessControl.check(Scope.PURGE, request, exchange::isFromOwnUser)
+                                    == null;
+            PurgeMethod.start(objectApi, exchange, mayPurgeAll);
         } else {
             String text =
                     request.method()

@@ -234,21 +234,16 @@ final class RouteGate implements AutoCloseable {
                 Fields.of("WWW-Authenticate", "Basic realm=\"site\", charset=\"UTF-8\""));
     }
 
-    /** Responds for a route without origins. */
+    /**
+     * Responds for a route without origins. The URL of a redirect is always complete: browsers
+     * would take a path that begins with two slashes for another host.
+     */
     private void respond(Exchange exchange, String target, Route route) {
         Redirect redirect = route.redirect();
         if (redirect == null) {
             responses.fixed(exchange, route.get(RouteKey.RESPOND));
-        } else {
-            redirect(exchange, target, redirect);
+            return;
         }
-    }
-
-    /**
-     * Sends a client elsewhere. The URL is always complete: browsers would take a path that begins
-     * with two slashes for another host.
-     */
-    private void redirect(Exchange exchange, String target, Redirect redirect) {
         String to = redirect.change().apply(target);
         String location =
                 to.startsWith("/")

@@ -87,34 +87,24 @@ final class SiteHandler implements ExchangeHandler {
             String text = "This port serves sites: use that of --edge-listen, 8080 by default.\n";
             respond(exchange, 421, Fields.EMPTY, text);
         } else if (request.target().startsWith(CHALLENGES)) {
-            handleChallenge(exchange, site);
+            handleChallenge(exchange);
         } else if (mustRedirect(exchange, site)) {
             String location = "https://" + authority(request) + request.target();
             respond(exchange, 308, Fields.of("Location", location), "Use " + location + "\n");
         } else {
-            handlePage(exchange, site);
+            handlePage(exchange);
         }
     }
 
-    /**
-     * Serves a page, if the client may see this site. Browsers also use a connection for other
-     * hosts of its certificate, and open a new one after 421.
-     */
-    private void handlePage(Exchange exchange, Site site) {
-        if (site.needsClientCertificate()
-                && !exchange.visitor().isCertifiedFor(exchange.request().authority())) {
-            String text = "This host needs a client certificate and a connection of its own.\n";
-            respond(exchange, 421, Fields.EMPTY, text);
-        } else {
-            pages.handlePage(exchange, UrlPath.of(exchange.request().target()));
-        }
+    private void handlePage(Exchange exchange) {
+        pages.handlePage(exchange, UrlPath.of(exchange.request().target()));
     }
 
     /**
      * Responds to a challenge to this node. Others are for an ACME client on the application's
      * server.
      */
-    private void handleChallenge(Exchange exchange, Site site) {
+    private void handleChallenge(Exchange exchange) {
         RequestHead request = exchange.request();
         String token = request.target().substring(CHALLENGES.length());
         challenges.find(
@@ -125,7 +115,7 @@ final class SiteHandler implements ExchangeHandler {
                                     if (answer.startsWith(token + ".")) {
                                         respond(exchange, 200, Fields.EMPTY, answer);
                                     } else {
-                                        handlePage(exchange, site);
+                                        handlePage(exchange);
                                     }
                                 }));
     }

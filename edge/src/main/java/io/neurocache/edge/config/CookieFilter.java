@@ -2,7 +2,7 @@ package io.neurocache.edge.config;
 
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.rules.KeyFields;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,15 +28,8 @@ public record CookieFilter(List<Glob> names, boolean isSorted) {
         if (!request.contains(COOKIE)) {
             return request;
         }
-        List<String> kept = new ArrayList<>();
-        for (String line : request.all(COOKIE)) {
-            for (String pair : line.split(";", -1)) {
-                String cookie = Tokens.trim(pair);
-                if (passes(cookie)) {
-                    kept.add(cookie);
-                }
-            }
-        }
+        List<String> kept = new ArrayList<>(KeyFields.pairs(request));
+        kept.removeIf(cookie -> !passes(cookie));
         if (isSorted) {
             // Stable: of two cookies with one name, applications take the first or the last.
             kept.sort(Comparator.comparing(cookie -> cookie.substring(0, cookie.indexOf('='))));

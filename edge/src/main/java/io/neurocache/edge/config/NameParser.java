@@ -7,9 +7,7 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheKey;
 import java.net.IDN;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,7 +32,7 @@ import java.util.stream.Stream;
  */
 public record NameParser(Routes routes, List<Integer> ports, boolean areSitePorts) {
     private static final String OBJECTS = "/cache/";
-    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
     private static final Pattern ESCAPE = Pattern.compile("%[89A-F][0-9A-F]");
 
     /** What looks like a host, and not like a directory such as {@code v1.2}. */
@@ -105,14 +103,18 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
 
     /**
      * Returns the prefixes of all pages of the site with a host. If that site or one of its hosts
-     * is not known, they cover all sites.
+     * is not known, they cover all sites, or the known hosts for a client that may not purge all.
      */
-    public List<String> allPagesOf(String authority) {
+    public List<String> allPagesOf(String authority, boolean mayPurgeAll) {
         Site site = routes.sites().find(authority);
-        return site == null || site.hosts().stream().anyMatch(host -> host.startsWith("*"))
+        List<String> hosts = site == null ? List.of(HostMap.ANY) : site.hosts();
+        List<String> known = hosts.stream().filter(host -> !host.startsWith("*")).toList();
+        return mayPurgeAll && !known.equals(hosts)
                 ? List.of(CacheKey.ALL_PAGES)
-                : Stream.concat(Stream.of(authority), site.hosts().stream())
-                        .map(host -> "//" + host + "/")
+                : Stream.concat(
+                                pagesOf(authority, "/").stream(),
+                                known.stream().map(host -> "//" + host + "/"))
+                        .distinct()
                         .toList();
     }
 
@@ -274,15 +276,7 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
 
     /** Encodes what browsers show decoded. */
     private static String encoded(String text) {
-        StringBuilder encoded = new StringBuilder();
-        for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
-            if (b > ' ' && b < 0x7f) {
-                encoded.append((char) b);
-            } else {
-                HEX.toHexDigits(encoded.append('%'), b);
-            }
-        }
-        return encoded.toString();
+        return UrlPath.escaped(text, '%', " ");
     }
 
     private static IllegalArgumentException notAName() {

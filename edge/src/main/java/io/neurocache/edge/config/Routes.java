@@ -98,13 +98,14 @@ public final class Routes {
         this.ofSites =
                 sites.map(site -> {
                     RuleList rules = new RuleList(site.rules(), site.hosts(), series);
+                    String hosts = String.join(", ", site.hosts());
                     site.rules()
                             .forEach(rule ->
-                                    listed.add(
-                                            listed(String.join(", ", site.hosts()), rules, rule)));
+                                    listed.add(new Listed(hosts, rule, rules.routeOf(rule))));
                     return rules;
                 });
-        list.forEach(rule -> listed.add(listed(rule.conditions().host(), general, rule)));
+        list.forEach(rule ->
+                listed.add(new Listed(rule.conditions().host(), rule, general.routeOf(rule))));
         this.all = List.copyOf(listed);
         this.former = Map.of();
     }
@@ -158,10 +159,6 @@ public final class Routes {
                         .distinct()
                         .flatMap(rules -> rules.normalizers(host, path).stream()),
                 formerNormalizers(host));
-    }
-
-    private static Listed listed(String hosts, RuleList rules, Rule rule) {
-        return new Listed(hosts, rule, rules.routeOf(rule));
     }
 
     public HostMap<Site> sites() {
@@ -264,10 +261,31 @@ public final class Routes {
         Matcher url = DESTINATION.matcher(urls.getFirst());
         // What servers read in different ways meets every restriction, like a dot segment.
         String target = urls.size() == 1 && url.matches() ? url.group(1) : "/../";
-        Route written = match(request.authority(), UrlPath.of(target), request);
+        UrlPath to = UrlPath.of(target);
+        UrlPath from = UrlPath.of(request.target());
+        String host = HostMap.normalized(request.authority());
+        // Both may be folders, whose content goes with them.
+        Stream<Route> below =
+                all.stream()
+                        .filter(each ->
+                                Stream.of(from, to)
+                                        .anyMatch(path -> each.rule.isBelow(host, path, request)))
+                        .filter(each -> of(host).rules().contains(each.rule))
+                        .map(Listed::route);
+        Route written = match(host, to, request);
         return written != null
-                && written.refusal() == null
-                && written.access().followFrom(route.access(), client);
+                && Stream.concat(Stream.of(written), below)
+                        .allMatch(each ->
+                                each.refusal() == null
+                                        && each.access().followFrom(route.access(), client));
+    }
+
+    /** Returns whether purge-from has an address on every route with an origin. */
+    public boolean mayPurgeAll(InetAddress client) {
+        return all.stream()
+                .filter(each -> each.rule.has(RouteKey.ORIGIN))
+                .allMatch(each ->
+                        AddressRange.anyContains(each.route.get(RouteKey.PURGE_FROM), client));
     }
 
     /** Returns whether a key or page may have an origin, whatever the request for it is. */
@@ -306,13 +324,11 @@ public final class Routes {
      * scheme. A purge of the name must cover all of them.
      */
     public List<String> keysOf(String name) {
-        String unsigned = SignedUrls.unsigned(name);
-        return unsigned.equals(name)
-                ? keysOfExactly(name)
-                : Stream.of(name, unsigned)
-                        .flatMap(each -> keysOfExactly(each).stream())
-                        .distinct()
-                        .toList();
+        return Stream.of(name, SignedUrls.unsigned(name))
+                .distinct()
+                .flatMap(each -> keysOfExactly(each).stream())
+                .distinct()
+                .toList();
     }
 
     private List<String> keysOfExactly(String name) {

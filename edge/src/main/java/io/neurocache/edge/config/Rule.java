@@ -154,6 +154,14 @@ public final class Rule {
         return match == Match.POSSIBLE && !restricts ? Match.NONE : match;
     }
 
+    /** Returns whether it restricts something in a folder, but not the folder itself. */
+    boolean isBelow(String host, UrlPath folder, RequestHead request) {
+        return restricts
+                && matchPath(folder) == Match.NONE
+                && pattern.matchesAsFolder(folder)
+                && conditions.match(host, request) != Match.NONE;
+    }
+
     private Match matchPath(UrlPath path) {
         boolean isPossible = restricts && pattern.matchesAnyReading(path);
         // Without escapes, the loose match includes the literal one. That saves most hits a pass.

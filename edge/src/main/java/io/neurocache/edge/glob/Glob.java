@@ -4,7 +4,6 @@ import io.neurocache.base.Check;
 import io.neurocache.edge.glob.GlobAutomaton.Spelling;
 import io.neurocache.edge.http.UrlPath;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,16 +45,20 @@ public final class Glob {
     private final String pattern;
     private final boolean everything;
     private final GlobAutomaton automaton;
-    private final Supplier<GlobAutomaton> newLoose;
+    private final List<List<GlobElement>> alternatives;
+    private final Spelling spelling;
 
     /** Built at its first use. Threads that race build equal ones. */
     private volatile @Nullable GlobAutomaton loose;
+
+    private volatile @Nullable Glob folders;
 
     private Glob(String pattern, List<List<GlobElement>> alternatives, Spelling spelling) {
         this.pattern = pattern;
         this.everything = alternatives.contains(List.of(GlobElement.Star.ANY));
         this.automaton = new GlobAutomaton(alternatives, Spelling.EXACT);
-        this.newLoose = () -> new GlobAutomaton(alternatives, spelling);
+        this.alternatives = alternatives;
+        this.spelling = spelling;
     }
 
     /**
@@ -136,7 +139,7 @@ public final class Glob {
     public boolean matchesLoosely(String text, int start, int end) {
         GlobAutomaton built = loose;
         if (built == null) {
-            built = newLoose.get();
+            built = new GlobAutomaton(alternatives, spelling);
             loose = built;
         }
         return built.matches(text, start, end);
@@ -157,6 +160,16 @@ public final class Glob {
             }
         }
         return false;
+    }
+
+    /** Like {@link #matchesAnyReading}, but also for the folders that the pattern names. */
+    public boolean matchesAsFolder(UrlPath path) {
+        Glob built = folders;
+        if (built == null) {
+            built = new Glob(pattern, alternatives, Spelling.FOLDER);
+            folders = built;
+        }
+        return path.literal().isEmpty() || built.matchesAnyReading(path);
     }
 
     /**

@@ -46,6 +46,8 @@ final class GlobAutomaton {
         TEXT,
         /** The case, and a missing slash at the end. */
         PATH,
+        /** The case, and everything from one of the pattern's own slashes on. */
+        FOLDER,
         /** The case, and the characters that stand for an underscore. */
         NAME
     }
@@ -87,6 +89,12 @@ final class GlobAutomaton {
         }
         if (spelling == Spelling.PATH) {
             acceptBeforeSlash();
+        }
+        for (int at = 1; spelling == Spelling.FOLDER && at < states; at++) {
+            if (new GlobElement.Literal('/').equals(elementAt[at])
+                    && elementAt[at - 1] != GlobElement.Star.ANY) {
+                set(accepting, at);
+            }
         }
     }
 

@@ -8,8 +8,8 @@ import java.util.HexFormat;
  */
 public final class Authority {
 
-    /** Without the comma, which would appear if two Host lines were joined. */
-    private static final String NAME_MARKS = "-._~!$&'()*+;=%";
+    /** No name in DNS has others. Servers decode or cut at them, and find another site's host. */
+    private static final String NAME_MARKS = "-._~*";
 
     private static final int MAX_CHARS = 259;
     private static final int MAX_PORT = 65_535;

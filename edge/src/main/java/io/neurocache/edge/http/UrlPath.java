@@ -41,13 +41,16 @@ public final class UrlPath {
     /** Limits the work for one path: the length of all its readings together. */
     private static final int MAX_READING_CHARS = 32 * 1024;
 
+    /** .NET also trims the last two from the names of files. */
+    private static final String IGNORED_AT_END = ". \u0085\u00a0";
+
     private static final String FRONT_CONTROLLER = "/index" + SCRIPT;
     private static final Pattern ENCODED_DOT = Pattern.compile("%2e", Pattern.CASE_INSENSITIVE);
     private static final Pattern RAW_BYTE = Pattern.compile("[\\x80-\\xff]");
     private static final Pattern SLASHES = Pattern.compile("/{2,}");
     private static final Pattern SEPARATORS = Pattern.compile("[/\\\\]");
     private static final Pattern PARAMETERS = Pattern.compile(";[^/]*+");
-    private static final Pattern DOT_SEGMENT = Pattern.compile("/\\.\\.?+\\s*+(?:/|$)");
+    private static final Pattern DOT_SEGMENT = Pattern.compile("/\\.\\.?+[\\h\\v]*+(?:/|$)");
 
     private static final List<UnaryOperator<String>> BEFORE_DECODING =
             List.of(
@@ -187,7 +190,7 @@ public final class UrlPath {
             int stream = segment.indexOf("::$");
             String name = (stream < 0 ? segment : segment.substring(0, stream)).trim();
             int end = name.length();
-            while (end > 0 && (name.charAt(end - 1) == '.' || name.charAt(end - 1) <= ' ')) {
+            while (end > 0 && IGNORED_AT_END.indexOf(Math.max(name.charAt(end - 1), ' ')) >= 0) {
                 end--;
             }
             // A name of only dots stays: it may be a dot segment.

@@ -79,7 +79,8 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
         return rest.build();
     }
 
-    private static List<String> pairs(Fields request) {
+    /** Returns the cookies of a request, as they are written. */
+    public static List<String> pairs(Fields request) {
         return request.all(COOKIE).stream()
                 .flatMap(line -> Stream.of(line.split(";", -1)))
                 .map(Tokens::trim)

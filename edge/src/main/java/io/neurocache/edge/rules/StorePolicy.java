@@ -54,7 +54,9 @@ public record StorePolicy(
                     Caching.AS_STATED,
                     Compression.OFF,
                     Map.of(),
-                    0);
+                    0,
+                    Set.of(),
+                    KeyFields.NONE);
 
     public StorePolicy {
         ttlByStatus = Map.copyOf(ttlByStatus);
@@ -62,27 +64,6 @@ public record StorePolicy(
         if (ttlSeconds < ESTIMATED || errorTtlMillis < 0 || staleWhileRevalidateSeconds < 0) {
             throw new IllegalArgumentException("a default lifetime must not be negative");
         }
-    }
-
-    /** Creates a policy that follows Cache-Control and Vary. */
-    public StorePolicy(
-            long ttlSeconds,
-            long errorTtlMillis,
-            SetCookie setCookie,
-            Caching caching,
-            Compression compression,
-            Map<Integer, Long> ttlByStatus,
-            long staleWhileRevalidateSeconds) {
-        this(
-                ttlSeconds,
-                errorTtlMillis,
-                setCookie,
-                caching,
-                compression,
-                ttlByStatus,
-                staleWhileRevalidateSeconds,
-                Set.of(),
-                KeyFields.NONE);
     }
 
     /** Returns the lifetime of responses with a status in seconds, or null if it has none. */

@@ -1,8 +1,10 @@
 package io.neurocache.edge.store;
 
 import io.neurocache.edge.http.AcceptEncoding;
+import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.ContentCoding;
 import io.neurocache.edge.rules.DictionaryRules;
@@ -53,11 +55,18 @@ public record CompressedCopies(boolean isPending, List<Copy> list, int checksum)
     /**
      * Returns the head of the copy that a client prefers (RFC 9110 §12.5.3), or of the response
      * itself. Peers compress on their own, and ranges are always of the response itself, so that a
-     * client never combines parts of different codings.
+     * client never combines parts of different codings. Another site must not learn the compressed
+     * length of a page for one session.
      */
     static StoredHead choose(StoredHead original, Fields request) {
         int count = original.copyCount();
-        if (count == 0 || request.contains("Range") || request.contains(PeerRequestInfo.NAME)) {
+        if (count == 0
+                || request.contains("Range")
+                || request.contains(PeerRequestInfo.NAME)
+                || (request.contains("Cookie")
+                        && CompressionRules.mayBeCrossSite(request, "https")
+                        && Credentials.find(request) != null
+                        && Tokens.has(original.fields(), "Vary", "Cookie"))) {
             return original;
         }
         if (request.contains("If-None-Match")) {

@@ -44,15 +44,9 @@ public final class UpstreamRequestBuilder {
 
     /** Returns whether a request has passed through this cluster before (RFC 8586). */
     public boolean hasLooped(RequestHead request) {
-        if (!request.fields().contains(LOOP)) {
-            return false;
-        }
-        for (String entry : Tokens.list(request.fields(), LOOP)) {
-            if (entry.contains(pseudonym.get())) {
-                return true;
-            }
-        }
-        return false;
+        return request.fields().contains(LOOP)
+                && request.fields().all(LOOP).stream()
+                        .anyMatch(line -> line.contains(pseudonym.get()));
     }
 
     /**
@@ -180,13 +174,14 @@ public final class UpstreamRequestBuilder {
     private RequestHead toOrigin(ClientRequest client, RequestValues values, Fields kept) {
         String site = values.request().authority();
         String target = values.request().target();
+        String passed = kept.combined(LOOP);
 
         Fields.Builder fields =
                 SessionCookie.removeFrom(kept).toBuilder()
                         .remove("Host")
                         .remove(SessionCookie.KEY_FIELD)
                         .remove(PeerRequestInfo.NAME)
-                        .set(LOOP, appended(kept, LOOP, pseudonym.get()));
+                        .set(LOOP, (passed == null ? "" : passed + ", ") + pseudonym.get());
         String addresses = client.visitor().forwardedFor();
         if (!addresses.isEmpty()) {
             fields.add("X-Forwarded-For", addresses);
@@ -211,11 +206,6 @@ public final class UpstreamRequestBuilder {
                 route == null
                         ? fields.build()
                         : route.requestFields().expand(values).applyToRequest(fields.build()));
-    }
-
-    private static String appended(Fields fields, String name, String value) {
-        String before = fields.combined(name);
-        return before == null ? value : before + ", " + value;
     }
 
     /**

@@ -221,9 +221,4 @@ public final class ObjectApi {
             commands.respondStatus(exchange, Long.parseLong(index));
         }
     }
-
-    /** Handles the methods PURGE and BAN. */
-    public void purgePage(Exchange exchange) {
-        PurgeMethod.start(this, exchange);
-    }
 }

@@ -75,11 +75,11 @@ public final class PurgeMethod {
         return NAMES.contains(request.method());
     }
 
-    /** Purges what a request names. The caller has checked that its sender is allowed to. */
-    static void start(ObjectApi api, Exchange exchange) {
+    /** Purges what a request names. The caller has checked that its sender may purge its site. */
+    public static void start(ObjectApi api, Exchange exchange, boolean mayPurgeAll) {
         PurgeBody purge;
         try {
-            purge = purge(exchange.request(), api.names.get());
+            purge = purge(exchange.request(), api.names.get(), mayPurgeAll);
         } catch (IllegalArgumentException e) {
             api.responses.text(exchange, 400, "Nothing was purged: " + e.getMessage() + ".");
             return;
@@ -122,7 +122,8 @@ public final class PurgeMethod {
     }
 
     /** Returns the purge that a request describes; null if it describes no valid one. */
-    private static @Nullable PurgeBody purge(RequestHead request, NameParser names) {
+    private static @Nullable PurgeBody purge(
+            RequestHead request, NameParser names, boolean mayPurgeAll) {
         Fields fields = request.fields();
         if (!isUnderstood(fields)) {
             return null;
@@ -136,16 +137,18 @@ public final class PurgeMethod {
             boolean isSoft = TAG_FIELDS.stream().noneMatch(fields::contains);
             return lists.contains(ANYTHING)
                     ? new PurgeBody(
-                            Purge.Target.PREFIX, names.allPagesOf(request.authority()), isSoft)
+                            Purge.Target.PREFIX,
+                            names.allPagesOf(request.authority(), mayPurgeAll),
+                            isSoft)
                     : ofTags(String.join(",", lists), literalTags(fields), isSoft);
         }
         if (OTHER_TARGETS.stream().anyMatch(fields::contains)) {
             boolean isOfAnyHost = fields.contains("X-Host") || fields.contains("X-Ban-Host");
             return new PurgeBody(
                     Purge.Target.PREFIX,
-                    isOfAnyHost
+                    isOfAnyHost && mayPurgeAll
                             ? List.of(CacheKey.ALL_PAGES)
-                            : names.allPagesOf(request.authority()),
+                            : names.allPagesOf(request.authority(), mayPurgeAll),
                     false);
         }
         String method = Tokens.lower(Objects.requireNonNullElse(fields.first(METHOD), "default"));

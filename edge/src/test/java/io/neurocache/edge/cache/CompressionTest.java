@@ -21,6 +21,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +108,34 @@ class CompressionTest {
                     default -> response.body();
                 };
         return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Cookie, session=1, ''", "Cookie, _ga=1, br", "Accept, session=1, br"})
+    void anotherSiteGetsNoCopyOfThePageOfASession(String vary, String cookie, String coding)
+            throws Exception {
+        try (FakeOrigin origin =
+                        FakeOrigin.inMemory(
+                                answering(SCRIPT, "Content-Type: text/html", "Vary: " + vary));
+                VirtualEdge rig = start(origin)) {
+            UnaryOperator<String> codingFrom =
+                    site ->
+                            field(
+                                    send(
+                                            rig,
+                                            "GET",
+                                            "/a",
+                                            "Accept-Encoding",
+                                            BROWSER,
+                                            "Cookie",
+                                            cookie,
+                                            "Sec-Fetch-Site",
+                                            site),
+                                    "Content-Encoding");
+            rig.passUntil(
+                    () -> codingFrom.apply("same-origin").equals("br"), () -> "never compressed");
+            assertEquals(coding, codingFrom.apply("cross-site"));
+        }
     }
 
     @Test

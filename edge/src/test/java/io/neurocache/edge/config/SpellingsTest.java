@@ -32,6 +32,12 @@ final class SpellingsTest {
                 new RequestHead(method, "https", "example.com", target, Fields.of(fields)));
     }
 
+    @ParameterizedTest
+    @CsvSource({"/login%C2%A0", "/a/..%C2%A0/login", "/login%c2%85./", "/login\u00c2\u00a0"})
+    void someServersTrimTheWhiteSpaceOfUnicode(String target) {
+        assertEquals(Match.POSSIBLE, match(rule("/login", Conditions.NONE), "GET", target));
+    }
+
     @Test
     void someServersIgnoreRawWhiteSpaceAtTheEnd() {
         assertEquals(

@@ -148,7 +148,8 @@ class RequestCheckTest {
     @ValueSource(
             strings = {
                 "", " ", "a b", "a/b", "a@b", "a,b", "a, b", "a:b", "a:0", "a:65536", "a:1:2",
-                "[::1", "[]", "[::g]", "[::1]x", "a#b", "a?b", "\u00e9", "a\\b", ":80"
+                "[::1", "[]", "[::g]", "[::1]x", "a#b", "a?b", "\u00e9", "a\\b", ":80", "a%2eb",
+                        "a;b"
             })
     void badHosts(String host) {
         rejected(400, h1("GET", "/", "Host", host));

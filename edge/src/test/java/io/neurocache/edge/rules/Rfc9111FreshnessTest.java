@@ -21,6 +21,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -135,7 +136,9 @@ class Rfc9111FreshnessTest {
                 caching,
                 StorePolicy.Compression.OFF,
                 Map.of(),
-                0);
+                0,
+                Set.of(),
+                KeyFields.NONE);
     }
 
     @ParameterizedTest
@@ -160,7 +163,9 @@ class Rfc9111FreshnessTest {
                 StorePolicy.Caching.AS_STATED,
                 StorePolicy.Compression.OFF,
                 Map.of(),
-                0);
+                0,
+                Set.of(),
+                KeyFields.NONE);
     }
 
     @ParameterizedTest
@@ -309,7 +314,9 @@ class Rfc9111FreshnessTest {
                         StorePolicy.Caching.AS_STATED,
                         StorePolicy.Compression.OFF,
                         Map.of(404, 10L, 3, 60L),
-                        30);
+                        30,
+                        Set.of(),
+                        KeyFields.NONE);
         assertEquals(10_000, lifetimeOf(404, "max-age=999", policy));
         assertEquals(60_000, lifetimeOf(302, "max-age=0", policy));
         assertEquals(999_000, lifetimeOf(200, "max-age=999", policy));
@@ -335,7 +342,9 @@ class Rfc9111FreshnessTest {
                         StorePolicy.Caching.AS_STATED,
                         StorePolicy.Compression.OFF,
                         Map.of(),
-                        30);
+                        30,
+                        Set.of(),
+                        KeyFields.NONE);
         assertEquals(30, whileRevalidate("max-age=1", policy));
         assertEquals(5, whileRevalidate("max-age=1, stale-while-revalidate=5", policy));
         assertEquals(0, whileRevalidate("max-age=1, must-revalidate", policy));

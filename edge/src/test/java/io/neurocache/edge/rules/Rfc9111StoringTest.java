@@ -19,6 +19,7 @@ import io.neurocache.edge.rules.Storability.Reason;
 import io.neurocache.edge.rules.Storability.Store;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -331,7 +332,9 @@ class Rfc9111StoringTest {
                 StorePolicy.Caching.AS_STATED,
                 StorePolicy.Compression.OFF,
                 Map.of(),
-                0);
+                0,
+                Set.of(),
+                KeyFields.NONE);
     }
 
     @Test
@@ -344,7 +347,9 @@ class Rfc9111StoringTest {
                         StorePolicy.Caching.OFF,
                         StorePolicy.Compression.OFF,
                         Map.of(),
-                        0);
+                        0,
+                        Set.of(),
+                        KeyFields.NONE);
         assertEquals(
                 new DoNotStore(Reason.CACHE_OFF), Storability.decide(get(), ok(FRESH), TIMES, off));
     }
@@ -387,7 +392,9 @@ class Rfc9111StoringTest {
                 caching,
                 StorePolicy.Compression.OFF,
                 Map.of(),
-                0);
+                0,
+                Set.of(),
+                KeyFields.NONE);
     }
 
     @Test

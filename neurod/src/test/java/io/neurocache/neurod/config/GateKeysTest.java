@@ -246,6 +246,21 @@ final class GateKeysTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"/u, 403", "/U/ann/, 403", "/u/ann;x, 403", "/, 403", "/u/ann/b, 200", "/us, 200"})
+    void aFolderAboveARestrictedOneIsNeitherMovedNorReplaced(String path, int status)
+            throws Exception {
+        try (VirtualEdge rig =
+                start(
+                        "cache: on",
+                        "{ pattern: '/u/*/in/**', deny: 127.0.0.1 }",
+                        "{ pattern: '/us/in/**', deny: 192.0.2.1 }",
+                        "{ pattern: '**/.git/**', respond: 404 }")) {
+            assertEquals(status, status(rig.ask("MOVE", "a", path, "Destination: /b")));
+            assertEquals(status, status(rig.ask("COPY", "a", "/b", "Destination: " + path)));
+        }
+    }
+
     @Test
     void whatIsLiftedForTheSourceHoldsForTheDestination() throws Exception {
         try (VirtualEdge rig = start(COPYING, "{ pattern: '/open/**', lift: forward-auth }")) {
@@ -488,6 +503,33 @@ final class GateKeysTest {
             assertEquals(200, status(rig.ask("GET", "files.example", target)), link);
             rig.pass(Duration.ofHours(1));
             assertEquals(403, status(rig.ask("GET", "files.example", target)));
+        }
+    }
+
+    // ---- purge-from.
+
+    @ParameterizedTest
+    @CsvSource({
+        "'*', X-Url, 192.0.2.1, true",
+        "'*.example', X-Cache-Tags, 192.0.2.1, true",
+        "a.example, X-Ban-Host, 192.0.2.1, true",
+        "'*', X-Url, 127.0.0.1, false"
+    })
+    void anAddressPurgesAllSitesOnlyIfEachPermitsIt(
+            String hosts, String field, String ofOther, boolean stays) throws Exception {
+        String sites =
+                """
+                sites:
+                  - { hosts: '%s', origin: ORIGIN, purge-from: 127.0.0.1 }
+                  - { hosts: other.test, origin: ORIGIN, purge-from: %s }
+                """
+                        .formatted(hosts, ofOther);
+        try (VirtualEdge rig = VirtualEdge.start(folder, read(sites))) {
+            rig.ask("GET", "a.example", "/p");
+            rig.ask("GET", "other.test", "/p");
+            assertEquals(200, status(rig.ask("BAN", "a.example:8080", "/", field + ": .*")));
+            assertFalse(rig.ask("GET", "a.example", "/p").contains("; hit"));
+            assertEquals(stays, rig.ask("GET", "other.test", "/p").contains("; hit"));
         }
     }
 

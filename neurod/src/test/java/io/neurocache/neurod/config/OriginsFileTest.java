@@ -11,12 +11,14 @@ import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.rules.KeyFields;
 import io.neurocache.edge.rules.StorePolicy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,7 +124,9 @@ final class OriginsFileTest {
                         StorePolicy.Caching.AS_STATED,
                         StorePolicy.Compression.OFF,
                         Map.of(),
-                        0),
+                        0,
+                        Set.of(),
+                        KeyFields.NONE),
                 route.storePolicy());
         assertEquals(Duration.ofMinutes(1), route.originGroup().rules().headTimeout());
     }
