@@ -126,7 +126,7 @@ class OriginHealthTest {
                         edge(
                                 rule(a, b)
                                         .with(RouteKey.HEALTH, "/ping")
-                                        .with(RouteKey.REQUEST_HEADERS, fields))) {
+                                        .with(RouteKey.REQUEST_HEADERS, Rules.fields(fields)))) {
             assertEquals("a", post(rig, "/"));
             rig.pass(Duration.ofSeconds(6));
             assertEquals("/ping", a.requests().getLast().target());
@@ -251,6 +251,36 @@ class OriginHealthTest {
             assertEquals(502, rig.send("POST", "/", "order").statusCode());
             assertEquals(3, count(origin, "POST"));
             assertEquals(2, origin.connections());
+
+            assertEquals("ok", post(rig, "/"));
+            assertEquals("ok", post(rig, "/"));
+            assertEquals(5, count(origin, "POST"));
+        }
+    }
+
+    @Test
+    void postsGetNewConnectionsOnlyWhileAServerClosesIdleOnesEarly() throws Exception {
+        try (FakeOrigin origin =
+                        FakeOrigin.inMemory(
+                                FakeOrigin.each((request, with) -> {
+                                    with.send("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
+                                    if (request.target().equals("/last")) {
+                                        with.pause(Duration.ofMillis(100));
+                                        with.reset();
+                                    }
+                                }));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            post(rig, "/last");
+            rig.pass(Duration.ofMillis(200));
+            post(rig, "/");
+            post(rig, "/");
+            assertEquals(3, origin.connections());
+            assertEquals("close", origin.requests().getLast().field("Connection"));
+
+            rig.pass(Duration.ofSeconds(1));
+            post(rig, "/");
+            post(rig, "/");
+            assertEquals(4, origin.connections());
         }
     }
 }

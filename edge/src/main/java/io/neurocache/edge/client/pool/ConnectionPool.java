@@ -123,6 +123,10 @@ final class ConnectionPool {
         return pools.pooling.maxIdle() > 0;
     }
 
+    boolean hasIdle() {
+        return !idle.isEmpty();
+    }
+
     long maxAgeNanos() {
         return pools.pooling.maxAge().toNanos();
     }

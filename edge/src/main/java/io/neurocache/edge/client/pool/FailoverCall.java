@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,6 +135,11 @@ final class FailoverCall extends PooledCall {
     @Override
     String serverName() {
         return serverName;
+    }
+
+    @Override
+    AtomicBoolean closesEarly() {
+        return server.closesEarly;
     }
 
     /** Without other requests, only a check distinguishes a slow request from a silent server. */

@@ -32,6 +32,7 @@ import io.neurocache.edge.http.ResponseHead;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,7 +69,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
 
     /**
      * How long a connection may have been idle for a request that cannot be repeated, if the origin
-     * states no time. Servers close idle connections after a second at the earliest.
+     * states no time. Servers wait at least twice as long, unless {@link #closesEarly}.
      */
     private static final long SURELY_OPEN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -94,8 +95,8 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
 
     private String serverName = "";
 
-    /** Until when it may take a request that cannot be repeated. */
-    private long surelyOpenUntilNanos;
+    private AtomicBoolean closesEarly = new AtomicBoolean();
+    private long idleSinceNanos;
 
     private RequestBodyWriter body;
     private ResponseFraming framing = new ResponseFraming.None();
@@ -143,7 +144,11 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         silence.start(next.silenceNanos());
         reservation = next.reservation();
         serverName = next.serverName();
-        keepAlive = owner.keepsConnections() && next.mayKeepConnection();
+        closesEarly = next.closesEarly();
+        // One idle connection is enough to see whether the server still closes them early.
+        boolean isSurplus = closesEarly.get() && !next.isRepeatable() && owner.hasIdle();
+        keepAlive =
+                owner.keepsConnections() && next.mayKeepConnection() && (isLogin() || !isSurplus);
         ByteBuf bytes = RequestWriter.head(channel.alloc(), head, next.bodyLength(), keepAlive);
         channel.writeAndFlush(bytes).addListener(done -> headWritten(next, done));
     }
@@ -155,9 +160,23 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
 
     /** Returns whether it has the server name of a call, and cannot fail it by being closed now. */
     boolean suits(PooledCall next) {
-        return serverName.equals(next.serverName())
-                && (next.isRepeatable() || isLogin() || next.nanoTime() - surelyOpenUntilNanos < 0)
-                && ConnectionPool.isEstablished(channel);
+        if (!serverName.equals(next.serverName()) || !ConnectionPool.isEstablished(channel)) {
+            return false;
+        }
+        if (closesEarly.get() && !isEarly()) {
+            closesEarly.set(false);
+        }
+        boolean isSurelyOpen = !closesEarly.get() && idleForNanos() < surelyOpenNanos;
+        return next.isRepeatable() || isLogin() || isSurelyOpen;
+    }
+
+    private long idleForNanos() {
+        return channel.eventLoop().ticker().nanoTime() - idleSinceNanos;
+    }
+
+    /** Returns whether the last response has ended too recently for a usual idle timeout. */
+    private boolean isEarly() {
+        return used && idleForNanos() < 2 * SURELY_OPEN_NANOS;
     }
 
     private boolean isLogin() {
@@ -452,7 +471,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
                         && !decoder.hasLeftover();
         if (reusable) {
             phase = Phase.ENDED;
-            surelyOpenUntilNanos = current.nanoTime() + surelyOpenNanos;
+            idleSinceNanos = current.nanoTime();
             channel.eventLoop().execute(this::settle);
         } else {
             close();
@@ -502,6 +521,9 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
+        if (phase != Phase.CLOSED && phase != Phase.BODY && isEarly()) {
+            closesEarly.set(true);
+        }
         if (phase == Phase.HEAD) {
             fail(Kind.CLOSED, "the connection closed before a response");
         } else if (phase == Phase.BODY

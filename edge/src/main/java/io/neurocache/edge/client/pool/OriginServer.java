@@ -31,6 +31,9 @@ final class OriginServer {
     /** {@code HEAD /}. A web server may serve the health path while its application is gone. */
     final Check root = new Check();
 
+    /** Whether it was last seen to close an idle connection within a second, as uWSGI does. */
+    final AtomicBoolean closesEarly = new AtomicBoolean();
+
     private volatile @Nullable Outage ofCalls;
     private volatile boolean isDown;
 

@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,6 +160,11 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
     /** Returns the name for TLS, which its connection must have been opened with; may be empty. */
     String serverName() {
         return "";
+    }
+
+    /** Returns {@link OriginServer#closesEarly} of the current address. */
+    AtomicBoolean closesEarly() {
+        return new AtomicBoolean();
     }
 
     /** Records how the last attempt ended, unless {@link #failOver} has. */
