@@ -54,7 +54,7 @@ public record HostPort(String host, int port) {
         return new HostPort(host, port);
     }
 
-    static int parsePort(String text) {
+    private static int parsePort(String text) {
         long port = text.length() > MAX_PORT_DIGITS ? -1 : Tokens.digits(text, Integer.MAX_VALUE);
         if (port < 0 || port > MAX_PORT) {
             throw new IllegalArgumentException(

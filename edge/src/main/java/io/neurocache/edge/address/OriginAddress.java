@@ -3,7 +3,6 @@ package io.neurocache.edge.address;
 import io.neurocache.base.Check;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The address of an origin server: scheme, host and port, and the path below which it has the site.
@@ -25,20 +24,13 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
 
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
-    private static final int MAX_PORT = 65_535;
 
     /** Segments of unreserved characters, but none of dots only. */
     private static final Pattern PATH = Pattern.compile("(/(?!\\.+(/|$))[A-Za-z0-9._~-]+)+");
 
     public OriginAddress {
-        host = host.toLowerCase(Locale.ROOT);
-        @Nullable String error = HostPort.hostError(host);
-        if (error != null) {
-            throw new IllegalArgumentException(error);
-        }
-        if (port < 1 || port > MAX_PORT) {
-            throw new IllegalArgumentException("port " + port + " is not between 1 and 65535");
-        }
+        host = new HostPort(host, port).host();
+        Check.argument(port != 0, "port 0 is not between 1 and 65535");
         if (!path.isEmpty() && !PATH.matcher(path).matches()) {
             throw new IllegalArgumentException("the path of an origin must be like /base/files");
         }
@@ -81,23 +73,13 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
         String authority = slash < 0 ? rest : rest.substring(0, slash);
         String path = slash < 0 ? "" : rest.substring(slash);
         boolean tls = scheme.equals("https");
-        int defaultPort = tls ? HTTPS_PORT : HTTP_PORT;
-        int hostEnd = authority.startsWith("[") ? authority.indexOf(']') + 1 : 0;
-        if (authority.startsWith("[") && hostEnd == 0) {
-            throw new IllegalArgumentException("[ is not closed");
-        }
-        int colon = authority.indexOf(':', hostEnd);
-        if (colon < 0) {
-            colon = authority.length();
-        }
-        if (colon != authority.length() && authority.indexOf(':', colon + 1) >= 0) {
-            throw new IllegalArgumentException("an IPv6 address needs brackets: http://[::1]:80");
-        }
-        int port =
-                colon == authority.length()
-                        ? defaultPort
-                        : HostPort.parsePort(authority.substring(colon + 1));
-        return new OriginAddress(tls, unbracketed(authority.substring(0, colon)), port, path);
+        Check.argument(!authority.matches("(:\\d*|\\*.*)?"), "no host");
+        Check.argument(!authority.matches("\\[[^]]*"), "[ is not closed");
+        boolean hasPort = authority.lastIndexOf(':') > authority.lastIndexOf(']');
+        HostPort server =
+                HostPort.parse(
+                        hasPort ? authority : authority + ":" + (tls ? HTTPS_PORT : HTTP_PORT));
+        return new OriginAddress(tls, server.host(), server.port(), path);
     }
 
     private static void requireAuthorityAndPath(String text) {
@@ -105,15 +87,6 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
         Check.argument(
                 text.indexOf('?') < 0 && text.indexOf('#') < 0,
                 "an origin must not have a query or a fragment");
-    }
-
-    private static String unbracketed(String host) {
-        if (!host.startsWith("[")) {
-            return host;
-        }
-        String literal = host.endsWith("]") ? host.substring(1, host.length() - 1) : "";
-        Check.argument(literal.indexOf(':') >= 0, "[ ] must enclose an IPv6 address");
-        return literal;
     }
 
     public boolean isSocket() {

@@ -182,19 +182,15 @@ final class Combination {
             changes = changes.and(FieldChanges.removing(service.copied()));
         }
         for (Matched each : deciders(RouteKey.REQUEST_HEADERS).reversed()) {
-            Map<String, String> values =
+            Map<FieldChanges.Target, List<String>> values =
                     Objects.requireNonNull(each.rule.find(RouteKey.REQUEST_HEADERS));
+            FieldChanges own = FieldChanges.of(values, (_, _) -> true);
             if (isForOtherOrigin(each.rule)) {
-                changes =
-                        changes.and(
-                                FieldChanges.removing(
-                                        values.keySet().stream()
-                                                .filter(name -> "".equals(values.get(name)))
-                                                .toList()));
+                changes = changes.and(FieldChanges.of(values, (_, lines) -> lines.isEmpty()));
             } else if (each.match == Match.CERTAIN) {
-                changes = changes.and(FieldChanges.of(values));
+                changes = changes.and(own);
             } else {
-                changes = FieldChanges.removing(FieldChanges.of(values).names()).and(changes);
+                changes = FieldChanges.removing(own.names()).and(changes);
             }
         }
         return changes;

@@ -11,18 +11,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Header fields that a route sets, adds or removes.
  *
- * <p>A rule has them as values by name. An empty value removes the field, and line feeds separate
- * several values. A plus sign before the name adds to the field. A status and a space before both,
- * as in {@code 5xx +Link}, restrict the change to these responses.
+ * <p>A rule has them as lines by {@link Target}. Without lines, the field is removed.
  *
  * @param names the fields to remove, including those that are set
  * @param added the lines to add; {@link Template}s until they are {@linkplain #expand expanded}
@@ -48,56 +48,77 @@ public record FieldChanges(List<String> names, Fields added) {
 
     private static final Pattern LIFETIME =
             Pattern.compile(
-                    "(?is)\\+?(expires:.*\\d{4}|[\\w-]*(cache|surrogate)-control:.*(max-?age=\"?0*[1-9$]|immutable))");
+                    "(?is)(expires:.*\\d{4}|[\\w-]*(cache|surrogate)-control:.*(max-?age=\"?0*[1-9$]|immutable))");
+
+    /**
+     * What an entry of a rule changes.
+     *
+     * @param status of the responses, such as {@code 404} or {@code 5xx}; empty for all messages
+     * @param adds whether the field keeps its lines
+     */
+    public record Target(String status, String name, boolean adds) {
+        /** Parses {@code NAME} or {@code +NAME}. */
+        public static Target parse(String status, String key) {
+            return new Target(status, key.replaceFirst("^\\+", ""), key.startsWith("+"));
+        }
+
+        private boolean isGeneralLifetime(List<String> lines) {
+            return status.isEmpty()
+                    && LIFETIME.matcher(name + ":" + String.join(",", lines)).lookingAt();
+        }
+
+        @Override
+        public String toString() {
+            return (status.isEmpty() ? "" : status + " ") + (adds ? "+" : "") + name;
+        }
+    }
 
     public FieldChanges {
         names = List.copyOf(names);
     }
 
-    /** Creates the changes of a rule that has no statuses. */
-    static FieldChanges of(Map<String, String> values) {
+    /** Creates the changes of some entries of a rule. */
+    static FieldChanges of(
+            Map<Target, List<String>> rule, BiPredicate<Target, List<String>> counts) {
+        List<String> names = new ArrayList<>();
         Fields.Builder added = Fields.builder();
-        values.forEach((name, lines) ->
-                lines.lines().forEach(line -> added.add(name.replaceFirst("^\\+", ""), line)));
-        return new FieldChanges(
-                values.keySet().stream().filter(name -> !name.startsWith("+")).toList(),
-                added.build());
+        rule.forEach((target, lines) -> {
+            if (counts.test(target, lines)) {
+                names.addAll(target.adds ? List.of() : List.of(target.name));
+                lines.forEach(line -> added.add(target.name, line));
+            }
+        });
+        return new FieldChanges(names, added.build());
     }
 
     /**
      * Creates the changes of a rule to a response: those for every status, then for its class, then
      * for itself. A lifetime needs a status to reach an error or a temporary redirect.
      */
-    static FieldChanges of(Map<String, String> values, int status) {
+    static FieldChanges of(Map<Target, List<String>> rule, int status) {
         boolean isLasting = status / 100 == 2 || status == 301 || status == 308;
+        Map<Target, List<String>> kept = new LinkedHashMap<>(rule);
+        kept.entrySet().removeIf(e -> !isLasting && e.getKey().isGeneralLifetime(e.getValue()));
         FieldChanges changes = NONE;
-        for (String prefix : List.of("", status / 100 + "xx ", status + " ")) {
-            Map<String, String> own = new LinkedHashMap<>();
-            values.forEach((name, value) -> {
-                if (name.startsWith(prefix)
-                        && name.indexOf(' ') + 1 == prefix.length()
-                        && (isLasting || !LIFETIME.matcher(name + ":" + value).lookingAt())) {
-                    own.put(name.substring(prefix.length()), value);
-                }
-            });
-            changes = changes.and(of(own));
+        for (String own : List.of("", status / 100 + "xx", Integer.toString(status))) {
+            changes = changes.and(of(kept, (target, _) -> target.status.equals(own)));
         }
         // Other caches must know which fields of the request the values come from.
         String vary =
                 changes.variables(_ -> true)
                         .filter(name -> RequestValues.isPersonal(name) && !name.startsWith("ssl_"))
-                        .map(name ->
-                                name.startsWith("http_")
-                                        ? name.substring(5).replace('_', '-')
-                                        : "cookie")
+                        .map(name -> name.startsWith("http_") ? name.substring(5) : "cookie")
                         .distinct()
-                        .collect(Collectors.joining(", "));
-        return changes.and(of(Map.of("+Vary", vary)));
+                        .collect(Collectors.joining(", "))
+                        .replace('_', '-');
+        return vary.isEmpty()
+                ? changes
+                : changes.and(new FieldChanges(List.of(), Fields.of("Vary", vary)));
     }
 
     /** Reads the changes of a rule. Only {@code headers} may have statuses. */
-    static Map<String, String> read(Mapping from, String key) {
-        Map<String, String> values = new LinkedHashMap<>();
+    static Map<Target, List<String>> read(Mapping from, String key) {
+        Map<Target, List<String>> values = new LinkedHashMap<>();
         Mapping nested = from.mapping(key, List.of());
         if (nested == null) {
             return values;
@@ -107,17 +128,20 @@ public record FieldChanges(List<String> names, Fields added) {
         }
         for (String name : from.atMost(key, 100, nested.names())) {
             if (!key.equals("headers") || !name.matches("\\d.*")) {
+                List<String> lines = nested.scalars(name, text -> checked(name, text));
                 values.put(
-                        name, String.join("\n", nested.scalars(name, text -> checked(name, text))));
+                        Target.parse("", name),
+                        lines.stream().filter(line -> !line.isEmpty()).toList());
                 continue;
             }
-            Map<String, String> fields = read(nested, name);
+            Map<Target, List<String>> fields = read(nested, name);
             for (String status : Tokens.list(name)) {
                 if (!status.matches("(?!206|304)[2-5](xx|\\d\\d)")) {
                     nested.addAtKey(
                             name, "a status must be like 404 or 5xx; 206 and 304 count as 200");
                 }
-                fields.forEach((field, value) -> values.put(status + " " + field, value));
+                fields.forEach((field, lines) ->
+                        values.put(new Target(status, field.name, field.adds), lines));
             }
         }
         return Collections.unmodifiableMap(values);
@@ -133,7 +157,7 @@ public record FieldChanges(List<String> names, Fields added) {
      * @throws IllegalArgumentException when it may not do so
      */
     static String checked(String key, String value) {
-        String name = key.replaceFirst("^\\+", "");
+        String name = Target.parse("", key).name;
         Check.argument(
                 name.matches("\\w.*") && (name.equals(key) || !value.isEmpty()),
                 "must be NAME: VALUE to set a field, +NAME: VALUE to add one, or NAME: \"\" to"
@@ -161,26 +185,18 @@ public record FieldChanges(List<String> names, Fields added) {
 
     /** Returns the changes for one request. A line without a value is left out. */
     public FieldChanges expand(RequestValues values) {
-        Fields.Builder lines = Fields.builder(added.count());
-        added.forEach((name, text) -> {
-            String value =
-                    text.contains("$") ? Tokens.trim(Template.expand(text, values::get)) : text;
-            if (!value.isEmpty()) {
-                lines.add(name, value);
-            }
-        });
-        return new FieldChanges(names, lines.build());
+        return new FieldChanges(names, added.map((_, text) -> expanded(text, values)));
+    }
+
+    private static @Nullable String expanded(String text, RequestValues values) {
+        String value = text.contains("$") ? Tokens.trim(Template.expand(text, values::get)) : text;
+        return value.isEmpty() ? null : value;
     }
 
     /** Returns the lines without variables. */
     Fields constants() {
-        Fields.Builder lines = Fields.builder();
-        added.forEach((name, text) -> {
-            if (Template.variables(text).isEmpty()) {
-                lines.add(name, Template.literal(text));
-            }
-        });
-        return lines.build();
+        return added.map(
+                (_, text) -> Template.variables(text).isEmpty() ? Template.literal(text) : null);
     }
 
     /** Returns the variables of the lines with some names. */
@@ -204,13 +220,8 @@ public record FieldChanges(List<String> names, Fields added) {
             String name = added.name(index);
             List<String> values = new ArrayList<>(changed.all(name));
             values.add(added.value(index));
-            changed =
-                    changed.toBuilder()
-                            .set(
-                                    name,
-                                    String.join(
-                                            name.equalsIgnoreCase("Cookie") ? "; " : ", ", values))
-                            .build();
+            String separator = name.equalsIgnoreCase("Cookie") ? "; " : ", ";
+            changed = changed.toBuilder().set(name, String.join(separator, values)).build();
         }
         return changed;
     }

@@ -5,6 +5,7 @@ import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.AccessRules.RateLimit;
+import io.neurocache.edge.config.FieldChanges.Target;
 import io.neurocache.edge.config.KeyNormalizer.Parameters;
 import io.neurocache.edge.config.OriginRules.Balance;
 import io.neurocache.edge.config.OriginRules.Http2;
@@ -183,7 +184,7 @@ public final class RouteKey<T> {
 
     /** The hashed passwords by user name. */
     public static final RouteKey<Map<String, String>> BASIC_AUTH =
-            map("basic-auth", 1000, (_, hash) -> AccessRules.passwordHash(hash))
+            new RouteKey<Map<String, String>>("basic-auth", RouteKey::users)
                     .shownAs(users -> "for " + users.size())
                     .addingUp(Match.POSSIBLE);
 
@@ -339,13 +340,13 @@ public final class RouteKey<T> {
     // ---- Header fields and metrics.
 
     /** The {@linkplain FieldChanges changes} to the fields of responses. */
-    public static final RouteKey<Map<String, String>> HEADERS =
+    public static final RouteKey<Map<Target, List<String>>> HEADERS =
             fields("headers").shownAs(RouteKey::withoutCookies).addingUp(Match.LITERAL);
 
     /** The same for requests to the origin. {@link Combination} says where the values apply. */
-    public static final RouteKey<Map<String, String>> REQUEST_HEADERS =
+    public static final RouteKey<Map<Target, List<String>>> REQUEST_HEADERS =
             fields("request-headers")
-                    .shownAs(fields -> String.join(", ", fields.keySet()))
+                    .shownAs(fields -> text(List.copyOf(fields.keySet())))
                     .addingUp(Match.POSSIBLE);
 
     /** The pages for the edge's own errors, by status or class. */
@@ -519,12 +520,11 @@ public final class RouteKey<T> {
                 (from, key, _) -> List.copyOf(from.atMost(key, max, from.strings(key, parser))));
     }
 
-    private static RouteKey<Map<String, String>> map(
-            String name, int max, BiFunction<String, String, String> parser) {
-        return new RouteKey<>(name, (from, key, _) -> entries(from, key, max, parser));
+    private static Map<String, String> users(Mapping from, String key, Glob path) {
+        return entries(from, key, 1000, (_, hash) -> AccessRules.passwordHash(hash));
     }
 
-    private static RouteKey<Map<String, String>> fields(String name) {
+    private static RouteKey<Map<Target, List<String>>> fields(String name) {
         return new RouteKey<>(name, (from, key, _) -> FieldChanges.read(from, key));
     }
 
@@ -627,12 +627,12 @@ public final class RouteKey<T> {
         return text;
     }
 
-    private static String withoutCookies(Map<String, String> fields) {
-        Map<String, String> shown = new LinkedHashMap<>(fields);
-        shown.replaceAll((name, value) ->
-                Tokens.lower(name).endsWith("set-cookie") && !value.isEmpty()
-                        ? "***"
-                        : value.replace("\n", ", "));
+    private static String withoutCookies(Map<Target, List<String>> fields) {
+        Map<Target, List<String>> shown = new LinkedHashMap<>(fields);
+        shown.replaceAll((target, lines) ->
+                target.name().equalsIgnoreCase("Set-Cookie") && !lines.isEmpty()
+                        ? List.of("***")
+                        : lines);
         return text(shown);
     }
 

@@ -33,7 +33,8 @@ public record UrlMap(Route route, String authority, String base) {
     private static final List<String> URL_FIELDS =
             List.of("Location", "Content-Location", "Refresh", "Set-Cookie");
     private static final Pattern OTHER_SCHEME = Pattern.compile("[^/?#:]*+:|/?\\\\");
-    private static final Pattern ABSOLUTE = Pattern.compile("(?is)(https?:)?//([^/?#]*+)(.*)");
+    private static final Pattern ABSOLUTE =
+            Pattern.compile("(?is)(?<scheme>https?:|)//(?<host>[^/?#]*+)(?<target>.*)");
     private static final Pattern REFRESH =
             Pattern.compile("(?i)^([\\d.]++[;,\\s]++(?:url\\s*+=\\s*+)?+['\"]?+)([^'\"]*+)");
     private static final Pattern COOKIE_SCOPE =
@@ -61,39 +62,30 @@ public record UrlMap(Route route, String authority, String base) {
             return request;
         }
         boolean isConfined = !origin.path().isEmpty() || route.rewrite() != null;
-        BinaryOperator<String> tag =
-                (start, url) ->
-                        start + Objects.requireNonNullElse(originUrl(url, origin, host), url);
-        Fields.Builder mapped = Fields.builder();
-        request.forEach((name, value) -> {
-            if (name.equalsIgnoreCase("Destination")) {
-                String url = originUrl(value, origin, host);
-                if (url != null || !isConfined) {
-                    mapped.add(name, url == null ? value : url);
-                }
-            } else {
-                mapped.add(
-                        name,
-                        name.equalsIgnoreCase("If") ? replaced(RESOURCE_TAG, value, tag) : value);
-            }
-        });
-        return mapped.build();
+        UnaryOperator<String> tags =
+                url -> Objects.requireNonNullElse(originUrl(url, origin, host), url);
+        return request.map((name, value) ->
+                switch (Tokens.lower(name)) {
+                    case "destination" ->
+                            isConfined ? originUrl(value, origin, host) : tags.apply(value);
+                    case "if" -> withUrls(RESOURCE_TAG, value, tags);
+                    default -> value;
+                });
     }
 
     /** Returns the origin's URL for a public one; null if the route does not lead there. */
     private @Nullable String originUrl(String url, OriginAddress origin, String host) {
         Matcher absolute = ABSOLUTE.matcher(url);
-        boolean isAbsolute = absolute.matches();
-        String sent = isAbsolute ? absolute.group(3) : url;
+        String sent = absolute.matches() ? absolute.group("target") : url;
         // Servers that drop a fragment would find a dot segment in "/..#".
         String path = sent.matches("/[^#\\t]*") ? UrlPath.withoutDotSegments(sent) : null;
         UrlChange rewrite = route.rewrite();
         if (path == null
-                || (isAbsolute && !isSame(absolute.group(2), authority))
+                || (absolute.matches() && !isSame(absolute.group("host"), authority))
                 || (rewrite != null && !rewrite.covers(path))) {
             return null;
         }
-        return (isAbsolute ? (origin.tls() ? "https://" : "http://") + host : "")
+        return (absolute.matches() ? (origin.tls() ? "https://" : "http://") + host : "")
                 + origin.path()
                 + (rewrite == null ? path : rewrite.apply(path));
     }
@@ -106,15 +98,11 @@ public record UrlMap(Route route, String authority, String base) {
     public Fields toPublic(Fields response, OriginAddress origin, RequestHead request) {
         UnaryOperator<String> urls = url -> publicUrl(url, origin, request);
         Fields own = mapped(response, urls, path -> cookiePath(path, origin), origin.host());
-        if (!own.contains("Link")) {
-            return own;
-        }
         // Not in toVisitor: a canonical link is the same under all hosts.
-        BinaryOperator<String> link = (start, url) -> start + urls.apply(url);
-        Fields.Builder all = Fields.builder(own.count());
-        own.forEach((name, value) ->
-                all.add(name, name.equalsIgnoreCase("Link") ? replaced(LINK, value, link) : value));
-        return all.build();
+        return own.contains("Link")
+                ? own.map((name, value) ->
+                        name.equalsIgnoreCase("Link") ? withUrls(LINK, value, urls) : value)
+                : own;
     }
 
     private String publicUrl(String url, OriginAddress origin, RequestHead request) {
@@ -124,10 +112,10 @@ public record UrlMap(Route route, String authority, String base) {
                     url.startsWith("/") && !isPublic(url, origin) ? publicPath(url, origin) : null;
             return path == null || path.equals(url) ? url : relative(path);
         }
-        String scheme =
-                Tokens.lower(Objects.requireNonNullElse(absolute.group(1), request.scheme() + ":"));
-        String host = absolute.group(2);
-        String target = absolute.group(3);
+        String stated = Tokens.lower(absolute.group("scheme"));
+        String scheme = stated.isEmpty() ? request.scheme() + ":" : stated;
+        String host = absolute.group("host");
+        String target = absolute.group("target");
         // The origin may redirect to the same page only to change the scheme.
         boolean isSamePage = request.isRead() && target.equals(origin.path() + request.target());
         boolean isHttps = scheme.equals("https:");
@@ -242,8 +230,8 @@ public record UrlMap(Route route, String authority, String base) {
 
     private String withOwnHost(String url, String shared) {
         Matcher absolute = ABSOLUTE.matcher(url);
-        return absolute.matches() && isSame(absolute.group(2), shared)
-                ? url.substring(0, absolute.start(2)) + authority + absolute.group(3)
+        return absolute.matches() && isSame(absolute.group("host"), shared)
+                ? absolute.group("scheme") + "//" + authority + absolute.group("target")
                 : url;
     }
 
@@ -253,7 +241,7 @@ public record UrlMap(Route route, String authority, String base) {
         if (!absolute.matches()) {
             return !OTHER_SCHEME.matcher(url).lookingAt();
         }
-        String host = HostMap.normalized(absolute.group(2));
+        String host = HostMap.normalized(absolute.group("host"));
         String own = HostMap.normalized(authority);
         return route.hosts().contains(host)
                 || List.of(own, "www." + own).contains(host)
@@ -276,33 +264,30 @@ public record UrlMap(Route route, String authority, String base) {
             return response;
         }
         BinaryOperator<String> scopes = (start, scope) -> cookieScope(start, scope, paths, host);
-        Fields.Builder mapped = Fields.builder();
-        response.forEach((name, value) ->
-                mapped.add(
-                        name,
-                        switch (Tokens.lower(name)) {
-                            case "location", "content-location" -> urls.apply(value);
-                            case "refresh" ->
-                                    replaced(
-                                            REFRESH,
-                                            value,
-                                            (start, url) -> start + urls.apply(url));
-                            case "set-cookie" -> replaced(COOKIE_SCOPE, value, scopes);
-                            default -> value;
-                        }));
-        return mapped.build();
+        return response.map((name, value) ->
+                switch (Tokens.lower(name)) {
+                    case "location", "content-location" -> urls.apply(value);
+                    case "refresh" -> withUrls(REFRESH, value, urls);
+                    case "set-cookie" -> replaced(COOKIE_SCOPE, value, scopes);
+                    default -> value;
+                });
     }
 
     /** Returns a cookie's attribute. Without a Domain, the cookie is for the public host. */
     private String cookieScope(
             String start, String scope, UnaryOperator<String> paths, String host) {
         if (Tokens.lower(start).contains("path")) {
-            return start + paths.apply(scope);
+            return start + paths.apply(scope.trim());
         }
         String domain = "." + Tokens.lower(scope.trim()).replaceFirst("^\\.", "");
         boolean isPublic =
                 authority.isEmpty() || ("." + HostMap.normalized(authority)).endsWith(domain);
         return isPublic || !("." + host).endsWith(domain) ? start + scope : "";
+    }
+
+    /** Maps the URLs that are the second group of a pattern. */
+    private static String withUrls(Pattern pattern, String text, UnaryOperator<String> urls) {
+        return replaced(pattern, text, (start, url) -> start + urls.apply(url));
     }
 
     /** Replaces each match of a pattern by a function of its two groups. */

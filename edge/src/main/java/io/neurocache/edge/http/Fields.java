@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +122,18 @@ public final class Fields {
         for (int i = 0; i < count; i++) {
             visitor.accept(lines[2 * i], lines[2 * i + 1]);
         }
+    }
+
+    /** Returns the lines with a function of name and value as their value; null removes one. */
+    public Fields map(BiFunction<String, String, @Nullable String> change) {
+        Builder lines = builder(count());
+        forEach((name, value) -> {
+            String changed = change.apply(name, value);
+            if (changed != null) {
+                lines.add(name, changed);
+            }
+        });
+        return lines.build();
     }
 
     /** Returns the size of the lines in an HTTP/1.1 head, in bytes. */

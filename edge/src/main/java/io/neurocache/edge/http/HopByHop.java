@@ -31,17 +31,10 @@ public final class HopByHop {
      */
     public static Fields endToEnd(Fields fields) {
         Set<String> listed = connectionOptions(fields);
-        Fields.Builder kept = Fields.builder(fields.count());
-        for (int i = 0; i < fields.count(); i++) {
-            String name = fields.name(i);
-            if (!isHopByHop(name)
-                    && (listed.isEmpty()
-                            || name.equalsIgnoreCase("Host")
-                            || !listed.contains(Tokens.lower(name)))) {
-                kept.add(name, fields.value(i));
-            }
-        }
-        return kept.build();
+        return fields.map((name, value) -> {
+            boolean isListed = !listed.isEmpty() && listed.contains(Tokens.lower(name));
+            return isHopByHop(name) || (isListed && !name.equalsIgnoreCase("Host")) ? null : value;
+        });
     }
 
     /**
@@ -63,17 +56,13 @@ public final class HopByHop {
             return request;
         }
         Set<String> listed = connectionOptions(request);
-        Fields.Builder kept = Fields.builder(request.count());
-        for (int i = 0; i < request.count(); i++) {
-            String lower = Tokens.lower(request.name(i));
-            if (!listed.contains(lower)
-                    || isHopByHop(lower)
-                    || FRAMING.contains(lower)
-                    || UpstreamFields.isProxyField(lower)) {
-                kept.add(request.name(i), request.value(i));
-            }
-        }
-        return kept.build();
+        return request.map((name, value) -> {
+            String lower = Tokens.lower(name);
+            boolean isRemoved = listed.contains(lower) && !FRAMING.contains(lower);
+            return isRemoved && !isHopByHop(lower) && !UpstreamFields.isProxyField(lower)
+                    ? null
+                    : value;
+        });
     }
 
     /** Returns the names that Connection lists, in lower case. */

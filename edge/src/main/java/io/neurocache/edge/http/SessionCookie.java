@@ -20,14 +20,10 @@ public final class SessionCookie {
         if (request.all("Cookie").stream().noneMatch(line -> line.contains(PREFIX))) {
             return request;
         }
-        Fields.Builder kept = Fields.builder(request.count());
-        request.forEach((name, value) -> {
+        return request.map((name, value) -> {
             String others = name.equalsIgnoreCase("Cookie") ? others(value) : value;
-            if (!others.isEmpty() || value.isEmpty()) {
-                kept.add(name, others);
-            }
+            return others.isEmpty() && !value.isEmpty() ? null : others;
         });
-        return kept.build();
     }
 
     private static String others(String line) {

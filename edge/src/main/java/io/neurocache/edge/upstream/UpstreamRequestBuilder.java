@@ -60,12 +60,7 @@ public final class UpstreamRequestBuilder {
         String key = client.key();
         RequestHead ofKey =
                 CacheKey.isPage(key)
-                        ? new RequestHead(
-                                "GET",
-                                CacheKey.scheme(key),
-                                CacheKey.authority(key),
-                                CacheKey.target(key),
-                                Fields.EMPTY)
+                        ? ofPage(key, Fields.EMPTY)
                         : new RequestHead("GET", "", "", client.target(), Fields.EMPTY);
         return toOrigin(client, new RequestValues(ofKey, client.visitor(), Map.of()), kept);
     }
@@ -113,12 +108,7 @@ public final class UpstreamRequestBuilder {
             fields.add(PeerRequestInfo.NAME, slice.toPeer());
         }
         return CacheKey.isPage(key)
-                ? new RequestHead(
-                        "GET",
-                        CacheKey.scheme(key),
-                        CacheKey.authority(key),
-                        CacheKey.target(key),
-                        fields.build())
+                ? ofPage(key, fields.build())
                 : new RequestHead(
                         "GET",
                         request.scheme(),
@@ -155,6 +145,11 @@ public final class UpstreamRequestBuilder {
         return identity.count() == 0
                 ? head
                 : head.withFields(head.fields().toBuilder().setAll(identity).build());
+    }
+
+    private static RequestHead ofPage(String key, Fields fields) {
+        return new RequestHead(
+                "GET", CacheKey.scheme(key), CacheKey.authority(key), CacheKey.target(key), fields);
     }
 
     /** With a dot at its end, the origin could take the host for that of another site. */

@@ -160,12 +160,13 @@ class ClientCertificatesIT {
                         .with(RouteKey.TTL, Duration.ofHours(1))
                         .with(
                                 RouteKey.REQUEST_HEADERS,
-                                Map.of(
-                                        "X-Who",
-                                        "$ssl_client_verify $ssl_client_s_dn"
-                                                + " $ssl_client_fingerprint",
-                                        "X-Cert",
-                                        "$ssl_client_escaped_cert"));
+                                Rules.fields(
+                                        Map.of(
+                                                "X-Who",
+                                                "$ssl_client_verify $ssl_client_s_dn"
+                                                        + " $ssl_client_fingerprint",
+                                                "X-Cert",
+                                                "$ssl_client_escaped_cert")));
         Site site = new Site(List.of(PRIVATE, OPEN), false, List.of(route));
         rig.edge()
                 .replace(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.config.FieldChanges.Target;
 import io.neurocache.edge.config.KeyNormalizer.Parameters;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
@@ -51,12 +52,12 @@ class FieldRulesTest {
                                         + body);
                     }));
 
-    private void start(RouteKey<Map<String, String>> key, Map<String, String> fields)
+    private void start(RouteKey<Map<Target, List<String>>> key, Map<String, String> fields)
             throws Exception {
         Rule rule =
                 Rules.of(Glob.of("**"), List.of(origin.address()))
                         .with(RouteKey.IGNORE_QUERY, List.of(Parameters.parse("utm")))
-                        .with(key, fields);
+                        .with(key, Rules.fields(fields));
         rig = VirtualEdge.start(folder, new Routes(List.of(rule)));
     }
 
@@ -122,7 +123,9 @@ class FieldRulesTest {
         try (FakeOrigin changing = FakeOrigin.inMemory(script)) {
             Rule rule =
                     Rules.of(Glob.of("**"), List.of(changing.address()))
-                            .with(RouteKey.REQUEST_HEADERS, Map.of("X-A", "$remote_addr"));
+                            .with(
+                                    RouteKey.REQUEST_HEADERS,
+                                    Rules.fields(Map.of("X-A", "$remote_addr")));
             rig = VirtualEdge.start(folder, new Routes(List.of(rule)));
             body("GET", "/p");
             body("GET", "/p");

@@ -191,7 +191,7 @@ class RouteOptionsTest {
         Map<String, String> changes =
                 Map.of("Server", "", "X-Powered-By", "", "Cache-Control", "no-cache");
         try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
-            Rule route = route(origin).with(RouteKey.HEADERS, changes);
+            Rule route = route(origin).with(RouteKey.HEADERS, Rules.fields(changes));
             try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(route)))) {
                 List<String> responses =
                         List.of(
@@ -223,7 +223,7 @@ class RouteOptionsTest {
                                 + "Content-Length: 0\r\n\r\n");
         Map<String, String> changes = Map.of("Cookie", "", "Authorization", "Basic b3JpZ2lu");
         try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
-            Rule route = route(origin).with(RouteKey.REQUEST_HEADERS, changes);
+            Rule route = route(origin).with(RouteKey.REQUEST_HEADERS, Rules.fields(changes));
             try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(route)))) {
                 rig.ask("GET", "a", "/p", "Cookie: _ga=1", "Authorization: Basic eA==");
                 rig.ask("GET", "a", "/p", "Cookie: _ga=2");
@@ -237,7 +237,9 @@ class RouteOptionsTest {
     @Test
     void aSharedRequestHasNoLookAlikeOfAFieldThatTheRouteSets() throws Exception {
         try (FakeOrigin origin = origin()) {
-            Rule route = route(origin).with(RouteKey.REQUEST_HEADERS, Map.of("X_Tenant", "a"));
+            Rule route =
+                    route(origin)
+                            .with(RouteKey.REQUEST_HEADERS, Rules.fields(Map.of("X_Tenant", "a")));
             try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(route)))) {
                 rig.ask("GET", "a", "/p", "X-Tenant: b");
                 assertEquals("a", origin.requests().getFirst().field("X_Tenant"));
@@ -258,7 +260,7 @@ class RouteOptionsTest {
             "api_key: 1"
         };
         try (FakeOrigin origin = origin()) {
-            Rule route = route(origin).with(RouteKey.REQUEST_HEADERS, changes);
+            Rule route = route(origin).with(RouteKey.REQUEST_HEADERS, Rules.fields(changes));
             try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(route)))) {
                 rig.ask("POST", "a", "/p", sent);
                 rig.ask("GET", "a", "/p", sent);

@@ -155,7 +155,8 @@ class UploadLimitIT {
                                                 Rules.of(Glob.of("**"), List.of(origin.address()))
                                                         .with(
                                                                 RouteKey.REQUEST_HEADERS,
-                                                                Map.of("X-User", "")))));
+                                                                Rules.fields(
+                                                                        Map.of("X-User", ""))))));
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), rig.port())) {
             socket.setSoTimeout(60_000);
             socket.getOutputStream().write(request.getBytes(ISO_8859_1));

@@ -14,6 +14,7 @@ import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.testing.Rules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -66,10 +67,10 @@ class CombinationProperties {
                     rule -> rule.with(RouteKey.RATE_LIMIT, limit(1000)),
                     rule -> rule.with(RouteKey.CACHE, false),
                     rule -> rule.with(RouteKey.PREFETCH, false),
-                    rule -> rule.with(RouteKey.REQUEST_HEADERS, Map.of("X-User", "")),
+                    rule -> rule.with(RouteKey.REQUEST_HEADERS, Rules.fields(Map.of("X-User", ""))),
                     rule -> rule.with(RouteKey.TTL, Duration.ofHours(1)),
                     rule -> rule.with(RouteKey.DEFAULT_TTL, Duration.ofHours(1)),
-                    rule -> rule.with(RouteKey.HEADERS, Map.of("X-A", "b")),
+                    rule -> rule.with(RouteKey.HEADERS, Rules.fields(Map.of("X-A", "b"))),
                     rule -> rule.with(RouteKey.ORIGIN, origin("b")));
 
     private static final List<UnaryOperator<Rule>> LIFTS =

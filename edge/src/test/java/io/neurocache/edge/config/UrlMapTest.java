@@ -97,6 +97,7 @@ final class UrlMapTest {
                 "http://app|/api/** /v2/**|Location|http://app/login|=",
                 "http://app|/** /index.php?q=**|Location|/index.php?q=a&b|=",
                 "http://app/base||Set-Cookie|a=/base; path=/base; Secure|a=/base; path=/; Secure",
+                "http://app/base||Set-Cookie|a=b; Path= /base/x ; Secure|a=b; Path=/x; Secure",
                 "http://app|/api/** /v2/x/**|Set-Cookie|a=b;Path=/v2/x/y|a=b;Path=/api/y",
                 "http://app|/api/** /v2/x/**|Set-Cookie|a=b;Path=/v2|a=b;Path=/api/",
                 "http://app|/git/** /**|Set-Cookie|__Host-a=b; Path=/|=",

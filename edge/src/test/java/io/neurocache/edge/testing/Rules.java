@@ -2,10 +2,13 @@ package io.neurocache.edge.testing;
 
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Conditions;
+import io.neurocache.edge.config.FieldChanges.Target;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.glob.Glob;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Rules for tests, which have no origins.yaml. */
 public final class Rules {
@@ -15,5 +18,12 @@ public final class Rules {
     public static Rule of(Glob pattern, List<OriginAddress> origins) {
         return new Rule(pattern, Conditions.NONE, Rule.Source.NONE)
                 .with(RouteKey.ORIGIN, List.copyOf(origins));
+    }
+
+    /** Returns the value of a key for fields, without statuses. An empty value removes a field. */
+    public static Map<Target, List<String>> fields(Map<String, String> values) {
+        Map<Target, List<String>> lines = new LinkedHashMap<>();
+        values.forEach((key, value) -> lines.put(Target.parse("", key), value.lines().toList()));
+        return lines;
     }
 }
