@@ -1,6 +1,8 @@
 package io.neurocache.edge.config;
 
 import io.neurocache.base.Check;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** What a route responds with instead of asking an origin. The body is text, and may be empty. */
 public record FixedResponse(int status, String body) {
@@ -17,6 +19,14 @@ public record FixedResponse(int status, String body) {
         Check.argument(
                 parts.length == 1 || !parts[0].matches("20[45]|304"), "this status has no body");
         return new FixedResponse(Integer.parseInt(parts[0]), parts.length == 1 ? "" : parts[1]);
+    }
+
+    /** Returns whether it is a redirect to which none of its rules gives a Location. */
+    public boolean lacksLocation(Stream<Rule> rules) {
+        return List.of(301, 302, 303, 307, 308).contains(status)
+                && rules.flatMap(rule -> Stream.ofNullable(rule.find(RouteKey.HEADERS)))
+                        .noneMatch(
+                                own -> FieldChanges.of(own, status).added().contains("Location"));
     }
 
     @Override

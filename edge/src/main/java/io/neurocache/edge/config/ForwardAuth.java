@@ -2,10 +2,13 @@ package io.neurocache.edge.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,22 +17,31 @@ import org.jspecify.annotations.Nullable;
  * @param target the path and query to request from it
  * @param copied the fields of its response that the origin gets
  */
-public record ForwardAuth(OriginAddress address, String target, List<String> copied) {
+public record ForwardAuth(
+        OriginAddress address, String target, List<String> copied, TlsSettings tls) {
     private static final String URL = "url";
     private static final String COPY_HEADERS = "copy-headers";
+    private static final Pattern ADDRESS_AND_TARGET =
+            Pattern.compile("(https?://[^/]++|unix:[^:]++):?(/[^#]*)?");
 
     /** Reads a URL, or a mapping with one and the fields to copy. */
     static @Nullable ForwardAuth read(Mapping from, String key) {
-        Mapping nested = from.isMapping(key) ? from.mapping(key, List.of(URL, COPY_HEADERS)) : null;
+        List<String> known = List.of(URL, COPY_HEADERS, RouteKey.ORIGIN_TLS.name());
+        Mapping nested = from.isMapping(key) ? from.mapping(key, known) : null;
         if (nested == null) {
-            return from.string(key, url -> parse(url, List.of()));
+            return from.string(key, ForwardAuth::parse);
         }
         if (!nested.names().contains(URL)) {
             from.addAtValue(key, key + " needs a url");
         }
         List<String> copied =
-                nested.atMost(COPY_HEADERS, 64, nested.strings(COPY_HEADERS, ForwardAuth::name));
-        return nested.string(URL, url -> parse(url, List.copyOf(copied)));
+                List.copyOf(
+                        nested.atMost(
+                                COPY_HEADERS, 64, nested.strings(COPY_HEADERS, ForwardAuth::name)));
+        ForwardAuth bare = nested.string(URL, ForwardAuth::parse);
+        TlsSettings own = nested.originTls(bare == null ? List.of() : List.of(bare.address));
+        TlsSettings tls = own == null ? TlsSettings.DEFAULT : own;
+        return bare == null ? null : new ForwardAuth(bare.address, bare.target, copied, tls);
     }
 
     private static String name(String text) {
@@ -38,14 +50,14 @@ public record ForwardAuth(OriginAddress address, String target, List<String> cop
         return text;
     }
 
-    private static ForwardAuth parse(String text, List<String> copied) {
-        String url = Template.literal(text);
+    private static ForwardAuth parse(String text) {
+        Matcher url = ADDRESS_AND_TARGET.matcher(Template.literal(text));
         Check.argument(
-                url.matches("https?://[^#]+") && Tokens.isTarget(url),
-                "must be a URL such as http://127.0.0.1:9091/api/authz/forward-auth");
-        int slash = Tokens.indexOf(url, '/', url.indexOf("//") + 2, url.length());
-        String target = slash == url.length() ? "/" : url.substring(slash);
-        return new ForwardAuth(OriginAddress.parse(url.substring(0, slash)), target, copied);
+                url.matches() && Tokens.isTarget(url.group()),
+                "must be a URL such as http://127.0.0.1:9091/verify or unix:/run/sso.sock:/verify");
+        String target = url.group(2) == null ? "/" : url.group(2);
+        return new ForwardAuth(
+                OriginAddress.parse(url.group(1)), target, List.of(), TlsSettings.DEFAULT);
     }
 
     /** Returns the service as an origin with the default timeouts. */
@@ -64,11 +76,12 @@ public record ForwardAuth(OriginAddress address, String target, List<String> cop
                         null,
                         OriginRules.Http2.AUTO,
                         OriginCost.NONE),
-                OriginSite.NONE);
+                new OriginSite(List.of(), "", Fields.EMPTY, tls));
     }
 
     @Override
     public String toString() {
-        return UrlText.of(address + target) + (copied.isEmpty() ? "" : ", copies " + copied);
+        return UrlText.of(address + (address.isSocket() ? ":" : "") + target)
+                + (copied.isEmpty() ? "" : ", copies " + copied);
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.edge.address.OriginAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
@@ -42,6 +43,9 @@ public interface Mapping {
      * @throws IllegalArgumentException when it cannot be used
      */
     ErrorPage errorPage(String name);
+
+    /** Reads {@code origin-tls} for some origins, and its files; null if it is missing. */
+    @Nullable TlsSettings originTls(List<OriginAddress> origins);
 
     void addAtKey(String key, String message);
 

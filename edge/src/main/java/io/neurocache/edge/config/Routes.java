@@ -213,7 +213,7 @@ public final class Routes {
                                         .map(_ -> route.get(RouteKey.ORIGIN_TLS)),
                                 route.access().services().stream()
                                         .filter(service -> service.address().tls())
-                                        .map(_ -> TlsSettings.DEFAULT)))
+                                        .map(ForwardAuth::tls)))
                 .collect(Collectors.toSet());
     }
 

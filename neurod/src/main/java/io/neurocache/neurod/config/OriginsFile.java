@@ -4,6 +4,7 @@ import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.config.ForwardAuth;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
@@ -11,6 +12,7 @@ import io.neurocache.edge.config.Rule;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.Node;
 
@@ -107,11 +109,11 @@ public final class OriginsFile {
     /** Keeps the holder of a token from sockets that run commands, such as that of Docker. */
     private static void checkSockets(List<Rule> rules, YamlMapping file) {
         for (Rule rule : rules) {
-            List<OriginAddress> origins = rule.find(RouteKey.ORIGIN);
-            if (origins != null
-                    && origins.stream()
-                            .anyMatch(each ->
-                                    each.isSocket() && !each.socket().startsWith(SHARED_SOCKETS))) {
+            Stream<List<OriginAddress>> origins = Stream.ofNullable(rule.find(RouteKey.ORIGIN));
+            Stream<ForwardAuth> service = Stream.ofNullable(rule.find(RouteKey.FORWARD_AUTH));
+            if (Stream.concat(origins.flatMap(List::stream), service.map(ForwardAuth::address))
+                    .anyMatch(
+                            each -> each.isSocket() && !each.socket().startsWith(SHARED_SOCKETS))) {
                 file.errors()
                         .add(
                                 file.file() + ":" + rule.source().line(),

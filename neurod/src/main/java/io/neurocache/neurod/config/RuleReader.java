@@ -3,6 +3,7 @@ package io.neurocache.neurod.config;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.AccessRules.RateLimit;
 import io.neurocache.edge.config.Conditions;
+import io.neurocache.edge.config.FixedResponse;
 import io.neurocache.edge.config.NamedPattern;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Rule;
@@ -172,7 +173,7 @@ final class RuleReader {
                             RouteKey.RATE_LIMIT,
                             new RateLimit(limit.requests(), limit.period(), ++rateLimitCount));
         }
-        TlsSettings tls = OriginTlsReader.read(mapping, origins);
+        TlsSettings tls = mapping.originTls(origins);
         rule = tls == null ? rule : rule.with(RouteKey.ORIGIN_TLS, tls);
         S3Access s3 = s3(mapping, origins);
         return s3 == null ? rule : rule.with(RouteKey.S3, s3);
@@ -182,13 +183,26 @@ final class RuleReader {
     static void checkEffects(List<Rule> rules, YamlMapping parent) {
         for (int index = 0; index < rules.size(); index++) {
             Rule rule = rules.get(index);
-            if (rule.source().preset().isEmpty() && !rule.source().isSite()) {
-                String error = error(rule, rules.subList(0, index), rules);
-                if (error != null) {
-                    parent.errors().add(parent.file() + ":" + rule.source().line(), error);
-                }
+            String error = missingKey(rule, rules);
+            if (error == null && rule.source().preset().isEmpty() && !rule.source().isSite()) {
+                error = error(rule, rules.subList(0, index), rules);
+            }
+            if (error != null) {
+                parent.errors().add(parent.file() + ":" + rule.source().line(), error);
             }
         }
+    }
+
+    private static @Nullable String missingKey(Rule rule, List<Rule> all) {
+        if (Boolean.TRUE.equals(rule.find(RouteKey.INTERCEPT_ERRORS))
+                && all.stream().noneMatch(other -> other.has(RouteKey.ERROR_PAGE))) {
+            return "intercept-errors has no effect without an error-page";
+        }
+        FixedResponse fixed = rule.find(RouteKey.RESPOND);
+        return fixed != null
+                        && fixed.lacksLocation(all.stream().filter(other -> other.covers(rule)))
+                ? "respond " + fixed.status() + " needs a Location in headers; or use redirect"
+                : null;
     }
 
     private static @Nullable String error(Rule rule, List<Rule> earlier, List<Rule> all) {

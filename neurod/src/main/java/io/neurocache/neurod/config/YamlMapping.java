@@ -2,8 +2,10 @@ package io.neurocache.neurod.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.base.Suggestion;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.ErrorPage;
 import io.neurocache.edge.config.Mapping;
+import io.neurocache.edge.config.TlsSettings;
 import io.neurocache.edge.config.Units;
 import java.io.IOException;
 import java.io.InputStream;
@@ -151,7 +153,8 @@ final class YamlMapping implements Mapping {
     public @Nullable YamlMapping mapping(String key, Collection<String> known) {
         YamlMapping nested = of(file, configErrors, values.get(key), key, known);
         if (nested != null) {
-            nested.isInTemplate = isInTemplate || TEMPLATES.contains(key);
+            nested.isInTemplate =
+                    (isInTemplate && !key.equals("origin-tls")) || TEMPLATES.contains(key);
         }
         return nested;
     }
@@ -302,6 +305,11 @@ final class YamlMapping implements Mapping {
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read " + page, e);
         }
+    }
+
+    @Override
+    public @Nullable TlsSettings originTls(List<OriginAddress> origins) {
+        return OriginTlsReader.read(this, origins);
     }
 
     private boolean isString(String key, Node node) {

@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.Sha256;
+import io.neurocache.edge.config.ForwardAuth;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.TlsSettings;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -560,6 +563,34 @@ final class GateKeysTest {
     }
 
     @Test
+    void theKeysThatAKeyNeedsMayBeInAnotherRoute() throws Exception {
+        Files.writeString(folder.resolve("down.html"), "down");
+        try (VirtualEdge rig =
+                start(
+                        "intercept-errors: on, headers: { 3xx: { location: /b } }",
+                        "{ pattern: /a, respond: 301, error-page: down.html }")) {
+            assertTrue(rig.ask("GET", "a", "/a").contains("location: /b\r\n"));
+        }
+    }
+
+    @Test
+    void aServiceHasItsOwnTlsSettingsOrASocket() throws Exception {
+        TestCertificates.in(folder).ofEdge();
+        Routes routes =
+                routes(
+                        "forward-auth: 'unix:/run/sso.sock:/verify?a=b:c'",
+                        "{ pattern: /a, forward-auth: { url: 'https://sso', origin-tls: { ca:"
+                                + " ca.pem } } }");
+        List<ForwardAuth> services = routes.all().getFirst().route().access().services();
+
+        TlsSettings tls = services.getFirst().group().site().tls();
+        assertEquals(1, tls.authorities().size());
+        assertEquals(Set.of(tls), routes.tlsSettings());
+        assertEquals("/run/sso.sock", services.getLast().address().socket());
+        assertEquals("/verify?a=b:c", services.getLast().target());
+    }
+
+    @Test
     void aSiteNeedsNoOriginToRespondAndTlsIsPreparedForAService() throws Exception {
         assertTrue(
                 read("sites: [{ hosts: a.example, respond: 204, forward-auth: 'https://sso.example'"
@@ -581,6 +612,13 @@ final class GateKeysTest {
                 "respond: 200 $host|takes no variables",
                 "respond: 204 text|this status has no body",
                 "respond: 204|origin has no effect beside respond",
+                "routes: [{ path: /a, respond: 301 }]|301 needs a Location",
+                "headers: { 302: { Location: /b } }, routes: [{ path: /a, respond: 307 }]|307 needs"
+                        + " a Location",
+                "intercept-errors: on|no effect without an error-page",
+                "forward-auth: { url: 'http://sso', origin-tls: { server-name: a } }|without an"
+                        + " https://",
+                "forward-auth: 'unix:sso.sock:/verify'|needs an absolute path",
                 "max-upload: 100|with a unit",
                 "max-upload: 1k, routes: [{ path: /a, max-upload: 2k }]|add lift: max-upload",
                 "forward-auth: 'sso:9091'|must be a URL such as",

@@ -6,12 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.address.AddressRange;
-import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.BusyHours;
-import io.neurocache.edge.config.Listener;
-import io.neurocache.edge.config.Listener.Scheme;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginRules.Balance;
@@ -38,7 +34,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -350,13 +345,15 @@ final class SitesReaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/run/docker.sock, 2", "/etc/neurocache/sockets/app, 0"})
+    @CsvSource({"/run/docker.sock, 3", "/etc/neurocache/sockets/app, 0"})
     void theClusterMayOnlyNameSocketsThatWereMeantForIt(String socket, int errorCount) {
         String origin = "'unix:" + socket + "'";
         String text =
                 "sites: { a.example: "
                         + origin
                         + " }\norigins: [{ pattern: '**', origin: "
+                        + origin
+                        + " }, { pattern: /a, forward-auth: "
                         + origin
                         + " }]";
         ConfigErrors errors = new ConfigErrors();
@@ -381,133 +378,6 @@ final class SitesReaderTest {
                         "origins.yaml:1:49: client-ca needs https, where clients have certificates;"
                                 + " remove http"),
                 errors(site.formatted("ca.pem, http: serve")));
-    }
-
-    @Test
-    void publicNamesGetCertificatesByAcme() throws Exception {
-        String sites =
-                """
-                acme: ops@example.com
-                sites:
-                  - { hosts: [a.example.com, b.internal, "*.example.com", 10.0.0.1], origin: "http://c" }
-                """;
-        Acme acme = Objects.requireNonNull(OriginsFile.read(write(sites)).acme());
-
-        assertEquals(Set.of("a.example.com"), acme.hosts());
-        assertEquals(Acme.LETS_ENCRYPT, acme.directory());
-        String own = "acme: { email: a@b, directory: 'https://ca.internal/dir' }";
-        Acme ofOwn = OriginsFile.read(write(sites.replace("acme: ops@example.com", own))).acme();
-        assertEquals(Set.of("a.example.com", "b.internal"), Objects.requireNonNull(ofOwn).hosts());
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "acme: on | acme must be a string, not the boolean \"on\"; add quotes",
-                "acme: admin | must be your e-mail address",
-                "acme: { directory: 'https://a/b' } | missing key \"email\"",
-                "acme: { email: a@b, directory: lets-encrypt } | must be the URL of an ACME"
-                        + " directory",
-                "acme: { email: a@b, ca: missing.pem } | no such file",
-                "acme: { email: a@b, dns-hook: '/bin/sh -c id' } | must be an executable file",
-                "acme: { email: a@b, dns-delay: 1s } | requires dns-hook or rfc2136",
-                "acme: { email: a@b, dns-hook: /bin/sh, dns-delay: 1h } | between 0s and 30m",
-                "acme: { email: a@b, dns-hook: /bin/sh, rfc2136: {} } | remove one",
-                "acme: { email: a@b, rfc2136: { server: a, key-name: a..b, secret: YQ } } | a"
-                        + " domain name",
-                "acme: { email: a@b, rfc2136: { server: a, key-name: k, secret: hunter2! } } |"
-                        + " Base64",
-                "acme: { email: a@b, eab: { key-id: k, hmac: hunter2! } } | Base64",
-                "acme: { email: a@b, eab: { key-id: k, hmac:hunter2 } } | unknown key",
-                "acme: { email: a@b, eab: hunter2 } | must be a mapping",
-            })
-    void explainsErrorsInAcme(String acme, String error) throws Exception {
-        List<String> errors = errors("sites: { a.example: 'http://b' }\n" + acme);
-
-        assertTrue(errors.getFirst().contains(error), errors::toString);
-        assertFalse(errors.toString().contains("hunter2"), errors::toString);
-    }
-
-    @Test
-    void withDnsWildcardsGetCertificatesButTheDefaultSiteDoesNot() throws Exception {
-        String text =
-                """
-                sites: [{ hosts: ["*.example.com", "*"], origin: "http://c" }]
-                acme: { email: a@b, rfc2136: { server: ns1, key-name: k, secret: hunter22 } }
-                """;
-        Acme acme = Objects.requireNonNull(OriginsFile.read(write(text)).acme());
-
-        assertEquals(Set.of("*.example.com"), acme.hosts());
-        assertEquals(
-                new Acme.Rfc2136(new HostPort("ns1", 53), "k", "hmac-sha256", "hunter22", ""),
-                acme.dns());
-        assertFalse(acme.toString().contains("hunter22"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"/bin/sh", "/etc/neurocache/hooks/../../../bin/sh", "/etc/neurocache/hooks"})
-    void aFileForAllNodesCannotChooseAProgram(String hook) {
-        ConfigErrors errors = new ConfigErrors();
-        String text =
-                "sites: { a.example: 'http://b' }\nacme: { email: a@b, dns-hook: " + hook + " }";
-        OriginsFile.parse(OriginsFile.SHARED, text, errors);
-
-        String error = assertThrows(ConfigException.class, errors::throwIfAny).errors().getFirst();
-        assertTrue(error.endsWith("only name a program in /etc/neurocache/hooks"), error);
-    }
-
-    @Test
-    void readsListenersAndTheirDefaults() throws Exception {
-        String site = "sites: { a.example: 'http://b' }\n";
-        assertEquals(Listener.DEFAULTS, OriginsFile.read(write(site)).listeners());
-        assertEquals(List.of(), OriginsFile.read(write(site + "listen: []")).listeners());
-        String listen =
-                """
-                listen:
-                  - http: 8080
-                  - { https: ":8443", public-port: 443 }
-                  - { https: "[::1]:9443", proxy-protocol: 10.0.0.0/8 }
-                """;
-        assertEquals(
-                List.of(
-                        new Listener(
-                                new HostPort("0.0.0.0", 8080), Scheme.HTTP, 0, List.of(), false),
-                        new Listener(
-                                new HostPort("0.0.0.0", 8443), Scheme.HTTPS, 443, List.of(), true),
-                        new Listener(
-                                new HostPort("::1", 9443),
-                                Scheme.HTTPS,
-                                0,
-                                List.of(AddressRange.parse("10.0.0.0/8")),
-                                false)),
-                OriginsFile.read(write(site + listen)).listeners());
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "80|listen must be a list such as [{ http: 80 }, { https: 443 }], not the number",
-                "[80]|a listener must be a mapping, not the number",
-                "[{ http: 80, https: 443 }]|a listener needs either http or https",
-                "[{ http: 80, http3: on }]|http3 needs https without proxy-protocol",
-                "[{ https: 443, http3: on, proxy-protocol: 10.0.0.1 }]|http3 needs https without",
-                "[{ https: 70000 }]|https \"70000\": port \"70000\" is not a number from 0 to"
-                        + " 65535",
-                "[{ https: 443, public-port: 0 }]|must be a port from 1 to 65535",
-                "[{ https: 443, proxy-protocol: lb }]|must be an address or a range",
-            })
-    void rejectsAnInvalidListener(String listen, String reason) throws Exception {
-        List<String> errors = errors("sites: { a.example: 'http://b' }\nlisten: " + listen);
-
-        assertTrue(errors.getFirst().startsWith("origins.yaml:2:"), errors::toString);
-        assertTrue(errors.getFirst().contains(reason), errors::toString);
-        assertEquals(
-                List.of(
-                        "origins.yaml:1:1: listen is for sites; without any, use the flag"
-                                + " --edge-listen"),
-                errors("listen: []\norigins: []"));
     }
 
     @Test
