@@ -196,7 +196,8 @@ final class Http3RawClient implements AutoCloseable {
      * @param section names and values, alternating
      * @param sections gets the lines of each field section of the response
      */
-    String send(String[] section, String body, Consumer<List<String>> sections) throws Exception {
+    String send(String[] section, String body, String[] trailers, Consumer<List<String>> sections)
+            throws Exception {
         Answer response =
                 new Answer() {
                     @Override
@@ -205,16 +206,24 @@ final class Http3RawClient implements AutoCloseable {
                     }
                 };
         QuicStreamChannel stream = open(open(QuicStreamType.BIDIRECTIONAL, response));
-        Http3HeadersFrame head = new DefaultHttp3HeadersFrame();
-        for (int i = 0; i < section.length; i += 2) {
-            head.headers().add(section[i], new AsciiString(section[i + 1]));
-        }
-        var _ = stream.write(head);
+        var _ = stream.write(frame(section));
         var _ =
                 stream.write(
                         new DefaultHttp3DataFrame(
                                 Unpooled.copiedBuffer(body, StandardCharsets.ISO_8859_1)));
-        return response(stream, response);
+        if (trailers.length == 0) {
+            return response(stream, response);
+        }
+        stream.writeAndFlush(frame(trailers)).addListener(QuicStreamChannel.SHUTDOWN_OUTPUT);
+        return response.text.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private static Http3HeadersFrame frame(String[] section) {
+        Http3HeadersFrame frame = new DefaultHttp3HeadersFrame();
+        for (int i = 0; i < section.length; i += 2) {
+            frame.headers().add(section[i], new AsciiString(section[i + 1]));
+        }
+        return frame;
     }
 
     /** Returns a field section as lines. */

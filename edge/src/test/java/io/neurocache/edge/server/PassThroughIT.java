@@ -52,6 +52,9 @@ class PassThroughIT {
     private static final String HOST = "shop.example";
     private static final String TOKEN = "abcXYZ019-_.!#$%&'*+^`|~";
 
+    /** It would be removed as a header field, so it must not pass. */
+    private static final String FORGED_TRAILER = "x-real-ip: 192.0.2.1";
+
     /** Lines that must pass as they are. */
     private static final List<String> REQUEST_LINES =
             List.of(
@@ -244,7 +247,10 @@ class PassThroughIT {
                 passed.lines().stream().filter(line -> !free.contains(name(line))).toList();
         assertEquals(lowerNames(expected), lowerNames(actual), where);
         assertEquals(direct.body(), passed.body(), where);
-        assertEquals(direct.trailers(), passed.trailers(), where);
+        assertEquals(
+                direct.trailers().stream().filter(line -> !line.equals(FORGED_TRAILER)).toList(),
+                passed.trailers(),
+                where);
         if (!expected.equals(actual)) {
             parts.add("case of names");
         }
@@ -337,8 +343,12 @@ class PassThroughIT {
         boolean hasBody = hasBody(method, status);
         List<String> trailers =
                 hasBody && isChunked && random.nextBoolean() ? List.of("x-end: 1") : List.of();
+        List<String> ending =
+                isChunked
+                        ? some(random, List.of("x-sum: 1", "x-sum: a,  b", FORGED_TRAILER), 3)
+                        : List.of();
         return new Case(
-                new Message(method + " " + target, asked, body(random), List.of()),
+                new Message(method + " " + target, asked, body(random), ending),
                 new Message(status, returned, hasBody ? body(random) : "", trailers),
                 isChunked,
                 conditions);
@@ -415,7 +425,7 @@ class PassThroughIT {
     private static Message lastRequest(FakeOrigin origin) {
         Conversation.Request last = origin.requests().getLast();
         return new Message(
-                last.method() + " " + last.target(), last.fields(), last.text(), List.of());
+                last.method() + " " + last.target(), last.fields(), last.text(), last.trailers());
     }
 
     private static Message http1(int port, Case sent) throws IOException {
@@ -460,7 +470,12 @@ class PassThroughIT {
         try (Http2Frames client =
                 Http2Frames.connect(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
-            client.headers(1, false, section(sent, "http")).data(1, true, sent.request().body());
+            String[] trailers = trailers(sent);
+            client.headers(1, false, section(sent, "http"))
+                    .data(1, trailers.length == 0, sent.request().body());
+            if (trailers.length > 0) {
+                client.headers(1, true, trailers);
+            }
             DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
             List<List<String>> sections = new ArrayList<>();
             StringBuilder body = new StringBuilder();
@@ -483,8 +498,19 @@ class PassThroughIT {
 
     private static Message http3(Http3RawClient client, Case sent) throws Exception {
         List<List<String>> sections = new ArrayList<>();
-        String body = client.send(section(sent, "https"), sent.request().body(), sections::add);
+        String body =
+                client.send(
+                        section(sent, "https"),
+                        sent.request().body(),
+                        trailers(sent),
+                        sections::add);
         return message(sections, body);
+    }
+
+    private static String[] trailers(Case sent) {
+        return sent.request().trailers().stream()
+                .flatMap(line -> Stream.of(name(line), value(line)))
+                .toArray(String[]::new);
     }
 
     /** Returns the names and values of a request over HTTP/2 or 3. */

@@ -24,9 +24,10 @@ public final class Conversation {
      * @param line the request line
      * @param fields the field lines, each as {@code Name: value}
      * @param body the bytes of the body, chunks taken apart
+     * @param trailers the field lines after the last chunk
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Request(String line, List<String> fields, byte[] body) {
+    public record Request(String line, List<String> fields, byte[] body, List<String> trailers) {
         /** The first word of the request line. */
         public String method() {
             return line.substring(0, line.indexOf(' '));
@@ -66,6 +67,9 @@ public final class Conversation {
     private final OutputStream out;
     private final Consumer<Request> journal;
 
+    /** Those of the last body. */
+    private final List<String> trailers = new ArrayList<>();
+
     Conversation(Socket socket, Consumer<Request> journal) throws IOException {
         this.socket = socket;
         this.in = new BufferedInputStream(socket.getInputStream(), 64 * 1024);
@@ -79,7 +83,8 @@ public final class Conversation {
         if (head == null) {
             return null;
         }
-        Request request = new Request(head.line(), head.fields(), readBody(head));
+        byte[] body = readBody(head);
+        Request request = new Request(head.line(), head.fields(), body, List.copyOf(trailers));
         journal.accept(request);
         return request;
     }
@@ -100,7 +105,7 @@ public final class Conversation {
             }
             fields.add(field);
         }
-        return new Request(line, List.copyOf(fields), new byte[0]);
+        return new Request(line, List.copyOf(fields), new byte[0], List.of());
     }
 
     /** Reads available bytes. Returns their number, or -1 at the end of the connection. */
@@ -156,6 +161,7 @@ public final class Conversation {
 
     /** Reads the body that follows a head, to its end. */
     public byte[] readBody(Request head) throws IOException {
+        trailers.clear();
         if ("chunked".equalsIgnoreCase(head.field("Transfer-Encoding"))) {
             return readChunks();
         }
@@ -171,6 +177,7 @@ public final class Conversation {
         }
         String trailer = readLine();
         while (trailer != null && !trailer.isEmpty()) {
+            trailers.add(trailer);
             trailer = readLine();
         }
         return body.toByteArray();

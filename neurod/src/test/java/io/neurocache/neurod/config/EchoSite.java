@@ -54,7 +54,8 @@ final class EchoSite implements AutoCloseable {
         }
 
         private static @Nullable String fieldOf(String head, String name) {
-            return new Conversation.Request("", head.lines().toList(), new byte[0]).field(name);
+            return new Conversation.Request("", head.lines().toList(), new byte[0], List.of())
+                    .field(name);
         }
     }
 
