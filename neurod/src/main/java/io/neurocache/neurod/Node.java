@@ -444,7 +444,7 @@ final class Node implements AutoCloseable {
         if (joiner.isSwitching()) {
             return "this node is changing its cluster";
         } else if (joiner.isSuperseded()) {
-            return "a restored cluster has replaced that of this node; empty its data directory";
+            return "--join leads to another cluster, which seems to replace that of this node";
         } else if (cluster.isRemoved()) {
             return "this node was removed from the cluster";
         }

@@ -111,7 +111,7 @@ public final class Joiner implements AutoCloseable {
         return identity.state() == State.WAITING;
     }
 
-    /** Returns whether {@code --join} leads to a cluster that was restored in place of this one. */
+    /** Returns whether {@code --join} leads to a cluster that has replaced this one. */
     public boolean isSuperseded() {
         return isSuperseded;
     }
@@ -274,10 +274,10 @@ public final class Joiner implements AutoCloseable {
         boolean isAlone = members.size() == 1 && identity.peers().isEmpty();
         boolean isLost = raft.status().leader() == HardState.NONE || cluster.isRemoved();
         boolean hasChanged = isLost || !members.equals(knownMembers);
-        if (settings.join().name() != null && (isAlone || hasChanged) && !isSuperseded) {
+        if (settings.join().name() != null && (isAlone || hasChanged || isSuperseded)) {
             compareClusters();
         }
-        if (!isAlone && hasChanged && !isSuperseded) {
+        if (!isAlone && hasChanged) {
             announce();
             knownMembers = members;
             lastProblem = "";
@@ -295,20 +295,28 @@ public final class Joiner implements AutoCloseable {
         }
         Map<Long, Cluster> others = clustersAt(addresses());
         others.remove(own.clusterId());
-        isSuperseded =
-                others.values().stream()
-                        .anyMatch(other -> ClusterRecovery.supersedes(other.term(), own.term()));
+        Cluster self = new Cluster(raftAddress(host()), own);
+        isSuperseded = others.values().stream().anyMatch(other -> other.supersedes(self));
         if (!others.isEmpty() && !others.keySet().equals(otherClusters)) {
             LOG.warn(
-                    "{} and this node are in different clusters; empty the data {}",
-                    others.values(),
-                    isSuperseded ? "directory of this node" : "directories of one of them");
+                    "{} and this node are in different clusters; empty the data directories of one"
+                            + " of them",
+                    others.values());
         }
         otherClusters = others.keySet();
     }
 
     /** A cluster, as one of its members shows it. */
-    private record Cluster(Endpoint member, long term) {
+    record Cluster(Endpoint member, long term, boolean hasLeader) {
+        Cluster(Endpoint member, NodeStatus status) {
+            this(member, status.term(), status.leader() != HardState.NONE);
+        }
+
+        /** Never true for both, and never for the remains of a cluster, whatever their term. */
+        boolean supersedes(Cluster other) {
+            return hasLeader && (!other.hasLeader || ClusterRecovery.supersedes(term, other.term));
+        }
+
         @Override
         public String toString() {
             return member.toString();
@@ -321,7 +329,10 @@ public final class Joiner implements AutoCloseable {
         for (Endpoint each : addresses) {
             try (RaftClient client = clientOf(each)) {
                 NodeStatus status = client.status();
-                clusters.putIfAbsent(status.clusterId(), new Cluster(each, status.term()));
+                clusters.merge(
+                        status.clusterId(),
+                        new Cluster(each, status),
+                        (a, b) -> a.hasLeader ? a : b);
             } catch (IOException e) {
                 LOG.debug("no status of {}: {}", each, e.getMessage());
             }

@@ -233,9 +233,12 @@ class JoinSlowIT {
 
         NeurodProcess restored = pod("127.0.0.1", port);
         NeurodProcess old = pod("127.0.0.2", port);
-        old.await(() -> old.log().contains("empty the data directory of this node"), "it warns");
-        assertEquals(503, old.get("/health").statusCode());
         awaitHealthy(restored);
+        awaitSuperseded(old);
+        assertEquals(0, restored.stop());
+        awaitHealthy(old);
+        awaitHealthy(pod("127.0.0.1", port));
+        awaitSuperseded(old);
 
         NeurodProcess empty = pod("127.0.0.3", port);
         empty.await(() -> empty.log().contains("are in different clusters"), "it waits");
@@ -243,6 +246,16 @@ class JoinSlowIT {
         assertEquals(0, old.stop());
         awaitHealthy(empty);
         assertEquals(2, members("", "127.0.0.1", port).size());
+    }
+
+    private static void awaitSuperseded(NeurodProcess node) {
+        node.await(
+                () -> {
+                    var health = assertDoesNotThrow(() -> node.get("/health"));
+                    return health.statusCode() == 503
+                            && new String(health.body(), UTF_8).contains("another cluster");
+                },
+                "it is out of service");
     }
 
     private static void awaitStartAndStop(NeurodProcess node) {
