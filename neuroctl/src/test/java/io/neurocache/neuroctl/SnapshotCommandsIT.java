@@ -92,4 +92,13 @@ class SnapshotCommandsIT {
         assertEquals(1, run("snapshot", "restore", survivor, "--data-dir", folder + "/new"));
         assertTrue(err.toString(UTF_8).contains("a backup"), err.toString(UTF_8));
     }
+
+    @Test
+    void aRestoreRemovesWhatAKilledOneHasLeft() throws Exception {
+        Path left = Files.createDirectories(folder.resolve("new/raft.tmp"));
+        String source = Files.writeString(folder.resolve("other.snap"), "no snapshot").toString();
+        assertEquals(1, run("snapshot", "restore", source, "--data-dir", folder + "/new"));
+        assertTrue(err.toString(UTF_8).contains("not a complete snapshot"), err.toString(UTF_8));
+        assertTrue(Files.notExists(left));
+    }
 }

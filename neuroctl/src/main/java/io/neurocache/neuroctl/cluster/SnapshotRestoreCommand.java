@@ -78,7 +78,8 @@ public final class SnapshotRestoreCommand implements Action {
             Files.createDirectories(directory, AtomicFiles.mode("rwx------"));
         }
         try (Stream<Path> files = Files.list(directory)) {
-            if (files.findAny().isPresent()) {
+            // A killed restore leaves that one, and a container has no shell to delete it.
+            if (files.anyMatch(file -> !file.endsWith(RAFT + ".tmp"))) {
                 throw CommandException.failed(
                         directory + " is not empty",
                         "choose a new directory, so that nothing is overwritten");
