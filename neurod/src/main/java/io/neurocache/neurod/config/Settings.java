@@ -216,7 +216,9 @@ public record Settings(
     }
 
     private boolean isRaftPlain() {
-        return raftSecurity.isNone() && raftListen.isLoopback();
+        return raftSecurity.secret() == null
+                && raftSecurity.tls() == null
+                && raftListen.isLoopback();
     }
 
     /** Returns one line for each listener, site and route, in the order in which they apply. */

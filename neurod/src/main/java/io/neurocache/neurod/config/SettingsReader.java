@@ -216,8 +216,8 @@ final class SettingsReader {
     }
 
     /**
-     * Returns the Raft listen address. Beyond loopback the nodes of a nodes.yaml must be given
-     * their credentials, because each would generate another secret.
+     * Returns the Raft listen address. Beyond loopback the nodes of a nodes.yaml must be given a
+     * secret, because each would generate another one, and reject the others' tokens.
      */
     private HostPort raftListen(
             Nodes nodes, int id, @Nullable Path nodesFile, SecurityFiles security) {
@@ -231,13 +231,12 @@ final class SettingsReader {
             listen = member.raft();
             source = nodesFile + ", node " + id;
         }
-        if (!listen.isLoopback() && security.isNone() && nodes.list().size() > 1) {
+        if (!listen.isLoopback() && security.secret() == null && nodes.list().size() > 1) {
             configErrors.add(
                     source,
                     ConfigErrors.quoted(listen.toString())
                             + " is not a loopback address; set --raft-secret-file to the same"
-                            + " secret on all nodes, or --raft-tls-cert, --raft-tls-key and"
-                            + " --raft-tls-ca");
+                            + " secret on all nodes");
         }
         return listen;
     }

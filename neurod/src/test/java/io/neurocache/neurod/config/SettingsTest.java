@@ -9,6 +9,8 @@ import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.slab.SlabConfig;
+import io.neurocache.raft.auth.TestAuthority;
+import io.neurocache.raft.auth.TlsFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -240,6 +242,21 @@ final class SettingsTest {
                     environment.put("NEURO_SLAB", text);
                     assertTrue(errors().getFirst().contains(reason), errors()::toString);
                 });
+    }
+
+    @Test
+    void severalNodesWithAnotherCaNeedASecretForTheirTokens() throws Exception {
+        Path nodes = file("n.yaml", "1: 10.0.0.1:7000\n2: 10.0.0.2:7000");
+        TlsFiles member = new TestAuthority(nodes.resolveSibling("keys")).member("member");
+        flag("--id", "1");
+        flag("--config", nodes.toString());
+        flag("--raft-tls-cert", member.certificate().toString());
+        flag("--raft-tls-key", member.key().toString());
+        flag("--raft-tls-ca", member.authority().toString());
+        assertTrue(errors().getFirst().contains("set --raft-secret-file"), errors()::toString);
+
+        flag("--raft-secret-file", file("secret", "s".repeat(32)).toString());
+        assertEquals(2, read().nodes().size());
     }
 
     @Test

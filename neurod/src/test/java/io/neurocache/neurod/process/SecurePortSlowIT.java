@@ -81,6 +81,8 @@ class SecurePortSlowIT {
         TlsFiles member = authority.member("member");
         start(
                 List.of(
+                        "--raft-secret-file",
+                        secret(FIRST).toString(),
                         "--raft-tls-cert",
                         member.certificate().toString(),
                         "--raft-tls-key",

@@ -12,11 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record SecurityFiles(@Nullable Path secret, @Nullable TlsFiles tls) {
 
-    /** Returns whether there are no files. */
-    public boolean isNone() {
-        return secret == null && tls == null;
-    }
-
     /**
      * Reads all files. Without certificate files, the secret issues those of an operator.
      *
