@@ -1,7 +1,6 @@
 package io.neurocache.edge.config;
 
 import io.neurocache.base.Check;
-import java.util.List;
 import java.util.stream.Stream;
 
 /** What a route responds with instead of asking an origin. The body is text, and may be empty. */
@@ -23,7 +22,7 @@ public record FixedResponse(int status, String body) {
 
     /** Returns whether it is a redirect to which none of its rules gives a Location. */
     public boolean lacksLocation(Stream<Rule> rules) {
-        return List.of(301, 302, 303, 307, 308).contains(status)
+        return Integer.toString(status).matches("30[12378]")
                 && rules.flatMap(rule -> Stream.ofNullable(rule.find(RouteKey.HEADERS)))
                         .noneMatch(
                                 own -> FieldChanges.of(own, status).added().contains("Location"));

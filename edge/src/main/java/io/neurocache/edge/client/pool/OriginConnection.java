@@ -227,7 +227,8 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     @Override
     public void setReading(boolean reading) {
         silence.progressed();
-        channel.config().setAutoRead(reading);
+        boolean hasEnded = channel instanceof DuplexChannel duplex && duplex.isInputShutdown();
+        channel.config().setAutoRead(reading && !hasEnded);
     }
 
     @Override
