@@ -8,8 +8,8 @@ const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.mi
 
 async function violations(page, within) {
     const found = await page.evaluate(async (selector) => {
-        // Reporting only violations, and not prefetching assets, reduces the time to a quarter.
-        const options = { resultTypes: ["violations"], prefetch: false };
+        // Reporting only violations, and not preloading assets, reduces the time to a quarter.
+        const options = { resultTypes: ["violations"], preload: false };
         return (await globalThis.axe.run(selector, options)).violations;
     }, within);
     return found.map(({ id, nodes }) => {
