@@ -1,5 +1,14 @@
 import { inBothThemes } from "./axe.mjs";
-import { assert, assertEqual, eventually, follow, open, test } from "./harness.mjs";
+import {
+    assert,
+    assertEqual,
+    drawn,
+    eventually,
+    follow,
+    loadedCount,
+    open,
+    test,
+} from "./harness.mjs";
 import { SCREENS } from "./screens.mjs";
 
 test("access: axe reports no violations on any screen, in both themes", {
@@ -129,6 +138,8 @@ test("access: with reduced motion, numbers replace message dots", {
     await follow(page, "/");
     await page.waitForSelector(".hot li");
     const pixels = () => page.evaluate(() => document.querySelector("canvas").toDataURL());
+    await eventually("all events", async () => (await loadedCount(page)) === 1201);
+    await drawn(page);
     const before = await pixels();
     await page.evaluate(async () => {
         for (let i = 0; i < 5; i++) await new Promise((next) => requestAnimationFrame(next));

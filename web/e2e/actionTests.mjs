@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { inBothThemes } from "./axe.mjs";
-import { assert, assertEqual, eventually, open, test } from "./harness.mjs";
+import { assert, assertEqual, eventually, open, stopClock, test } from "./harness.mjs";
 
 test("action: a purge shows its effect first", { fixture: "short" }, async ({ page, server }) => {
     await open(page, server, `/cache/key/${encodeURIComponent("shop.example/app.js")}`);
@@ -45,7 +45,7 @@ test("action: a purge does not wait for the estimate", {
     changesPage: true,
 }, async ({ page, server }) => {
     server.isSilent = true;
-    await page.clock.install();
+    await stopClock(page);
     await open(page, server, `/cache/key/${encodeURIComponent("shop.example/app.js")}`);
     await page.getByRole("button", { name: "Purge…" }).click();
     await page.waitForSelector("dialog >> text=Counting the affected objects…");

@@ -1,6 +1,7 @@
 // Time limits for a quiet machine: `npm run bench`.
 
 import { assert, eventually, open, openFull, repeated, test } from "./harness.mjs";
+import { SCREENS } from "./screens.mjs";
 
 const ALONE = { fixture: "normal", isAlone: true };
 const SEEKS = 60;
@@ -67,6 +68,19 @@ test("first meaningful paint within 1.5 s", ALONE, async ({ page, server }) => {
     console.log(`     first meaningful paint ${ms.toFixed(0)} ms`);
     assert(ms <= FIRST_PAINT_MS, `${ms} ms`);
 });
+
+for (const { name, path, first } of SCREENS) {
+    test(`a link to ${name} loads within 5 s`, { ...ALONE, fixture: "short" }, async ({
+        page,
+        server,
+    }) => {
+        const begin = performance.now();
+        await open(page, server, path);
+        await page.waitForSelector(first);
+        const ms = performance.now() - begin;
+        assert(ms < 5_000, `${ms} ms`);
+    });
+}
 
 test("a frame of the traffic takes at most 4 ms", {
     fixture: "outage",

@@ -69,6 +69,21 @@ export async function follow(page, path) {
     }, path);
 }
 
+/** Stops the time of a page that is not open yet. Its timers then fire only when the test says so. */
+export async function stopClock(page) {
+    // The clock runs between the two calls, and cannot pause in its past.
+    await page.clock.install({ time: 0 });
+    await page.clock.pauseAt(Date.now());
+}
+
+/** Waits until canvases are drawn, which is a frame after their data or their font has arrived. */
+export function drawn(page) {
+    return page.evaluate(async () => {
+        await document.fonts.ready;
+        for (let i = 0; i < 3; i++) await new Promise((next) => requestAnimationFrame(next));
+    });
+}
+
 /** Returns the number of events that the page has loaded. */
 export async function loadedCount(page) {
     return Number(await page.getByTestId("slider").getAttribute("max")) + 1;

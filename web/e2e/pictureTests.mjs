@@ -1,7 +1,7 @@
 // Layout tests without reference images, because fonts differ between machines. Boxes must not
 // overlap, and the same moment must always render the same pixels.
 
-import { assert, assertEqual, eventually, open, test } from "./harness.mjs";
+import { assert, assertEqual, drawn, eventually, open, test } from "./harness.mjs";
 import { moreLines } from "./lines.mjs";
 import { SCREENS } from "./screens.mjs";
 
@@ -169,10 +169,7 @@ test("picture: a recorded moment always renders the same pixels, in both themes"
         await open(page, server, `${path}${mark}rec=fixtures/short.ndjson&theme=${theme}`);
         await page.waitForSelector(first);
         await page.waitForSelector('[data-testid="past"]');
-        // Charts are drawn one frame after their data arrives.
-        await page.evaluate(async () => {
-            for (let i = 0; i < 3; i++) await new Promise((next) => requestAnimationFrame(next));
-        });
+        await drawn(page);
         return page.screenshot({ animations: "disabled" });
     };
     for (const { name, path, first } of SCREENS.filter((screen) => !screen.isLiveOnly)) {

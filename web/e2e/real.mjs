@@ -13,9 +13,6 @@ import { assert, assertEqual, eventually, textOf } from "./harness.mjs";
 
 const HEALTH = '[data-testid="health"]';
 
-/** On an idle machine the page shows failures within three seconds. */
-const NOTICED_MS = 15_000;
-
 const edges = (process.env.NEURO_EDGES ?? "").split(",").filter(Boolean);
 if (edges.length === 0) {
     console.log("NEURO_EDGES is not set");
@@ -48,15 +45,11 @@ async function watchKill(page, leader) {
     const before = await page.getByTestId("slider").inputValue();
     killLeader(leader);
     const begin = performance.now();
-    const named = await eventually(
-        "the page shows another leader",
-        async () => {
-            const shown = page.locator('[data-outline="thick"] >> xpath=..');
-            const id = await shown.getAttribute("data-node", { timeout: 200 });
-            return Number(id) === leader ? null : id;
-        },
-        NOTICED_MS,
-    );
+    const named = await eventually("the page shows another leader", async () => {
+        const shown = page.locator('[data-outline="thick"] >> xpath=..');
+        const id = await shown.getAttribute("data-node");
+        return Number(id) === leader ? null : id;
+    });
     console.log(
         `ok: n${named} is shown as leader after ${Math.round(performance.now() - begin)} ms`,
     );
@@ -114,10 +107,8 @@ async function watchOrigin(page) {
         server.close();
         server.closeAllConnections();
         const begin = performance.now();
-        await eventually(
-            "the overview names the origin",
-            async () => (await textOf(page, "h1")).includes(`Origin ${name} failing since`),
-            NOTICED_MS,
+        await eventually("the overview names the origin", async () =>
+            (await textOf(page, "h1")).includes(`Origin ${name} failing since`),
         );
         console.log(`ok: ${name} is named after ${Math.round(performance.now() - begin)} ms`);
         await shot(page, "origin-down");
@@ -137,7 +128,7 @@ async function lookBack(page, position, leader) {
 }
 
 async function run(page) {
-    const leader = await eventually("a leader", leaderId, 10_000);
+    const leader = await eventually("a leader", leaderId);
     const edge = edges.find((_, i) => i + 1 !== leader);
     for (const key of AWKWARD_KEYS) await purge(page, edge, key);
     await watchOrigin(page);
@@ -146,10 +137,8 @@ async function run(page) {
         `${edges.length} nodes`,
         async () => (await page.locator("[data-node]").count()) === edges.length,
     );
-    await eventually(
-        "the cluster is healthy",
-        async () => (await textOf(page, HEALTH)).startsWith("Healthy"),
-        10_000,
+    await eventually("the cluster is healthy", async () =>
+        (await textOf(page, HEALTH)).startsWith("Healthy"),
     );
     const outline = page.locator('[data-outline="thick"] >> xpath=..');
     assertEqual(await outline.getAttribute("data-node"), String(leader), "the leader's outline");
@@ -160,7 +149,6 @@ async function run(page) {
     await eventually(
         "some events",
         async () => Number(await page.getByTestId("slider").inputValue()) > 5,
-        15_000,
     );
     const position = await watchKill(page, leader);
     await lookBack(page, position, leader);

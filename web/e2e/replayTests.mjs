@@ -1,7 +1,7 @@
 // A recording of three real nodes, whose leader is killed, must look the same at any time and on the
 // page of any node.
 
-import { assert, assertEqual, eventually, follow, linesOf, open, test } from "./harness.mjs";
+import { assert, assertEqual, drawn, eventually, follow, linesOf, open, test } from "./harness.mjs";
 import { readRecording } from "./server.mjs";
 
 const DAY_MS = 86_400_000;
@@ -41,11 +41,9 @@ async function seek(page, index) {
 }
 
 /** Captures everything visible at a moment: the HTML and the pixels of canvases. */
-function capture(page) {
-    return page.evaluate(async () => {
-        // The traffic is drawn again when its font has arrived.
-        await document.fonts.ready;
-        for (let i = 0; i < 3; i++) await new Promise((next) => requestAnimationFrame(next));
+async function capture(page) {
+    await drawn(page);
+    return page.evaluate(() => {
         const main = document.querySelector("main").cloneNode(true);
         const past = document.querySelector('[data-testid="past"]').textContent;
         const pixels = [...document.querySelectorAll("main canvas:not(.graph canvas)")].map(

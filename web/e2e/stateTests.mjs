@@ -7,6 +7,7 @@ import {
     linesOf,
     loadedCount,
     open,
+    stopClock,
     test,
     textOf,
 } from "./harness.mjs";
@@ -17,8 +18,7 @@ const HEALTH = '[data-testid="health"]';
 test("state: loading shows dashes first, then what is awaited", {
     changesPage: true,
 }, async ({ page, server }) => {
-    await page.clock.install();
-    await page.clock.pauseAt(Date.now() + 1_000);
+    await stopClock(page);
     await open(page, server);
     await page.waitForSelector("text=— req/s, — % from cache.");
     assertEqual(await page.getByText("Waiting").count(), 0, "no text yet");

@@ -19,7 +19,6 @@ test(
             await eventually(
                 `reconnected after break ${i}`,
                 async () => server.readers.size === 1 && (await loadedCount(page)) === expected,
-                20_000,
             );
         }
         assert(!(await page.locator('[data-testid="gap"]').isVisible()), "no events are missing");
@@ -46,7 +45,6 @@ test(
         await eventually(
             "live again",
             async () => (await textOf(page, '[data-testid="connection"]')) === "Live",
-            20_000,
         );
     },
 );
