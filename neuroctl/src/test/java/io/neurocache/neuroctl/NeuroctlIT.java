@@ -131,12 +131,8 @@ class NeuroctlIT {
     }
 
     @Test
-    void anUnreachableServerIsATemporaryFailure() throws IOException {
-        int port;
-        try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = closed.getLocalPort();
-        }
-        assertEquals(4, run(out, "get", "a", "--endpoints", "127.0.0.1:" + port));
+    void anUnreachableServerIsATemporaryFailure() {
+        assertEquals(4, run(out, "get", "a", "--endpoints", "127.0.0.1:1"));
         assertTrue(err.toString(UTF_8).startsWith("error: connection refused (127.0.0.1:"));
     }
 

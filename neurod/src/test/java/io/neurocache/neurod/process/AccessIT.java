@@ -10,6 +10,7 @@ import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.cluster.protocol.TokenList.Token;
+import io.neurocache.cluster.server.FreePorts;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;

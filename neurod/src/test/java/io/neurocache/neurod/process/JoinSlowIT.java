@@ -14,6 +14,7 @@ import io.neurocache.cluster.client.GuestClient;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.server.FreePorts;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;

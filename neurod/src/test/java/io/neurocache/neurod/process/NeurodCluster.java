@@ -8,6 +8,7 @@ import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.cluster.server.FreePorts;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;

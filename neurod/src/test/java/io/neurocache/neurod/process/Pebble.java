@@ -2,10 +2,10 @@ package io.neurocache.neurod.process;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.neurocache.cluster.server.FreePorts;
 import io.neurocache.edge.testing.TestCertificates;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -55,10 +55,10 @@ final class Pebble implements AutoCloseable {
     Pebble(Path folder, int httpPort, int httpsPort, String hmac) throws IOException {
         this.folder = folder;
         TestCertificates.in(folder).ofEdge();
-        port = freePort();
-        managementPort = freePort();
-        dnsManagementPort = freePort();
-        String dns = "127.0.0.1:" + freePort();
+        port = FreePorts.next();
+        managementPort = FreePorts.next();
+        dnsManagementPort = FreePorts.next();
+        String dns = "127.0.0.1:" + FreePorts.next();
         Files.writeString(
                 folder.resolve("pebble.json"),
                 """
@@ -95,12 +95,6 @@ final class Pebble implements AutoCloseable {
         awaitPort(port);
         awaitPort(managementPort);
         awaitPort(dnsManagementPort);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0)) {
-            return free.getLocalPort();
-        }
     }
 
     private void start(String... command) throws IOException {

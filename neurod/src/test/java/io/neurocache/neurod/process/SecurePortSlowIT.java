@@ -10,6 +10,7 @@ import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.cluster.protocol.Consistency;
+import io.neurocache.cluster.server.FreePorts;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SecurityFiles;

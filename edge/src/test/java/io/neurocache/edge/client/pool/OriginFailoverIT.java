@@ -19,7 +19,6 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -56,7 +55,7 @@ class OriginFailoverIT {
     @Test
     void triesTheNextAddressIfOneRefusesTheConnection() {
         try (FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
-            OriginGroup group = OriginRig.group(refusing(), second.address());
+            OriginGroup group = OriginRig.group(refusing(1), second.address());
             RecordedCall post = rig.send(group, POST, 4).sendAll("body").await();
             assertEquals("second", post.text());
             assertEquals("body", second.requests().getFirst().text());
@@ -65,8 +64,8 @@ class OriginFailoverIT {
 
     @Test
     void triesEachAddressOnce() {
-        OriginAddress first = refusing();
-        OriginAddress last = refusing();
+        OriginAddress first = refusing(1);
+        OriginAddress last = refusing(2);
         RecordedCall call = rig.send(OriginRig.group(first, last), GET).await();
         assertEquals(Kind.UNREACHABLE, call.kind());
         assertEquals(last.hostAndPort(), call.failure().origin());
@@ -133,7 +132,7 @@ class OriginFailoverIT {
         try (OriginRig own = OriginRig.with(options);
                 FakeOrigin first = FakeOrigin.start(script);
                 FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
-            OriginGroup group = OriginRig.withShortTimeouts(first.address(), second.address());
+            OriginGroup group = OriginRig.group(first.address(), second.address());
             assertEquals("second", own.send(group, GET).await().text());
             broken.set(false);
             int asked = first.connections();
@@ -307,12 +306,8 @@ class OriginFailoverIT {
         with.awaitEnd();
     }
 
-    /** Returns an address that refuses connections. */
-    private static OriginAddress refusing() {
-        try (ServerSocket gone = new ServerSocket(0)) {
-            return new OriginAddress(false, "127.0.0.1", gone.getLocalPort(), "");
-        } catch (IOException failed) {
-            throw new AssertionError(failed);
-        }
+    /** Returns an address that refuses connections, if the system never assigns its port. */
+    private static OriginAddress refusing(int port) {
+        return new OriginAddress(false, "127.0.0.1", port, "");
     }
 }

@@ -14,7 +14,6 @@ import io.neurocache.raft.wire.ErrorCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,9 +96,7 @@ final class Servers implements AutoCloseable {
     int port(int id) throws IOException {
         Integer known = ports.get(id);
         if (known == null) {
-            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                known = free.getLocalPort();
-            }
+            known = FreePorts.next();
             ports.put(id, known);
         }
         return known;

@@ -1,4 +1,4 @@
-package io.neurocache.neurod.process;
+package io.neurocache.cluster.server;
 
 import java.io.IOException;
 import java.net.BindException;
@@ -7,8 +7,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Ports for processes that start later. They are below the range from which the system gives ports
- * to other sockets in the meantime. Safe from any thread.
+ * Ports for servers that start later, or again. They are below the range from which the system
+ * gives ports to other sockets in the meantime. Safe from any thread.
  */
 public final class FreePorts {
     private static final int FIRST = 10_000;
