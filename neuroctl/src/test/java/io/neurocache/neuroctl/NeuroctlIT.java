@@ -61,12 +61,12 @@ class NeuroctlIT {
 
     @Test
     void serverErrorsMapToExitCodes() throws IOException {
-        assertEquals(1, failing(ErrorCode.INVALID_REQUEST));
-        assertEquals(3, failing(ErrorCode.NOT_FOUND));
-        assertEquals(4, failing(ErrorCode.NO_LEADER));
-        assertEquals(4, failing(ErrorCode.TIMEOUT));
-        assertEquals(4, failing(ErrorCode.OVERLOADED));
-        assertEquals(5, failing(ErrorCode.UNAUTHORIZED));
+        assertEquals(1, failing(ErrorCode.INVALID_REQUEST, "1m"));
+        assertEquals(3, failing(ErrorCode.NOT_FOUND, "1m"));
+        assertEquals(4, failing(ErrorCode.NO_LEADER, "100ms"));
+        assertEquals(4, failing(ErrorCode.TIMEOUT, "100ms"));
+        assertEquals(4, failing(ErrorCode.OVERLOADED, "100ms"));
+        assertEquals(5, failing(ErrorCode.UNAUTHORIZED, "1m"));
         assertTrue(err.toString(UTF_8).contains("error: "), err.toString(UTF_8));
         assertTrue(err.toString(UTF_8).contains("hint: "), err.toString(UTF_8));
         assertEquals("", out.toString(UTF_8));
@@ -519,8 +519,8 @@ class NeuroctlIT {
         assertEquals(2, run(out, "get", "a", "--tls-cert", file.toString()));
     }
 
-    private int failing(ErrorCode code) throws IOException {
-        return against(r -> new Reply.Failed(code, "no"), "get", "a", "--timeout", "100ms");
+    private int failing(ErrorCode code, String timeout) throws IOException {
+        return against(r -> new Reply.Failed(code, "no"), "get", "a", "--timeout", timeout);
     }
 
     private int against(Function<Request, Reply> replies, String... args) throws IOException {

@@ -26,6 +26,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -332,6 +335,8 @@ class NodeCommandsIT {
     @Test
     void theWrongPortIsNamed() throws IOException {
         pages.put("/health/live", "{}");
+        // The probe waits half a second, which the first response of a JVM may take.
+        URI.create("http://" + address() + "/health/live").toURL().openStream().close();
         String[] get = {"get", "a", "--timeout", "300ms", "--endpoints", address()};
         Neuroctl program =
                 new Neuroctl(
@@ -555,20 +560,26 @@ class NodeCommandsIT {
     @Test
     void theDoctorNamesProblemsAndBundlesNoSecrets() throws IOException {
         pages.put("/health", "{\"status\":\"ok\"}");
+        long nodeMillis = System.currentTimeMillis() - 60_000;
         pages.put(
                 "/admin/host",
                 "{\"time_ms\":%d,\"max_files\":1024,\"disk_free_bytes\":5000000000}"
-                        .formatted(System.currentTimeMillis() - 60_000));
+                        .formatted(nodeMillis));
         pages.put("/metrics.json", "{\"tls\":{\"certificate_left_s\":{\"a.example\":3600}}}");
         pages.put("/admin/config", "secret");
         Path file = folder.resolve("support.zip");
         assertEquals(0, run("doctor", "--bundle", file.toString()), err::toString);
+
         String report = out.toString(UTF_8);
+        Matcher behind =
+                Pattern.compile("warn  n1       clock          -(\\d+) ms").matcher(report);
+        assertTrue(behind.find(), report);
+        long millis = Long.parseLong(behind.group(1));
+        assertTrue(60_000 <= millis && millis <= System.currentTimeMillis() - nodeMillis, report);
         for (String expected :
                 List.of(
                         "ok    n1       http port      " + address(),
                         "warn  n1       udp port       " + address(),
-                        "warn  n1       clock          -60",
                         "warn  n1       open files     1024",
                         "ok    n1       free disk      4768 MiB",
                         "warn  n1       certificate    a.example: 0 days left",

@@ -3,12 +3,12 @@ package io.neurocache.edge.glob;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
+import io.neurocache.edge.testing.LinearTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -150,13 +150,14 @@ final class GlobTest {
         assertThrows(IllegalArgumentException.class, () -> Glob.of(wide + "x".repeat(500)));
     }
 
+    /** With backtracking, this would never end. */
     @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void takesLinearTimeForHostilePatterns() {
         Glob glob = Glob.of("**a*a**a*a**a*a**a*a**b");
-        String key = "a".repeat(200_000);
 
-        assertTimeoutPreemptively(
-                Duration.ofSeconds(5), () -> assertFalse(glob.matches(key)), "not linear");
+        LinearTime.assertLinear(
+                "a glob", 40_000, "a"::repeat, key -> assertFalse(glob.matches(key)));
     }
 
     @Test

@@ -35,11 +35,14 @@ final class ProxyProtocolIT {
     }
 
     private static TestServer start(String proxies) throws IOException {
+        return start(proxies, Duration.ofMinutes(1));
+    }
+
+    private static TestServer start(String proxies, Duration headerTimeout) throws IOException {
         return new TestServer(options ->
                 options.withIdentity(TestIdentity.shared().certificate())
                         .at(TestServer.tcpOnly(AddressRange.parse(proxies)))
-                        .withTimeouts(
-                                ServerTimeouts.defaults().withHeader(Duration.ofMillis(500))));
+                        .withTimeouts(ServerTimeouts.defaults().withHeader(headerTimeout)));
     }
 
     private static String remote(TestServer server, byte[]... parts) throws IOException {
@@ -112,12 +115,19 @@ final class ProxyProtocolIT {
                 "GET /remote HTTP/1.1\r\nHost: a\r\n\r\n",
                 "PROXY TCP4 203.0.113.7 192.0.2.1 50000\r\n",
                 "PROXY TCP4 a.example 192.0.2.1 50000 443\r\n",
-                "PROXY TCP4 ",
             })
     void aConnectionWithoutAValidHeaderIsClosed(String start) throws IOException {
         try (TestServer server = start("127.0.0.1");
                 RawClient client = server.connect()) {
             assertEquals("", client.send(start).readToEnd().replace("<reset>", ""));
+        }
+    }
+
+    @Test
+    void aConnectionThatStopsInItsHeaderIsClosed() throws IOException {
+        try (TestServer server = start("127.0.0.1", Duration.ofMillis(500));
+                RawClient client = server.connect()) {
+            assertEquals("", client.send("PROXY TCP4 ").readToEnd().replace("<reset>", ""));
         }
     }
 

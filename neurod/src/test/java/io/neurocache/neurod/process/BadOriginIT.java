@@ -9,6 +9,7 @@ import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,8 +34,16 @@ class BadOriginIT {
     @BeforeAll
     static void start() throws IOException {
         origin = FakeOrigin.start(FakeOrigin.each(BadOriginIT::respond));
+        // Only the requests that are to time out have a short time.
         Path origins =
-                NeurodProcess.origins(folder, origin.address(), "response-timeout: \"500ms\"");
+                Files.writeString(
+                        folder.resolve("origins.yaml"),
+                        """
+                        origins:
+                          - { pattern: "{never,stall}", origin: "%1$s", response-timeout: 2s }
+                          - { pattern: "**", origin: "%1$s" }
+                        """
+                                .formatted(origin.address()));
         node =
                 NeurodProcess.start(
                         folder.resolve("data"),

@@ -193,7 +193,7 @@ class DashboardIT {
     @Test
     void anyNodeAcceptsClusterOperations() throws Exception {
         try (NeurodCluster cluster = NeurodCluster.start(folder, 3)) {
-            int leader = cluster.leader();
+            int leader = cluster.awaitLeader();
             int next = (leader + 1) % 3;
             NeurodProcess follower = cluster.node(next);
             String transfer = "{\"id\":1,\"op\":\"transferLeader\",\"member\":" + (next + 1) + "}";

@@ -2,6 +2,7 @@ package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.neurod.process.WireReader.Event;
@@ -10,7 +11,6 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -77,7 +77,7 @@ class WireSlowIT {
     @Test
     void reportsANewLeader() throws Exception {
         try (NeurodCluster cluster = NeurodCluster.start(folder, 3)) {
-            int leader = cluster.leader();
+            int leader = cluster.awaitLeader();
             NeurodProcess other = cluster.node((leader + 1) % 3);
             try (WireReader reader = new WireReader(other.address(), "?types=leader,node-down")) {
                 reader.next();
@@ -225,10 +225,9 @@ class WireSlowIT {
             // Open streams do not delay the shutdown.
             try (WireReader reader = new WireReader(node.address(), "")) {
                 reader.next();
-                long started = System.nanoTime();
+
                 assertEquals(0, node.stop());
-                long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - started);
-                assertTrue(seconds < 10, "ended after " + seconds + " s");
+                assertFalse(node.log().contains("aborting requests"), node::log);
             }
         }
     }

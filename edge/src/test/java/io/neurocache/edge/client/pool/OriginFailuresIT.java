@@ -231,7 +231,7 @@ class OriginFailuresIT {
         RecordedCall call =
                 failingWithShortTimeouts(with -> {
                     with.next();
-                    drip(with, OK + "X: " + "y".repeat(200) + "\r\n\r\n");
+                    drip(with, OK + "X: " + "y".repeat(200) + "\r\n\r\n", 50);
                 });
         assertEquals(Kind.TIMEOUT, call.kind());
     }
@@ -342,10 +342,6 @@ class OriginFailuresIT {
             longer.with(to -> to.endBody(Fields.EMPTY));
             assertEquals(List.of(), origin.requests());
         }
-    }
-
-    private static void drip(Conversation with, String text) throws IOException {
-        drip(with, text, 5);
     }
 
     private static void drip(Conversation with, String text, int pauseMillis) throws IOException {

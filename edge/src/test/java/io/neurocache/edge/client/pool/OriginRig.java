@@ -34,6 +34,9 @@ import javax.net.ssl.SSLException;
  * not released. Safe from any thread.
  */
 final class OriginRig implements AutoCloseable {
+    /** Tests wait for it to expire, yet an origin on a busy machine responds within it. */
+    static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
+
     private static final long TIMEOUT_SECONDS = 20;
     private static final boolean EPOLL = Epoll.isAvailable();
 
@@ -122,7 +125,7 @@ final class OriginRig implements AutoCloseable {
 
     /** Creates a group with short timeouts. */
     static OriginGroup withShortTimeouts(OriginAddress... addresses) {
-        return group(List.of(addresses), Duration.ofSeconds(1), Duration.ofMillis(400), "");
+        return group(List.of(addresses), SHORT_TIMEOUT, SHORT_TIMEOUT, "");
     }
 
     OriginPool pool() {

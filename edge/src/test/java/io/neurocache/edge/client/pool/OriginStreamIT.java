@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bodies that exceed all buffers, in both directions. */
 class OriginStreamIT {
+    private static final long PAST_TIMEOUT_MILLIS = OriginRig.SHORT_TIMEOUT.toMillis() + 300;
     private static final int BODY_BYTES = 20 * 1024 * 1024;
     private static final int PIECE_BYTES = 64 * 1024;
 
@@ -93,7 +94,7 @@ class OriginStreamIT {
         try (FakeOrigin origin = flooding(sent)) {
             RecordedCall call = rig.call(OriginRig.withShortTimeouts(origin.address()));
             call.onHead(() -> call.call().pause()).send(OriginRig.get("/"), 0);
-            OriginRig.await("the origin to be stopped", () -> isStill(sent));
+            OriginRig.await("the origin to be stopped", () -> isStill(sent, PAST_TIMEOUT_MILLIS));
             assertFalse(call.isOver(), call::toString);
             call.with(OriginCall::cancel);
         }
@@ -113,7 +114,7 @@ class OriginStreamIT {
                         data.release();
                     })
                     .send(OriginRig.get("/"), 0);
-            OriginRig.await("the origin to be stopped", () -> isStill(sent));
+            OriginRig.await("the origin to be stopped", () -> isStill(sent, 700));
             assertTrue(sent.get() < 32L * 1024 * 1024, () -> sent + " bytes sent");
             assertTrue(reads.get() <= 1, () -> reads + " reads after the pause");
             assertTrue(rig.usedBytes() < 1024 * 1024, () -> rig.usedBytes() + " bytes held");
@@ -177,7 +178,12 @@ class OriginStreamIT {
                             OriginRig.request("PUT", "/"),
                             2);
             call.with(to -> to.sendBody(RecordedCall.buffer("a")));
-            var _ = rig.loop().schedule(() -> call.sendAll("b"), 700, TimeUnit.MILLISECONDS);
+            var _ =
+                    rig.loop()
+                            .schedule(
+                                    () -> call.sendAll("b"),
+                                    PAST_TIMEOUT_MILLIS,
+                                    TimeUnit.MILLISECONDS);
             assertEquals("done", call.await().text());
         }
     }
@@ -202,9 +208,9 @@ class OriginStreamIT {
         OriginRig.await("the origin to be closed", with.socket()::isClosed);
     }
 
-    private static boolean isStill(AtomicLong counter) {
+    private static boolean isStill(AtomicLong counter, long millis) {
         long before = counter.get();
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(700));
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
         return before > 0 && counter.get() == before;
     }
 

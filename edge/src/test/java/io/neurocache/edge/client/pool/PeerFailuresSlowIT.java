@@ -74,13 +74,13 @@ class PeerFailuresSlowIT {
     void timesOutConnectingToAnUnresponsivePeer() throws IOException {
         try (DatagramSocket withSilenceTimeout =
                         new DatagramSocket(0, InetAddress.getLoopbackAddress());
-                PeerRig rig = PeerRig.with(connectingWithin(SHORT))) {
+                PeerRig rig = PeerRig.with(connectingWithin(SURVIVABLE))) {
             List<PeerFetch> all = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
                 all.add(rig.fetch(at(withSilenceTimeout.getLocalPort())).get("/bytes/1"));
             }
             for (PeerFetch each : all) {
-                assertEquals("no connection within 300 ms", each.await().failure().detail());
+                assertEquals("no connection within 2000 ms", each.await().failure().detail());
             }
             assertEquals(1, rig.pool().counters().failedConnects.sum());
         }
