@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,24 +32,42 @@ class StartupSlowIT {
         try (FakeServer server =
                 new FakeServer(r -> Optional.of(new Reply.Found(ByteString.utf8("1"), 1)))) {
             String flags = "-XX:AOTCache=" + cache;
-            double get =
+            double[] seconds =
                     cpuSeconds(
-                            ProcessIT.program(flags) + " get k --endpoints " + server.endpoint());
-            double jvm = cpuSeconds(ProcessIT.java() + " -version");
+                            ProcessIT.program(flags) + " get k --endpoints " + server.endpoint(),
+                            ProcessIT.java() + " -version");
+            double get = seconds[0];
+            double jvm = seconds[1];
             // 400 ms on a machine where java -version takes 30 ms.
             assertTrue(get <= 13 * jvm, "get " + get / RUNS + " s, java -version " + jvm / RUNS);
         }
     }
 
-    /** Returns the user and system time of several runs of a command. */
-    private double cpuSeconds(String command) throws Exception {
-        String out =
-                shell(
-                        "i=0; while [ $i -lt %d ]; do %s >/dev/null 2>&1 || exit 1; i=$((i+1)); done; times"
-                                .formatted(RUNS, command));
-        // The first line has the shell's own times, the second those of its children.
-        Matcher time = TIME.matcher(out.lines().skip(1).findFirst().orElseThrow());
-        assertTrue(time.matches(), out);
+    /**
+     * Returns the user and system time of several runs of each command. They take turns, because
+     * the speed of a shared machine changes within seconds.
+     */
+    private static double[] cpuSeconds(String... commands) throws Exception {
+        String round =
+                Stream.of(commands)
+                        .map(command -> command + " >/dev/null 2>&1 || exit 1; times\n")
+                        .collect(Collectors.joining());
+        List<String> lines =
+                shell("for run in $(seq " + RUNS + "); do\n" + round + "done").lines().toList();
+        double[] sums = new double[commands.length];
+        double before = 0;
+        for (int run = 0; run < RUNS * commands.length; run++) {
+            // The first line has the shell's own times, the second those of all its children.
+            double total = seconds(lines.get(2 * run + 1));
+            sums[run % commands.length] += total - before;
+            before = total;
+        }
+        return sums;
+    }
+
+    private static double seconds(String line) {
+        Matcher time = TIME.matcher(line);
+        assertTrue(time.matches(), line);
         return 60 * Double.parseDouble(time.group(1))
                 + Double.parseDouble(time.group(2))
                 + 60 * Double.parseDouble(time.group(3))
