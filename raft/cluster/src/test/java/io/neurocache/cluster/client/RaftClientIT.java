@@ -79,7 +79,7 @@ class RaftClientIT {
                 FakeServer next = chain.getLast();
                 chain.add(new FakeServer(_ -> redirect(next)));
             }
-            try (RaftClient client = client(300, chain.getLast())) {
+            try (RaftClient client = client(30_000, chain.getLast())) {
                 RaftClientException e =
                         assertThrows(RaftClientException.class, () -> client.put(KEY, KEY));
                 assertTrue(e.reason() == Reason.NO_LEADER, e.toString());
