@@ -115,7 +115,7 @@
     <!-- Set by the coverage profile; what every test JVM is started with besides it. -->
     <coverage.argLine />
     <!-- Most test JVMs run for less than a minute: code compiled only by C1 takes a quarter less CPU time, C2 included.
-         -Pfull has longer tests, and compiles them as in production. -->
+         -Pfull has longer tests, and compiles them as in production unless a module keeps integration.jit. -->
     <quick.jit>-XX:TieredStopAtLevel=1</quick.jit>
     <integration.jit>${quick.jit}</integration.jit>
     <!-- JVMs that run unit tests at once. -->

@@ -12,6 +12,8 @@
   <properties>
     <!-- Built last, with both cores for its tests. -->
     <test.jvms>2</test.jvms>
+    <!-- Also with -Pfull: the simulations take a third less CPU time. -->
+    <integration.jit>${quick.jit}</integration.jit>
   </properties>
 
   <dependencies>

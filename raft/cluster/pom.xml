@@ -10,6 +10,11 @@
   <artifactId>cluster</artifactId>
   <name>NeuroCache cluster</name>
 
+  <properties>
+    <!-- Also with -Pfull: the simulations take a third less CPU time. -->
+    <integration.jit>${quick.jit}</integration.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.neurocache</groupId>

@@ -45,11 +45,7 @@ class HostileTrafficSlowIT {
                 FakeOrigin bad = FakeOrigin.start(FakeOrigin.each(BadOriginIT::respond));
                 NeurodCluster cluster =
                         NeurodCluster.start(
-                                folder,
-                                nodes,
-                                "--origins",
-                                origins(good, bad).toString(),
-                                NeurodProcess.ALL_COMPILERS)) {
+                                folder, nodes, "--origins", origins(good, bad).toString())) {
             run(cluster, WARM_UP_ROUNDS); // loads classes and fills pools
             List<Held> before = held(cluster);
             run(cluster, ROUNDS);

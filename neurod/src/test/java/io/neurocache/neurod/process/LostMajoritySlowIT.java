@@ -82,6 +82,7 @@ class LostMajoritySlowIT {
                 new ArrayList<>(
                         List.of(
                                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                                "-XX:TieredStopAtLevel=1",
                                 "-cp",
                                 System.getProperty("java.class.path"),
                                 "io.neurocache.neuroctl.Neuroctl"));
