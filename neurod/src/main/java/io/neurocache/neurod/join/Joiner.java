@@ -71,13 +71,13 @@ public final class Joiner implements AutoCloseable {
 
     private final Thread thread = Thread.ofVirtual().name("joiner").unstarted(this::run);
     private volatile Identity identity;
-    private volatile boolean isSuperseded;
+    private volatile Map<Long, Cluster> otherClusters = Map.of();
     private Runnable onSwitch = () -> {};
     private boolean isClosed;
 
     // Confined to the thread.
     private Set<Integer> knownMembers = Set.of();
-    private Set<Long> otherClusters = Set.of();
+    private int rounds;
     private String lastProblem = "";
 
     public Joiner(
@@ -113,7 +113,9 @@ public final class Joiner implements AutoCloseable {
 
     /** Returns whether {@code --join} leads to a cluster that has replaced this one. */
     public boolean isSuperseded() {
-        return isSuperseded;
+        NodeStatus own = raft.status();
+        return otherClusters.values().stream()
+                .anyMatch(other -> other.supersedes(own.term(), own.leader() != HardState.NONE));
     }
 
     /** Returns the host at which other nodes reach this one. */
@@ -274,7 +276,9 @@ public final class Joiner implements AutoCloseable {
         boolean isAlone = members.size() == 1 && identity.peers().isEmpty();
         boolean isLost = raft.status().leader() == HardState.NONE || cluster.isRemoved();
         boolean hasChanged = isLost || !members.equals(knownMembers);
-        if (settings.join().name() != null && (isAlone || hasChanged || isSuperseded)) {
+        // A comparison contacts all members, so a larger cluster makes fewer.
+        boolean isDue = ++rounds % Math.max(1, members.size()) == 0;
+        if (settings.join().name() != null && (isDue || hasChanged || isSuperseded())) {
             compareClusters();
         }
         if (!isAlone && hasChanged) {
@@ -295,26 +299,20 @@ public final class Joiner implements AutoCloseable {
         }
         Map<Long, Cluster> others = clustersAt(addresses());
         others.remove(own.clusterId());
-        Cluster self = new Cluster(raftAddress(host()), own);
-        isSuperseded = others.values().stream().anyMatch(other -> other.supersedes(self));
-        if (!others.isEmpty() && !others.keySet().equals(otherClusters)) {
+        if (!others.isEmpty() && !others.keySet().equals(otherClusters.keySet())) {
             LOG.warn(
                     "{} and this node are in different clusters; empty the data directories of one"
                             + " of them",
                     others.values());
         }
-        otherClusters = others.keySet();
+        otherClusters = others;
     }
 
     /** A cluster, as one of its members shows it. */
     record Cluster(Endpoint member, long term, boolean hasLeader) {
-        Cluster(Endpoint member, NodeStatus status) {
-            this(member, status.term(), status.leader() != HardState.NONE);
-        }
-
         /** Never true for both, and never for the remains of a cluster, whatever their term. */
-        boolean supersedes(Cluster other) {
-            return hasLeader && (!other.hasLeader || ClusterRecovery.supersedes(term, other.term));
+        boolean supersedes(long otherTerm, boolean otherHasLeader) {
+            return hasLeader && (!otherHasLeader || ClusterRecovery.supersedes(term, otherTerm));
         }
 
         @Override
@@ -331,7 +329,7 @@ public final class Joiner implements AutoCloseable {
                 NodeStatus status = client.status();
                 clusters.merge(
                         status.clusterId(),
-                        new Cluster(each, status),
+                        new Cluster(each, status.term(), status.leader() != HardState.NONE),
                         (a, b) -> a.hasLeader ? a : b);
             } catch (IOException e) {
                 LOG.debug("no status of {}: {}", each, e.getMessage());

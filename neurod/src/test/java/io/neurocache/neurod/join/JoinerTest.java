@@ -28,7 +28,7 @@ class JoinerTest {
             boolean wins) {
         Joiner.Cluster one = new Joiner.Cluster(MEMBER, term, leads);
         Joiner.Cluster other = new Joiner.Cluster(MEMBER, otherTerm, otherLeads);
-        assertEquals(wins, one.supersedes(other), name);
-        assertFalse(other.supersedes(one), name);
+        assertEquals(wins, one.supersedes(otherTerm, otherLeads), name);
+        assertFalse(other.supersedes(term, leads), name);
     }
 }

@@ -247,6 +247,14 @@ class JoinSlowIT {
         assertEquals(0, old.stop());
         awaitHealthy(empty);
         assertEquals(2, members("", "127.0.0.1", port).size());
+
+        // A cluster in which nothing changes notices its successor, too.
+        String backup = folder.resolve("backup.snap").toString();
+        neuroctl(empty, 0, "snapshot", "save", backup);
+        Files.move(Path.of(source), folder.resolve("old"));
+        neuroctl(empty, 0, "snapshot", "restore", backup, "--data-dir", source);
+        awaitHealthy(pod("127.0.0.2", port));
+        awaitSuperseded(empty);
     }
 
     private static void awaitSuperseded(NeurodProcess node) {
