@@ -45,7 +45,8 @@ public final class IoThreads implements AutoCloseable {
                         ? EpollIoHandler.newFactory(
                                 MAX_EVENTS_PER_ITERATION, DefaultSelectStrategyFactory.INSTANCE)
                         : NioIoHandler.newFactory();
-        this.group = new MultiThreadIoEventLoopGroup(count, threadFactory(), factory);
+        IoHandlerFactory used = epoll ? loop -> new RegisteredEpoll(factory.newHandler(loop)) : factory;
+this.group = new MultiThreadIoEventLoopGroup(count, threadFactory(), used);
     }
 
     /** The I/O mechanism of the event loops. */

@@ -227,8 +227,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     @Override
     public void setReading(boolean reading) {
         silence.progressed();
-        boolean hasEnded = channel instanceof DuplexChannel duplex && duplex.isInputShutdown();
-        channel.config().setAutoRead(reading && !hasEnded);
+        channel.config().setAutoRead(reading);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -107,7 +108,7 @@ record TcpConnector(
                         .option(ChannelOption.TCP_NODELAY, true)
                         .connect(target);
             }
-            return owner.loop() instanceof IoEventLoop io && io.isIoType(EpollIoHandler.class)
+            return owner.loop() instanceof IoEventLoop io && io.isCompatible(EpollIoHandle.class)
                     ? bootstrap
                             .channel(EpollDomainSocketChannel.class)
                             .connect(new DomainSocketAddress(origin.socket()))
