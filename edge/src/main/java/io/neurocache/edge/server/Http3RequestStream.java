@@ -16,6 +16,7 @@ import io.netty.handler.codec.http3.Http3ErrorCode;
 import io.netty.handler.codec.http3.Http3Exception;
 import io.netty.handler.codec.http3.Http3Headers;
 import io.netty.handler.codec.http3.Http3HeadersFrame;
+import io.netty.handler.codec.http3.Http3HeadersValidationException;
 import io.netty.handler.codec.http3.Http3RequestStreamInboundHandler;
 import io.netty.handler.codec.http3.Http3UnknownFrame;
 import io.netty.handler.codec.quic.QuicException;
@@ -244,6 +245,8 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof QuicException || cause instanceof Http3Exception) {
             super.exceptionCaught(ctx, cause);
+        } else if (cause instanceof Http3HeadersValidationException) {
+            input.malformed();
         } else if (cause instanceof IOException) {
             input.cancelled();
             Futures.ignored(ctx.close());

@@ -45,8 +45,9 @@ public final class IoThreads implements AutoCloseable {
                         ? EpollIoHandler.newFactory(
                                 MAX_EVENTS_PER_ITERATION, DefaultSelectStrategyFactory.INSTANCE)
                         : NioIoHandler.newFactory();
-        IoHandlerFactory used = epoll ? loop -> new RegisteredEpoll(factory.newHandler(loop)) : factory;
-this.group = new MultiThreadIoEventLoopGroup(count, threadFactory(), used);
+        IoHandlerFactory used =
+                epoll ? loop -> new RegisteredEpoll(factory.newHandler(loop)) : factory;
+        this.group = new MultiThreadIoEventLoopGroup(count, threadFactory(), used);
     }
 
     /** The I/O mechanism of the event loops. */

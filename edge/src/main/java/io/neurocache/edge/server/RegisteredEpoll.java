@@ -20,6 +20,7 @@ record RegisteredEpoll(IoHandler epoll) implements IoHandler {
         }
 
         @Override
+        @SuppressWarnings("TypeParameterUnusedInFormals") // Netty declares it so.
         public <T> T attachment() {
             return of.attachment();
         }

@@ -104,10 +104,7 @@ final class StreamExchange extends BaseExchange {
      * handler no longer accounts for that.
      */
     void chargeUnread(long nowNanos) {
-        if (hasUnchargedView
-                && ended()
-                && pendingBytes > 0
-                && nowNanos - progressNanos > UNREAD_NANOS) {
+        if (hasUnchargedView && ended() && isUnread(nowNanos)) {
             hasUnchargedView = false;
             share.charge(Math.min(bodyBytes(), MAX_PINNED_BYTES));
         }
@@ -118,6 +115,20 @@ final class StreamExchange extends BaseExchange {
      */
     boolean isBodyUnwanted() {
         return pendingBytes == 0 && body.tooMuchToDrop();
+    }
+
+    /**
+     * Returns whether an HTTP/3 client has canceled the response between two writes. Netty does not
+     * report that, and queues the next write forever although the stream still shows capacity.
+     */
+    boolean isCanceled(long nowNanos) {
+        return protocol() == HttpVersion.HTTP_3
+                && isUnread(nowNanos)
+                && channel.bytesBeforeUnwritable() > 0;
+    }
+
+    private boolean isUnread(long nowNanos) {
+        return pendingBytes > 0 && nowNanos - progressNanos > UNREAD_NANOS;
     }
 
     /** Returns whether bytes are pending and the client has read nothing for too long. */

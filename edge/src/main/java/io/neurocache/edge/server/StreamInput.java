@@ -347,6 +347,8 @@ final class StreamInput extends DeadlineCheck {
                 serverContext.counters.countRejection(RejectReason.TOO_SLOW);
                 end(StreamOutput.End.CANCELLED, 408, "the request head took too long");
             }
+        } else if (current.isCanceled(nowNanos)) {
+            output.reset(StreamOutput.End.CANCELLED);
         } else if (current.stalled(nowNanos)) {
             serverContext.counters.countRejection(RejectReason.TOO_SLOW);
             end(StreamOutput.End.CANCELLED, 408, "the client stopped reading");

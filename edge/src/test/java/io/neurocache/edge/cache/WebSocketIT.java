@@ -235,33 +235,35 @@ class WebSocketIT {
     }
 
     /** More than the sockets hold, so that the edge has to wait for the side that has finished. */
-@ParameterizedTest
-@ValueSource(booleans = {true, false})
-void aSideThatHasFinishedGetsAllOfTheOther(boolean isClient) throws Exception {
-    String flood = "x".repeat(16 << 20);
-    CompletableFuture<String> rest = new CompletableFuture<>();
-    Conversation.Answer first = (_, with) -> {
-        if (isClient) {
-            readToEnd(with.socket());
-            with.send(flood);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSideThatHasFinishedGetsAllOfTheOther(boolean isClient) throws Exception {
+        String flood = "x".repeat(16 << 20);
+        CompletableFuture<String> rest = new CompletableFuture<>();
+        Conversation.Answer first =
+                (_, with) -> {
+                    if (isClient) {
+                        readToEnd(with.socket());
+                        with.send(flood);
+                    }
+                    with.socket().shutdownOutput();
+                };
+        try (FakeOrigin origin = listening(first, rest);
+                EdgeRig rig = EdgeRig.start(folder, origin);
+                Socket client = plain(rig)) {
+            open(client);
+            if (!isClient) {
+                assertEquals("", readToEnd(client));
+                send(client, flood);
+            }
+            client.shutdownOutput();
+            String received = isClient ? readToEnd(client) : rest.get(60, TimeUnit.SECONDS);
+            assertEquals(flood.length(), received.length());
         }
-        with.socket().shutdownOutput();
-    };
-    try (FakeOrigin origin = listening(first, rest);
-            EdgeRig rig = EdgeRig.start(folder, origin);
-            Socket client = plain(rig)) {
-        open(client);
-        if (!isClient) {
-            assertEquals("", readToEnd(client));
-            send(client, flood);
-        }
-        client.shutdownOutput();
-        String received = isClient ? readToEnd(client) : rest.get(60, TimeUnit.SECONDS);
-        assertEquals(flood.length(), received.length());
     }
-}
 
-@Test void aResetOfTheClientReachesTheOrigin() throws Exception {
+    @Test
+    void aResetOfTheClientReachesTheOrigin() throws Exception {
         CompletableFuture<String> rest = new CompletableFuture<>();
         try (FakeOrigin origin = listening((_, _) -> {}, rest);
                 EdgeRig rig = EdgeRig.start(folder, origin)) {

@@ -37,7 +37,9 @@ class HalfCloseIT {
                             .channel();
             try (Socket peer = server.accept()) {
                 // Only epoll sees the end of the input while reading is paused.
-                channel.eventLoop().submit(() -> channel.config().setAutoRead(!threads.epoll())).sync();
+                channel.eventLoop()
+                        .submit(() -> channel.config().setAutoRead(!threads.epoll()))
+                        .sync();
                 peer.setSoTimeout(60_000);
                 peer.shutdownOutput();
                 Await.until(((DuplexChannel) channel)::isInputShutdown, () -> "no half-close");

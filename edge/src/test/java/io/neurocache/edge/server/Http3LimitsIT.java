@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http3.DefaultHttp3DataFrame;
+import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
 import io.netty.handler.codec.http3.DefaultHttp3MaxPushIdFrame;
 import io.netty.handler.codec.http3.Http3;
+import io.netty.handler.codec.http3.Http3HeadersFrame;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerLimits;
@@ -85,6 +88,38 @@ final class Http3LimitsIT {
                 client.cancelAtHead("/bytes/5000", H3_REQUEST_CANCELLED);
             }
             assertTrue(client.get("/still").endsWith("/still"));
+        }
+    }
+
+    @Test
+    void aResponseThatIsCanceledBetweenWritesEnds() throws Exception {
+        try (TestServer server = server();
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            QuicStreamChannel stream = Objects.requireNonNull(client.request("/unfinished"));
+            stream.shutdownOutput().sync();
+            TestServer.await("the request", () -> server.handler.heldCount() == 1);
+            stream.shutdownInput(H3_REQUEST_CANCELLED).sync();
+            client.get("/after-the-cancellation");
+            client.get("/after-its-acknowledgment");
+            server.handler.release();
+            TestServer.await("its end", () -> server.handler.broken.get() == 1);
+            assertEquals(0, server.server.counters().rejected(RejectReason.TOO_SLOW));
+        }
+    }
+
+    @Test
+    void twoDifferentHostsAreMalformed() throws Exception {
+        try (TestServer server = server();
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            QuicStreamChannel stream =
+                    Http3.newRequestStream(client.connection, new ChannelInboundHandlerAdapter())
+                            .get();
+            Http3HeadersFrame head = new DefaultHttp3HeadersFrame();
+            head.headers().method("GET").scheme("https").authority("a").path("/").add("host", "b");
+            stream.writeAndFlush(head).sync();
+            TestServer.await(
+                    "the rejection",
+                    () -> server.server.counters().rejected(RejectReason.MALFORMED) == 1);
         }
     }
 
