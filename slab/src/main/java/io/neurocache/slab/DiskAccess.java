@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * again, and nothing here uses it any more. Safe from any thread.
  */
 final class DiskAccess {
-    /** Linux ignores advice beyond the device's readahead, which is rarely less than this. */
     private static final int CHUNK_BYTES = 128 << 10;
 
     /** What was in memory is assumed to stay for up to 4 s, so hot objects need no system call. */
@@ -72,12 +71,10 @@ final class DiskAccess {
 
     /** Reads a range unless it is in memory. Returns false if the disk has failed. */
     boolean load(long offset, long length) {
-        if (!isFailed() && !isLoaded(offset, length)) {
-            for (long done = 0; done < length; done += CHUNK_BYTES) {
-                VirtualMemory.willNeed(
-                        memory.segment().address() + offset + done,
-                        Math.min(CHUNK_BYTES, length - done));
-            }
+        if (!isFailed()
+                && !isLoaded(offset, length)
+                && !VirtualMemory.populate(memory.segment().address() + offset, length)) {
+            // Only this names the error.
             transfer(offset, length, SINK, FileChannel::read);
         }
         return !isFailed();

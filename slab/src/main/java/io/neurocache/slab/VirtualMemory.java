@@ -18,7 +18,11 @@ import java.lang.invoke.MethodHandles;
 final class VirtualMemory {
     private static final int READ_WRITE = 3;
     private static final int WILL_NEED = 3;
+    private static final int POPULATE_READ = 22;
     private static final long FAILED = -1;
+
+    /** Linux ignores advice beyond the device's readahead, which is rarely less than this. */
+    private static final int ADVICE_BYTES = 128 << 10;
 
     /** MAP_PRIVATE with MAP_ANONYMOUS: of Linux, then of macOS. Each rejects the other's. */
     private static final int[] ANONYMOUS = {0x22, 0x1002};
@@ -44,11 +48,17 @@ final class VirtualMemory {
         throw new SlabException("the index of the slab needs " + bytes + " bytes of memory");
     }
 
-    /** Starts to read exactly these pages of a mapped file, without the device's readahead. */
-    static void willNeed(long address, long bytes) {
+    /**
+     * Reads exactly these pages of a mapped file, without the device's readahead, and maps them.
+     * Returns false after an error, and before Linux 5.14, where it only starts to read.
+     */
+    static boolean populate(long address, long bytes) {
         long start = address & -PAGE_BYTES;
-        // Only advice: if it fails, the pages are read all the same.
-        var _ = call(MADVISE, start, address + bytes - start, WILL_NEED);
+        long length = address + bytes - start;
+        for (long done = 0; done < length; done += ADVICE_BYTES) {
+            var _ = call(MADVISE, start + done, Math.min(ADVICE_BYTES, length - done), WILL_NEED);
+        }
+        return call(MADVISE, start, length, POPULATE_READ) == 0;
     }
 
     private static MethodHandle link(String name, MemoryLayout result, MemoryLayout... arguments) {
