@@ -65,6 +65,7 @@ final class DiskAccess {
     /** Never waits. A range outside the file, which only damage can name, counts as loaded. */
     boolean isLoaded(long offset, long length) {
         return length == 0
+                || file.isPrivate()
                 || !memory.contains(offset, length)
                 || config.isLoaded().test(memory.segment().asSlice(offset, length));
     }

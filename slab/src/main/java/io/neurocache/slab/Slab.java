@@ -199,15 +199,7 @@ public final class Slab implements AutoCloseable {
      */
     public static Slab temporary(long sizeBytes, Reclaimer reclaimer) throws IOException {
         SlabFile file = SlabFile.temporary();
-        var disks = List.of(new SlabConfig.Disk(file.path(), sizeBytes, true));
-        SlabConfig config =
-                new SlabConfig(
-                        file.path(),
-                        disks,
-                        SlabConfig.DEFAULT_VERIFY_INTERVAL,
-                        InstantSource.system(),
-                        _ -> {},
-                        _ -> true);
+        SlabConfig config = SlabConfig.of(file.path(), sizeBytes);
         return new Slab(config, reclaimer, MappedMemory::new, _ -> file);
     }
 

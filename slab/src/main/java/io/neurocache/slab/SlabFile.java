@@ -138,7 +138,7 @@ final class SlabFile implements AutoCloseable {
         Geometry geometry = superblock.geometry();
         boolean isChanged = channel.size() != geometry.sizeBytes;
         channel.truncate(geometry.sizeBytes);
-        if (!disk.isSparse()) {
+        if (!disk.isSparse() && !isPrivate()) {
             allocate(geometry.sizeBytes);
         }
         MappedMemory tables = memoryOf.apply(VirtualMemory.zeros(geometry.tablesBytes, arena));

@@ -127,7 +127,7 @@ class CorruptionSlowIT {
             long start = round == ROUNDS - 1 ? 16 : 4096;
             try (FileChannel slab = open()) {
                 for (int i = 0; i < FLIPS; i++) {
-                    // Half of the flips hit the superblock, the tables and the index.
+                    // Half of the flips hit the superblock, the descriptors and the first objects.
                     long end = i % 2 == 0 ? slab.size() / 32 : slab.size();
                     flip(slab, random.nextLong(start, end));
                 }
