@@ -10,6 +10,7 @@ import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.fill.FillRequest;
 import io.neurocache.edge.fill.StaleResponse;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.insight.CacheRefresher;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
@@ -40,6 +41,7 @@ public final class Refresher implements CacheRefresher {
     private static final VaryKey OF_BROWSERS =
             new VaryKey(List.of("accept-encoding"), List.of("br, gzip"));
 
+    private static final long SETTLED_MILLIS = 120_000;
     private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0, 0);
 
     private final Cache cache;
@@ -135,6 +137,16 @@ public final class Refresher implements CacheRefresher {
                 ? State.FORBIDDEN
                 : Objects.requireNonNullElse(
                         cache.read(acquire(request), (_, head) -> state(key, head)), State.ABSENT);
+    }
+
+    @Override
+    public boolean isSettled(String key, long variant) {
+        CacheRequest request = request(key, variant);
+        Fields fields =
+                request == null ? null : cache.read(acquire(request), (_, head) -> head.fields());
+        long now = cache.clock.millis();
+        return fields != null
+                && HttpDate.parse(fields, "Last-Modified", now) < now - SETTLED_MILLIS;
     }
 
     /** Returns whether a refresh could take the last request that the origin accepts. */

@@ -55,6 +55,9 @@ public interface CacheRefresher {
      */
     State state(String key, long variant);
 
+    /** Returns whether an object is stored, and has no Last-Modified in the last two minutes. */
+    boolean isSettled(String key, long variant);
+
     /**
      * Validates or fetches an object, unless it stays fresh for a while or must not be refreshed.
      * The caller limits how many refreshes run.

@@ -283,6 +283,11 @@ final class EdgeWarmer implements WarmedCache {
     }
 
     @Override
+    public boolean isSettled(String key, long variant) {
+        return refresher.isSettled(key, variant);
+    }
+
+    @Override
     public void fetch(String key, long variant, Reason reason, double worth) {
         running++;
         if (reason == Reason.PAGE) {

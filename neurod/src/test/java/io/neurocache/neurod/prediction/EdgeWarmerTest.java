@@ -15,6 +15,7 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.exchange.ResponseListener;
 import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.edge.testing.Await;
@@ -202,6 +203,20 @@ class EdgeWarmerTest implements PredictionListener {
         }
         assertEquals("/film/seg22.ts", prefetches().getLast().target());
         assertEquals(20, prefetches().size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, false", "600, true"})
+    void segmentsAreNotGuessedWhileTheNextMayBeHalfWritten(int ageSeconds, boolean isGuessed)
+            throws IOException {
+        makePopular("/live.m3u8");
+        fields =
+                "Cache-Control: max-age=86400\r\nLast-Modified: "
+                        + HttpDate.format(rig.now().minusSeconds(ageSeconds).toEpochMilli());
+        for (int i = 1; i <= 3; i++) {
+            assertEquals(isGuessed && i == 3, isHit(begin(7, "/live/" + i + ".ts").get()));
+            pass(1);
+        }
     }
 
     @Test

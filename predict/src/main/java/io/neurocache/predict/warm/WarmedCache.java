@@ -30,6 +30,11 @@ public interface WarmedCache {
     /** Returns the state of an object's {@linkplain Response#variant variant}. */
     State state(String key, long variant);
 
+    /** Returns whether a segment is so old that its encoder cannot be writing the next ones. */
+    default boolean isSettled(String key, long variant) {
+        return true;
+    }
+
     /**
      * Starts to validate or fetch an object. Exactly one call of {@link Warmer#fetched} must
      * follow, also if that fails.

@@ -272,17 +272,20 @@ public final class Warmer {
         KnownObject previous =
                 objects.getOrDefault(
                         segment.key(-1, segment.digits()), objects.get(segment.key(-1, 0)));
-        current.isLive |= previous != null && previous.isLive;
-        for (int ahead = 1;
-                ahead <= SEGMENTS_AHEAD && previous != null && !current.isLive;
-                ahead++) {
+        if (previous == null) {
+            return;
+        }
+        current.isLive |= previous.isLive;
+        for (int ahead = 1; ahead <= SEGMENTS_AHEAD && !current.isLive; ahead++) {
             String key = segment.key(ahead, segment.digits());
             KnownObject known = objects.get(key);
             if (known != null && known.isLive) {
                 return;
             }
             boolean isMissing = known == null || (known.fetch == null && known.expires <= now);
-            if (isMissing && cache.state(key, current.variant) != State.FRESH) {
+            if (isMissing
+                    && cache.state(key, current.variant) != State.FRESH
+                    && cache.isSettled(previous.key, previous.variant)) {
                 Request next =
                         new Request(key, request.origin(), request.client(), request.role(), false);
                 fetchSegment(next, current, Math.pow(SEGMENT_CHANCE, ahead));
