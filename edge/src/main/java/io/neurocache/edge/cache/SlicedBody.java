@@ -64,8 +64,8 @@ final class SlicedBody implements BodyReader {
     /** The size of a relayed rest's queue above which the origin is paused. */
     private static final int RELAY_BYTES = 64 << 10;
 
-    /** What an origin sends for a range of a file that was replaced or deleted. */
-    private static final Set<Integer> OF_OTHER_VERSIONS = Set.of(200, 206, 404, 410, 416);
+    /** For a range of a replaced file. Not 404: some origins send that to unwelcome clients. */
+    private static final Set<Integer> OF_OTHER_VERSIONS = Set.of(200, 206, 416);
 
     private final Cache cache;
     private final Exchange exchange;

@@ -566,17 +566,16 @@ final class Fill implements OriginListener {
                                 .copies()
                                 .isPending();
         if ((length <= max && isBetterWhole)
+                // A link with a token may work only once.
+                || (request.key().contains("?")
+                        && !Storability.hasStatedLifetime(store.freshness()))
                 || isKeptWhole()
                 || !Slices.areSupported(head, shared.clock().millis())) {
             return null;
         }
         int sliceBytes = (int) Math.min(Slices.MAX_SLICE_BYTES, Math.min(max, slabMax / 4));
-        Slices slices =
-                Slices.of(
-                        head.fields(),
-                        length,
-                        sliceBytes,
-                        shared.environment().random().nextLong());
+        long generation = shared.environment().random().nextLong();
+        Slices slices = Slices.of(head.fields(), length, sliceBytes, generation);
         Fields fields = head.fields().toBuilder().set(Slices.FIELD, slices.fieldValue()).build();
         return new Storability.Store(head.withFields(fields), store.freshness());
     }

@@ -213,7 +213,8 @@ public final class Storability {
             Fields request, CacheControl.Response directives, Freshness freshness) {
         // Nor is it stored to be validated: a date does not distinguish the files of two users, and
         // stale responses are served while the origin is down.
-        boolean isStated = !freshness.source().isAssumed() && isEverFresh(freshness);
+        boolean isStated = hasStatedLifetime(freshness);
+
         boolean shareable =
                 directives.isPublic()
                         || directives.mustRevalidate()
@@ -292,6 +293,11 @@ public final class Storability {
 
     private static boolean hasValidator(Fields fields) {
         return fields.contains("ETag") || fields.contains("Last-Modified");
+    }
+
+    /** Returns whether the origin or the route has declared a response reusable. */
+    public static boolean hasStatedLifetime(Freshness freshness) {
+        return !freshness.source().isAssumed() && isEverFresh(freshness);
     }
 
     private static boolean isEverFresh(Freshness freshness) {

@@ -15,6 +15,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.Slices;
 import io.neurocache.edge.testing.Call;
+import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -50,7 +51,9 @@ class SlicesTest {
 
     @TempDir Path folder;
     private final FileOrigin file = new FileOrigin(LENGTH);
-    private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(file));
+    private volatile Conversation.Answer answer = file;
+    private final FakeOrigin origin =
+            FakeOrigin.inMemory(FakeOrigin.each((request, with) -> answer.to(request, with)));
     private VirtualEdge rig;
 
     private void start() throws IOException {
@@ -360,6 +363,37 @@ class SlicesTest {
                 FileOrigin.bytes(2, 99_000, 1),
                 get("Range", "bytes=99000-99000", "Cookie", "user=a").body());
         assertRange(1, 0, 10);
+    }
+
+    @Test
+    void anErrorForOneClientDoesNotPurgeTheObject() throws Exception {
+        answer =
+                (request, with) -> {
+                    if (request.field("Referer") == null) {
+                        file.to(request, with);
+                    } else {
+                        with.send("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n");
+                    }
+                };
+        start();
+        assertRange(1, 0, 10);
+        assertEquals(
+                404, get("Range", "bytes=-1", "Referer", "https://other.example/").statusCode());
+        assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("hit"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Cache-Control: no-cache, 1",
+        "'Last-Modified: Mon, 01 Dec 2025 00:00:00 GMT', 1",
+        "Cache-Control: max-age=60, 12"
+    })
+    void aLinkThatMayWorkOnlyOnceIsRequestedOnce(String lifetime, int requests) throws Exception {
+        file.fields = file.fields.replace("Cache-Control: max-age=60", lifetime);
+        start();
+        assertArrayEquals(
+                FileOrigin.bytes(1, 0, LENGTH), rig.begin(FILM + "?token=1").bytes().body());
+        assertEquals(requests, requests());
     }
 
     @Test
