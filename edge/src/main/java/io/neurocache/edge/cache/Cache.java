@@ -1,10 +1,12 @@
 package io.neurocache.edge.cache;
 
+import io.neurocache.base.Crawlers;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.compression.Compressor;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
@@ -19,6 +21,7 @@ import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.RequestHistory;
 import io.neurocache.edge.rules.CacheStatus;
+import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.Slices;
 import io.neurocache.edge.store.ResponseStore;
@@ -31,6 +34,7 @@ import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.edge.upstream.UpstreamSelector;
 import io.neurocache.slab.Slab;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -185,6 +189,22 @@ public final class Cache {
      */
     boolean mayBeSoftPurged(StoredHead head) {
         return head.freshness().responseTimeMillis() <= softPurgeMillis;
+    }
+
+    /** Returns whether the client is a crawler, and the route lets it have a stale response. */
+    boolean isGoodForCrawler(CacheRequest request, StoredHead head, long nowMillis) {
+        Route route = request.route();
+        long limitMillis = route == null ? 0 : route.get(RouteKey.STALE_FOR_CRAWLERS).toMillis();
+        Freshness freshness = head.freshness();
+        return limitMillis > 0
+                && freshness.currentAgeMillis(nowMillis)
+                        < freshness.freshnessLifetimeMillis() + limitMillis
+                && freshness.yieldsToStaleRule()
+                && head.status() == 200
+                && !mayBeSoftPurged(head)
+                && Crawlers.matches(
+                        Objects.requireNonNullElse(
+                                request.head().fields().first("User-Agent"), ""));
     }
 
     /** Serves a GET or HEAD request of a client or a peer. */

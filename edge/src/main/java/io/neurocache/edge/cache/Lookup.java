@@ -1,7 +1,6 @@
 package io.neurocache.edge.cache;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.base.Crawlers;
 import io.neurocache.base.InvariantViolation;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
@@ -12,7 +11,6 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.ObjectCatalog.Known;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
@@ -42,7 +40,6 @@ import io.neurocache.edge.store.StoredHead;
 import io.neurocache.slab.Slab;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -217,7 +214,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             }
         } else if (decision == HitDecision.VALIDATE
                 && reuse == Reuse.STALE
-                && isGoodForCrawler(head, now)) {
+                && cache.isGoodForCrawler(request, head, now)) {
             decision = HitDecision.SERVE_STALE;
         } else if (decision == HitDecision.VALIDATE
                 && request.mayServeStale(directives, freshness, now)) {
@@ -237,21 +234,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     /** Returns whether a peer has sent the request to refresh its own copy. */
     private boolean isRefresh() {
         return request.peer() != null && exchange.visitor().isPrefetching(head());
-    }
-
-    /** Returns whether the client is a crawler, and the route lets it have a stale response. */
-    private boolean isGoodForCrawler(StoredHead head, long nowMillis) {
-        Route route = request.route();
-        long limitMillis = route == null ? 0 : route.get(RouteKey.STALE_FOR_CRAWLERS).toMillis();
-        Freshness freshness = head.freshness();
-        return limitMillis > 0
-                && freshness.currentAgeMillis(nowMillis)
-                        < freshness.freshnessLifetimeMillis() + limitMillis
-                && freshness.yieldsToStaleRule()
-                && head.status() == 200
-                && !cache.mayBeSoftPurged(head)
-                && Crawlers.matches(
-                        Objects.requireNonNullElse(head().fields().first("User-Agent"), ""));
     }
 
     /** Returns whether a purge that has left the table may have removed a response. */

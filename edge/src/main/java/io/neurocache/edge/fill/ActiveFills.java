@@ -8,6 +8,8 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.compression.Compressor;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.Route;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
 import io.neurocache.edge.environment.EdgeEnvironment;
@@ -98,6 +100,42 @@ public final class ActiveFills {
             UncacheableKeys unsliced,
             UncacheableKeys unread,
             RecentFills recent) {
+        /**
+         * Returns whether peers are asked. Without a lease they are probably out of reach. An edge
+         * that serves stale responses because an origin has failed only learns from the origin that
+         * it is back.
+         */
+        boolean usesPeers(FillRequest request, @Nullable Validation validation) {
+            OriginGroup origins = request.origins();
+            return !isKeptWhole(request.key())
+                    && cluster.isLeased(cluster.appliedIndex())
+                    && (validation == null
+                            || origins == null
+                            || !upstreams.origins().isFailing(origins));
+        }
+
+        /** Reports a request to the origin to the observer, unless it was a prefetch. */
+        void reportForwarded(FillRequest request, long startMillis, boolean isCacheable) {
+            Route route = request.client().route();
+            if (route != null && !request.isPrefetch()) {
+                long tookMillis = Math.max(0, clock.millis() - startMillis);
+                observer.forwarded(request.key(), route, tookMillis, isCacheable);
+            }
+        }
+
+        boolean isKeptWhole(String key) {
+            return unsliced.contains(key, clock.nanoTime());
+        }
+
+        /**
+         * Stops requests for the key from collapsing. What a prefetch got says nothing about them.
+         */
+        void markUncacheable(FillRequest request, int status) {
+            if (!request.isPrefetch()) {
+                uncacheable.add(request.key(), status, clock.nanoTime());
+            }
+        }
+
         /** Records a response that is not stored, although the client gets only a part of it. */
         void recordWhole(
                 FillRequest request,

@@ -14,7 +14,6 @@ import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
-import io.neurocache.edge.http.ReprDigest;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.Conditional;
@@ -192,28 +191,13 @@ final class Fill implements OriginListener {
                 stale != null && mayValidate(stale)
                         ? new Validation(shared, request, purgeGuard, number, stale)
                         : null;
+        boolean usesPeers = !fillKey.isEmpty() && shared.usesPeers(request, validation);
         this.path =
                 shared.upstreams()
                         .path(
                                 request.client(),
-                                usesPeers() ? request.firstHop() : Hop.ORIGIN,
+                                usesPeers ? request.firstHop() : Hop.ORIGIN,
                                 validation == null ? null : validation.stored());
-    }
-
-    /**
-     * Returns whether peers are asked. Without a lease they are probably out of reach. An edge that
-     * serves stale responses because an origin has failed only learns from the origin that it is
-     * back.
-     */
-    private boolean usesPeers() {
-        Cluster cluster = shared.cluster();
-        OriginGroup origins = request.origins();
-        return !fillKey.isEmpty()
-                && !isKeptWhole()
-                && cluster.isLeased(cluster.appliedIndex())
-                && (validation == null
-                        || origins == null
-                        || !shared.upstreams().origins().isFailing(origins));
     }
 
     /**
@@ -467,12 +451,7 @@ final class Fill implements OriginListener {
 
     @Override
     public void head(ResponseHead received, long bodyLength) {
-        // Only an edge can name slices.
-        ResponseHead head =
-                peerInfo() == null && received.fields().contains(Slices.FIELD)
-                        ? received.withFields(
-                                received.fields().toBuilder().remove(Slices.FIELD).build())
-                        : received;
+        ResponseHead head = peerInfo() == null ? Slicing.withoutField(received) : received;
         long now = Math.max(startMillis, shared.clock().millis());
         ResponseTimes responseTimes = new ResponseTimes(startMillis, now);
         Validation stale = validation;
@@ -511,7 +490,9 @@ final class Fill implements OriginListener {
                 case Storability.Store store -> {
                     reportForwarded(true);
                     Storability.Store sliced =
-                            peer == null && slice == null ? sliced(store, bodyLength) : null;
+                            peer == null && slice == null
+                                    ? Slicing.headOf(shared, request, store, bodyLength)
+                                    : null;
                     if (sliced == null) {
                         store(head, store, StoredHead.Provenance.ORIGIN, bodyLength);
                     } else {
@@ -525,14 +506,8 @@ final class Fill implements OriginListener {
     }
 
     private void reportForwarded(boolean isCacheable) {
-        Route route = request.client().route();
-        if (!isReported
-                && route != null
-                && call != null
-                && peerInfo() == null
-                && !request.isPrefetch()) {
-            long tookMillis = Math.max(0, shared.clock().millis() - startMillis);
-            shared.observer().forwarded(request.key(), route, tookMillis, isCacheable);
+        if (!isReported && call != null && peerInfo() == null) {
+            shared.reportForwarded(request, startMillis, isCacheable);
         }
         isReported = true;
     }
@@ -551,38 +526,6 @@ final class Fill implements OriginListener {
     }
 
     // ---- The response may be stored.
-
-    /** Returns the head to store if the body is to be fetched in slices, and otherwise null. */
-    private Storability.@Nullable Store sliced(Storability.Store store, long length) {
-        ResponseHead head = store.head();
-        long slabMax = shared.store().maxBodyBytes();
-        long max = Math.min(slabMax, shared.limits().get(Limit.MAX_BODY));
-        // Only a whole body can be compressed, or compared with its digest.
-        boolean isBetterWhole =
-                length <= Slices.MAX_WHOLE_BYTES
-                        || head.fields().contains(ReprDigest.NAME)
-                        || CompressionChoice.of(
-                                        request, store, StoredHead.Provenance.ORIGIN, length)
-                                .copies()
-                                .isPending();
-        if ((length <= max && isBetterWhole)
-                // A link with a token may work only once.
-                || (request.key().contains("?")
-                        && !Storability.hasStatedLifetime(store.freshness()))
-                || isKeptWhole()
-                || !Slices.areSupported(head, shared.clock().millis())) {
-            return null;
-        }
-        int sliceBytes = (int) Math.min(Slices.MAX_SLICE_BYTES, Math.min(max, slabMax / 4));
-        long generation = shared.environment().random().nextLong();
-        Slices slices = Slices.of(head.fields(), length, sliceBytes, generation);
-        Fields fields = head.fields().toBuilder().set(Slices.FIELD, slices.fieldValue()).build();
-        return new Storability.Store(head.withFields(fields), store.freshness());
-    }
-
-    private boolean isKeptWhole() {
-        return shared.unsliced().contains(request.key(), shared.clock().nanoTime());
-    }
 
     private void store(
             ResponseHead received,
@@ -714,7 +657,7 @@ final class Fill implements OriginListener {
 
     private void relay(ResponseHead head, long bodyLength, Storability.Reason reason) {
         if (Storability.mayCollapse(request.head())) {
-            markUncacheable(head.status());
+            shared.markUncacheable(request, head.status());
         }
         state = State.RELAYING;
         detach();
@@ -745,13 +688,6 @@ final class Fill implements OriginListener {
         }
     }
 
-    /** Stops requests for the key from collapsing. What a prefetch got says nothing about them. */
-    private void markUncacheable(int status) {
-        if (!request.isPrefetch()) {
-            shared.uncacheable().add(request.key(), status, shared.clock().nanoTime());
-        }
-    }
-
     // ---- There is no response, or only part of one.
 
     private void fail(OriginFailure.Kind kind, String detail) {
@@ -774,7 +710,7 @@ final class Fill implements OriginListener {
             case AWAITING_HEAD -> {
                 if (failure.kind().mayDependOnRequest()) {
                     // As after an error response: the others do not wait for such a request again.
-                    markUncacheable(failure.kind().status());
+                    shared.markUncacheable(request, failure.kind().status());
                 }
                 close(() -> delivery.fail(failure));
             }
