@@ -20,7 +20,10 @@ import io.neurocache.edge.fill.FillResult;
 import io.neurocache.edge.fill.StaleResponse;
 import io.neurocache.edge.fill.StaleResponse.Fallback;
 import io.neurocache.edge.fill.WaitingRequest;
+import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Signatures;
@@ -78,6 +81,8 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
 
     /** Marks a hit in Cache-Status that no lease covers. */
     private static final String LEASE_LOST = "lease-lost";
+
+    private static final String ORIGIN_FAILED = "The origin has failed.";
 
     /** The pauses between attempts to get an upload double from 1 ms up to this. */
     private static final Duration MAX_PAUSE = Duration.ofMillis(250);
@@ -209,7 +214,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                     && decideDuringOutage() == HitDecision.SERVE_STALE) {
                 // The peer need not wait for that: it may reach the origin, or serve its own copy.
                 release(handle);
-                cache.responses.text(exchange, 502, "The origin has failed.");
+                cache.responses.text(exchange, 502, ORIGIN_FAILED);
                 return;
             }
         } else if (decision == HitDecision.VALIDATE
@@ -685,7 +690,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         }
         if (request.peer() != null) {
             // It could not detect that a soft purge has made the response stale.
-            finish(() -> cache.responses.text(exchange, 502, "The origin has failed."));
+            finish(() -> reportToPeer(originStatus));
             return;
         }
 
@@ -699,6 +704,17 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                         originStatus,
                         originStatus == CacheStatus.NO_STATUS ? "unreachable" : "stale-if-error");
         onLoop(() -> respond(response, status, Outcome.STALE, ""));
+    }
+
+    /** A peer with a stale response of its own only needs the status. Others ask the origin. */
+    private void reportToPeer(int originStatus) {
+        if (CopyVersion.of(exchange.request().fields()) == null) {
+            cache.responses.text(exchange, 502, ORIGIN_FAILED);
+        } else {
+            String info = PeerResponseInfo.relayedBy(cache.upstreams.self()).fieldValue();
+            cache.responses.text(
+                    exchange, originStatus, ORIGIN_FAILED, Fields.of(PeerRequestInfo.NAME, info));
+        }
     }
 
     @Override

@@ -154,7 +154,7 @@ final class Responder {
         OptionalInt checksum = selected.body().checksum();
         return theirs != null
                 && checksum.isPresent()
-                && theirs.equals(
+                && theirs.isSame(
                         CopyVersion.of(
                                 selected.head().response(),
                                 selected.length(),

@@ -453,16 +453,20 @@ final class Fill implements OriginListener {
     public void head(ResponseHead received, long bodyLength) {
         ResponseHead head = peerInfo() == null ? Slicing.withoutField(received) : received;
         long now = Math.max(startMillis, shared.clock().millis());
-        ResponseTimes responseTimes = new ResponseTimes(startMillis, now);
+
         Validation stale = validation;
         Route route = request.client().route();
         PeerResponseInfo peer = peerInfo();
+        long requestMillis = startMillis;
         if (peer != null) {
             shared.counters().peerFills.increment();
             if (peer.asOfIndex() != PeerResponseInfo.NOW) {
                 purgeGuard.lowerIndex(peer.asOfIndex());
+                // Its Age includes the wait for the origin, which each hop would add again.
+                requestMillis = now;
             }
         }
+        ResponseTimes responseTimes = new ResponseTimes(requestMillis, now);
         Slice slice = Slice.ofKey(request.key());
         if (slice != null && !slice.isIn(head)) {
             relay(head, bodyLength, Storability.Reason.PARTIAL);

@@ -7,7 +7,6 @@ import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.UrlMap;
-import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Conditional;
@@ -94,12 +93,14 @@ public record FillRequest(
             UpstreamRequestBuilder requests, FetchPath path, @Nullable Validation validation) {
         RequestHead whole = requests.shared(client);
         RequestHead toPeers = path.isDirect() ? null : requests.toPeers(client, whole);
-        CopyVersion own = toPeers == null || validation == null ? null : validation.version();
+
         return new FetchRequest(
                 key(),
                 routeIdentity,
                 path,
-                toPeers == null || own == null ? toPeers : own.addTo(toPeers),
+                toPeers == null || validation == null
+                        ? toPeers
+                        : validation.version().addTo(toPeers),
                 validation == null
                         ? whole
                         : Conditional.validationRequest(whole, validation.stored()),

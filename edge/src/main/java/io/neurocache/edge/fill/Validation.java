@@ -66,8 +66,8 @@ final class Validation implements AutoCloseable {
         return new ResponseHead(stale.head().status(), stale.head().fields());
     }
 
-    /** Returns what identifies its body for peers; null if it has no validator. */
-    @Nullable CopyVersion version() {
+    /** Returns what identifies its body for peers. */
+    CopyVersion version() {
         ResponseStore store = shared.store();
         return CopyVersion.of(
                 stored(),

@@ -11,19 +11,22 @@ import org.jspecify.annotations.Nullable;
  * origin may keep them for a new body.
  */
 public record CopyVersion(String text) {
+    /** That of a response without a validator, which is the same as no other. */
+    private static final CopyVersion UNKNOWN = new CopyVersion("");
+
     /**
-     * Returns the version of a response; null if it has no validator.
+     * Returns the version of a response.
      *
      * @param checksum the CRC-32C of its body
      */
-    public static @Nullable CopyVersion of(ResponseHead head, long length, int checksum) {
+    public static CopyVersion of(ResponseHead head, long length, int checksum) {
         String tag = head.fields().first("ETag");
         String modified = head.fields().first("Last-Modified");
         long hashes =
                 (long) checksum << Integer.SIZE
                         | Integer.toUnsignedLong(Objects.hash(tag, modified));
         return tag == null && modified == null
-                ? null
+                ? UNKNOWN
                 : new CopyVersion(
                         head.status() + "-" + length + "-" + HexFormat.of().toHexDigits(hashes));
     }
@@ -34,6 +37,11 @@ public record CopyVersion(String text) {
                         instanceof StringItem(String text)
                 ? new CopyVersion(text)
                 : null;
+    }
+
+    /** Returns whether two responses are known to have the same body. */
+    public boolean isSame(CopyVersion other) {
+        return equals(other) && !equals(UNKNOWN);
     }
 
     /** Returns a request to a peer that names this version. */

@@ -9,6 +9,7 @@ import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.upstream.PeerSet.Peer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -131,11 +132,13 @@ final class PeerUpstream implements Upstream {
         @Override
         public void head(ResponseHead head, long bodyLength) {
             PeerResponseInfo info = PeerResponseInfo.of(head.fields());
-            mayHaveFetched = info != null || head.status() == 502 || head.status() == 504;
+            // Without Cache-Status, 504 is from a peer that does not know this edge yet.
+            boolean isTimeout = head.status() == 504 && head.fields().contains(CacheStatus.NAME);
+            mayHaveFetched = info != null || head.status() == 502 || isTimeout;
 
             if (mayFetch && info == null && mayHaveFetched) {
                 call.hasOriginFailed = true;
-                isOriginSlow = head.status() == 504;
+                isOriginSlow = isTimeout;
                 if (isOriginSlow) {
                     cancel();
                     listener.failed(

@@ -27,15 +27,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.commons.codec.digest.Crypt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three edges in a row: the visitor's, the owner in its zone, and the shield. */
 @SuppressWarnings("NullAway.Init") // by start
@@ -54,6 +59,9 @@ class ShieldIT {
     private volatile String page = "v1";
     private volatile String tag = "news";
     private volatile boolean hangs;
+    private volatile boolean fails;
+    private volatile Instant slowUntil = Instant.MIN;
+    private volatile String validator = "ETag: \"e\"\r\n";
 
     private void start(UnaryOperator<Rule> keys) throws IOException {
         origin = FakeOrigin.start(FakeOrigin.each(this::respond));
@@ -99,10 +107,15 @@ class ShieldIT {
     /** The validator does not change with the page. */
     private void respond(Conversation.Request request, Conversation with) throws IOException {
         String fields =
-                "Cache-Control: max-age=600, stale-if-error=600\r\nETag: \"e\"\r\nCache-Tag: "
+                "Cache-Control: max-age=600, stale-if-error=600\r\n"
+                        + validator
+                        + "Cache-Tag: "
                         + tag
                         + "\r\n";
-        if (request.field("If-None-Match") == null) {
+        Await.until(() -> Instant.now().isAfter(slowUntil), () -> "too early");
+        if (fails) {
+            with.send("HTTP/1.1 500 Error\r\nContent-Length: 5\r\n\r\nsorry");
+        } else if (request.field("If-None-Match") == null) {
             with.send(
                     "HTTP/1.1 200 OK\r\n"
                             + fields
@@ -220,6 +233,51 @@ class ShieldIT {
 
         Await.until(() -> fetches().size() > 1, () -> "no validation");
         assertEquals(2, fetches().size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "ETag: \"e\"\r\n"})
+    void anOriginThatSendsErrorsGetsOneRequestForAllHops(String field) throws Exception {
+        validator = field;
+        start(rule -> rule);
+        front.ask("GET", "a", "/p");
+        fails = true;
+        expire();
+
+        assertGets("fwd-status=500; detail=stale-if-error", "v1", front.ask("GET", "a", "/p"));
+        assertEquals(2, fetches().size());
+    }
+
+    @Test
+    void anEdgeWithoutAStaleCopyGetsTheErrorPageOfTheOrigin() throws Exception {
+        start(rule -> rule);
+        shield.ask("GET", "a", "/p");
+        fails = true;
+        expire();
+
+        assertGets("HTTP/1.1 500", "sorry", front.ask("GET", "a", "/p"));
+    }
+
+    @Test
+    void anEdgeThatOthersDoNotKnowYetAsksTheOrigin() throws Exception {
+        start(rule -> rule);
+        rigs.subList(1, rigs.size()).forEach(rig -> rig.edge().replacePeers(PeerSet.ALONE));
+
+        assertGets("HTTP/1.1 200", "v1", front.ask("GET", "a", "/p"));
+    }
+
+    @Test
+    void theDelayOfTheOriginCountsOnceInTheAge() throws Exception {
+        start(rule -> rule);
+        Instant start = Instant.now();
+        slowUntil = start.plusMillis(1_200);
+
+        String response = front.ask("GET", "a", "/p");
+
+        // Date has whole seconds, which may add one.
+        long max = Duration.between(start, Instant.now()).toSeconds() + 1;
+        Matcher age = Pattern.compile("\r\nAge: (\\d+)").matcher(response);
+        assertTrue(age.find() && Long.parseLong(age.group(1)) <= max, response);
     }
 
     @Test
