@@ -78,7 +78,7 @@ enum HitDecision {
 
     /**
      * Returns the decision for a peer. A peer treats what it gets as current, so it gets nothing
-     * that is stale.
+     * that is stale without asking the origin.
      */
     HitDecision forPeer(Source source, boolean onlyIfCached) {
         return switch (this) {

@@ -212,10 +212,14 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             decision = decision.forPeer(source, directives.onlyIfCached());
             if (decision == HitDecision.VALIDATE
                     && decideDuringOutage() == HitDecision.SERVE_STALE) {
-                // The peer need not wait for that: it may reach the origin, or serve its own copy.
-                release(handle);
-                cache.responses.text(exchange, 502, ORIGIN_FAILED);
-                return;
+                if (!takesStale(head) || !request.mayServeStale(directives, freshness, now)) {
+                    // The peer need not wait for that: it may reach the origin, or serve its own
+                    // copy.
+                    release(handle);
+                    cache.responses.text(exchange, 502, ORIGIN_FAILED);
+                    return;
+                }
+                decision = HitDecision.SERVE_STALE;
             }
         } else if (decision == HitDecision.VALIDATE
                 && reuse == Reuse.STALE
@@ -239,6 +243,17 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     /** Returns whether a peer has sent the request to refresh its own copy. */
     private boolean isRefresh() {
         return request.peer() != null && exchange.visitor().isPrefetching(head());
+    }
+
+    /**
+     * Returns whether a stale response may replace an error. A peer needs one only if it has none,
+     * and could not detect that a soft purge has made it stale.
+     */
+    private boolean takesStale(StoredHead head) {
+        return request.peer() == null
+                || (CopyVersion.of(exchange.request().fields()) == null
+                        && !isRefresh()
+                        && !cache.mayBeSoftPurged(head));
     }
 
     /** Returns whether a purge that has left the table may have removed a response. */
@@ -688,8 +703,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             retry();
             return;
         }
-        if (request.peer() != null) {
-            // It could not detect that a soft purge has made the response stale.
+        if (!takesStale(held.head())) {
             finish(() -> reportToPeer(originStatus));
             return;
         }
@@ -764,7 +778,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                 || held.fallback() == Fallback.FORBIDDEN
                 || isPurged
                 || isPurged(held)
-                || request.peer() != null) {
+                || !takesStale(held.head())) {
             error(failure, status);
         } else if (request.mayServeStale(
                 CacheControl.ofRequest(head().fields()),

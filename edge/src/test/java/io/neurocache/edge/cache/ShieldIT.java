@@ -60,6 +60,7 @@ class ShieldIT {
     private volatile String tag = "news";
     private volatile boolean hangs;
     private volatile boolean fails;
+    private volatile int age;
     private volatile Instant slowUntil = Instant.MIN;
     private volatile String validator = "ETag: \"e\"\r\n";
 
@@ -109,6 +110,7 @@ class ShieldIT {
         String fields =
                 "Cache-Control: max-age=600, stale-if-error=600\r\n"
                         + validator
+                        + ("Age: " + age + "\r\n")
                         + "Cache-Tag: "
                         + tag
                         + "\r\n";
@@ -248,8 +250,27 @@ class ShieldIT {
         assertEquals(2, fetches().size());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEdgeWithoutACopyGetsTheStaleOneOfItsOwnerIfTheOriginFails(boolean isDown)
+            throws Exception {
+        start(rule -> rule);
+        age = 700;
+        shield.ask("GET", "a", "/p");
+        fails = true;
+        if (isDown) {
+            origin.close();
+        }
+
+        for (int i = 0; i < 2; i++) {
+            assertGets("HTTP/1.1 200", "v1", front.ask("GET", "a", "/p"));
+        }
+        purge("news", false);
+        assertTrue(front.ask("GET", "a", "/p").startsWith("HTTP/1.1 50"));
+    }
+
     @Test
-    void anEdgeWithoutAStaleCopyGetsTheErrorPageOfTheOrigin() throws Exception {
+    void anEdgeWithoutACopyGetsNoneThatASoftPurgeHasMadeStale() throws Exception {
         start(rule -> rule);
         shield.ask("GET", "a", "/p");
         fails = true;
