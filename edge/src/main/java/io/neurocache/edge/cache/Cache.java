@@ -13,8 +13,10 @@ import io.neurocache.edge.environment.EdgeContext;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.fill.ActiveFills;
+import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.insight.CacheObserver;
@@ -116,6 +118,8 @@ public final class Cache {
 
     private static final int MAX_CATCH_UP_CHECKS = 50;
 
+    static final String ORIGIN_FAILED = "The origin has failed.";
+
     // The parts that the other classes of this package work with.
     final EdgeClock clock;
     final Cluster cluster;
@@ -205,6 +209,28 @@ public final class Cache {
                 && Crawlers.matches(
                         Objects.requireNonNullElse(
                                 request.head().fields().first("User-Agent"), ""));
+    }
+
+    /**
+     * Returns whether a stale response may replace an error. A peer needs one only for a visitor
+     * and if it has none, and could not detect that a soft purge has made it stale.
+     */
+    boolean takesStale(Exchange exchange, CacheRequest request, StoredHead head) {
+        return request.peer() == null
+                || (CopyVersion.of(exchange.request().fields()) == null
+                        && !exchange.visitor().isPrefetching(request.head())
+                        && !mayBeSoftPurged(head));
+    }
+
+    /** A peer with a stale response of its own only needs the status. Others ask the origin. */
+    void reportToPeer(Exchange exchange, int originStatus) {
+        if (CopyVersion.of(exchange.request().fields()) == null) {
+            responses.text(exchange, 502, ORIGIN_FAILED);
+        } else {
+            String info = PeerResponseInfo.relayedBy(upstreams.self()).fieldValue();
+            responses.text(
+                    exchange, originStatus, ORIGIN_FAILED, Fields.of(PeerRequestInfo.NAME, info));
+        }
     }
 
     /** Serves a GET or HEAD request of a client or a peer. */

@@ -20,10 +20,7 @@ import io.neurocache.edge.fill.FillResult;
 import io.neurocache.edge.fill.StaleResponse;
 import io.neurocache.edge.fill.StaleResponse.Fallback;
 import io.neurocache.edge.fill.WaitingRequest;
-import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.PeerRequestInfo;
-import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Signatures;
@@ -81,8 +78,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
 
     /** Marks a hit in Cache-Status that no lease covers. */
     private static final String LEASE_LOST = "lease-lost";
-
-    private static final String ORIGIN_FAILED = "The origin has failed.";
 
     /** The pauses between attempts to get an upload double from 1 ms up to this. */
     private static final Duration MAX_PAUSE = Duration.ofMillis(250);
@@ -212,11 +207,12 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             decision = decision.forPeer(source, directives.onlyIfCached());
             if (decision == HitDecision.VALIDATE
                     && decideDuringOutage() == HitDecision.SERVE_STALE) {
-                if (!takesStale(head) || !request.mayServeStale(directives, freshness, now)) {
+                if (!cache.takesStale(exchange, request, head)
+                        || !request.mayServeStale(directives, freshness, now)) {
                     // The peer need not wait for that: it may reach the origin, or serve its own
                     // copy.
                     release(handle);
-                    cache.responses.text(exchange, 502, ORIGIN_FAILED);
+                    cache.responses.text(exchange, 502, Cache.ORIGIN_FAILED);
                     return;
                 }
                 decision = HitDecision.SERVE_STALE;
@@ -243,17 +239,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     /** Returns whether a peer has sent the request to refresh its own copy. */
     private boolean isRefresh() {
         return request.peer() != null && exchange.visitor().isPrefetching(head());
-    }
-
-    /**
-     * Returns whether a stale response may replace an error. A peer needs one only if it has none,
-     * and could not detect that a soft purge has made it stale.
-     */
-    private boolean takesStale(StoredHead head) {
-        return request.peer() == null
-                || (CopyVersion.of(exchange.request().fields()) == null
-                        && !isRefresh()
-                        && !cache.mayBeSoftPurged(head));
     }
 
     /** Returns whether a purge that has left the table may have removed a response. */
@@ -703,8 +688,8 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             retry();
             return;
         }
-        if (!takesStale(held.head())) {
-            finish(() -> reportToPeer(originStatus));
+        if (!cache.takesStale(exchange, request, held.head())) {
+            finish(() -> cache.reportToPeer(exchange, originStatus));
             return;
         }
 
@@ -718,17 +703,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                         originStatus,
                         originStatus == CacheStatus.NO_STATUS ? "unreachable" : "stale-if-error");
         onLoop(() -> respond(response, status, Outcome.STALE, ""));
-    }
-
-    /** A peer with a stale response of its own only needs the status. Others ask the origin. */
-    private void reportToPeer(int originStatus) {
-        if (CopyVersion.of(exchange.request().fields()) == null) {
-            cache.responses.text(exchange, 502, ORIGIN_FAILED);
-        } else {
-            String info = PeerResponseInfo.relayedBy(cache.upstreams.self()).fieldValue();
-            cache.responses.text(
-                    exchange, originStatus, ORIGIN_FAILED, Fields.of(PeerRequestInfo.NAME, info));
-        }
     }
 
     @Override
@@ -778,7 +752,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                 || held.fallback() == Fallback.FORBIDDEN
                 || isPurged
                 || isPurged(held)
-                || !takesStale(held.head())) {
+                || !cache.takesStale(exchange, request, held.head())) {
             error(failure, status);
         } else if (request.mayServeStale(
                 CacheControl.ofRequest(head().fields()),

@@ -457,16 +457,15 @@ final class Fill implements OriginListener {
         Validation stale = validation;
         Route route = request.client().route();
         PeerResponseInfo peer = peerInfo();
-        long requestMillis = startMillis;
+        // The Age of a copy includes the wait for the origin, which each hop would add again.
+        boolean isCopy = peer != null && peer.asOfIndex() != PeerResponseInfo.NOW;
+        ResponseTimes responseTimes = new ResponseTimes(isCopy ? now : startMillis, now);
         if (peer != null) {
             shared.counters().peerFills.increment();
-            if (peer.asOfIndex() != PeerResponseInfo.NOW) {
+            if (isCopy) {
                 purgeGuard.lowerIndex(peer.asOfIndex());
-                // Its Age includes the wait for the origin, which each hop would add again.
-                requestMillis = now;
             }
         }
-        ResponseTimes responseTimes = new ResponseTimes(requestMillis, now);
         Slice slice = Slice.ofKey(request.key());
         if (slice != null && !slice.isIn(head)) {
             relay(head, bodyLength, Storability.Reason.PARTIAL);

@@ -70,7 +70,7 @@ public record PeerSet(
      */
     public record Peer(int member, PeerAddress address, Place place) {}
 
-    /** Creates a set of edges that are all in service, in a cluster whose ID is unknown. */
+    /** Creates a set of edges that are all in service, without a cluster ID or shields. */
     public PeerSet(int self, List<Peer> edges) {
         this(
                 self,
@@ -79,22 +79,7 @@ public record PeerSet(
                         .flatMap(peer -> peer.address().accepted().stream())
                         .collect(Collectors.toSet()),
                 0,
-                List.of());
-    }
-
-    /** Creates a set without shields. This edge has the place that it has in the list, if any. */
-    public PeerSet(
-            int self,
-            List<Peer> edges,
-            Set<KeyFingerprint> keys,
-            long clusterId,
-            List<Peer> drained) {
-        this(
-                self,
-                edges,
-                keys,
-                clusterId,
-                drained,
+                List.of(),
                 edges.stream()
                         .filter(peer -> peer.member() == self)
                         .map(Peer::place)

@@ -690,6 +690,13 @@ class PeersIT {
     }
 
     private static PeerSet inCluster(int member, List<PeerSet.Peer> peers) {
-        return new PeerSet(member, peers, new PeerSet(member, peers).keys(), 7, List.of());
+        return new PeerSet(
+                member,
+                peers,
+                new PeerSet(member, peers).keys(),
+                7,
+                List.of(),
+                PeerSet.Place.DEFAULT,
+                PeerSet.Shields.NONE);
     }
 }

@@ -210,7 +210,15 @@ public final class EdgeRig implements AutoCloseable {
 
     static String expectPeer(EdgeCore edge, long routeIdentity) {
         PeerKey key = CERTIFICATE.peerKey();
-        edge.replacePeers(new PeerSet(1, List.of(), Set.of(key.fingerprint()), 0, List.of()));
+        edge.replacePeers(
+                new PeerSet(
+                        1,
+                        List.of(),
+                        Set.of(key.fingerprint()),
+                        0,
+                        List.of(),
+                        PeerSet.Place.DEFAULT,
+                        PeerSet.Shields.NONE));
         return PeerRequestInfo.NAME
                 + ": "
                 + new PeerRequestInfo(2, 0, routeIdentity, true, false, key.text()).fieldValue();

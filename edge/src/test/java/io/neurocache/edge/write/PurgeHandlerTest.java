@@ -566,7 +566,16 @@ class PurgeHandlerTest {
                             "n2.example.com", 8080, Set.of(KeyFingerprint.ofBytes(new byte[32])));
             List<PeerSet.Peer> drained =
                     List.of(new PeerSet.Peer(2, address, PeerSet.Place.DEFAULT));
-            rig.edge().replacePeers(new PeerSet(1, List.of(), Set.of(), 0, drained));
+            rig.edge()
+                    .replacePeers(
+                            new PeerSet(
+                                    1,
+                                    List.of(),
+                                    Set.of(),
+                                    0,
+                                    drained,
+                                    PeerSet.Place.DEFAULT,
+                                    PeerSet.Shields.NONE));
             rig.send("POST", "/page", "x");
             List<Purge> soon = rig.cluster().submitted();
             rig.passUntil(() -> !soon.isEmpty(), () -> "nothing is purged elsewhere");

@@ -173,7 +173,9 @@ class UploadCopiesIT {
                                 List.of(),
                                 Set.copyOf(drained.address().accepted()),
                                 0,
-                                List.of(drained)));
+                                List.of(drained),
+                                PeerSet.Place.DEFAULT,
+                                PeerSet.Shields.NONE));
 
         assertEquals("2", copies(edge(1).send("PUT", PATH, "new")));
     }
