@@ -89,7 +89,7 @@ final class Body {
         return written == end;
     }
 
-    boolean findSpace() {
+    private boolean findSpace() {
         return (runs.count() > 0 && usedOfLast < runs.lastLength()) || grow();
     }
 

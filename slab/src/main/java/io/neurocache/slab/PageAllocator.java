@@ -58,14 +58,10 @@ final class PageAllocator {
     private final MappedMemory mappedMemory;
     private final DiskAccess disk;
 
-    /** No slot is allocated in this page or after it. Changes only before the slab is in use. */
-    private int limit;
-
     PageAllocator(
             MappedMemory mappedMemory, MappedMemory tables, DiskAccess disk, Geometry geometry) {
         this.mappedMemory = mappedMemory;
         this.disk = disk;
-        this.limit = geometry.pages;
         this.tables = tables;
         this.geometry = geometry;
         this.classes = geometry.classes;
@@ -83,7 +79,7 @@ final class PageAllocator {
 
     private int reserveInAssigned(int sizeClass) {
         for (int page = hints.first(sizeClass); page >= 0; page = hints.next(sizeClass, page)) {
-            if (page < limit && tryReserve(page, sizeClass)) {
+            if (tryReserve(page, sizeClass)) {
                 return page;
             }
         }
@@ -110,8 +106,8 @@ final class PageAllocator {
     private int reserveUnassigned(int sizeClass) {
         int row = SizeClasses.UNASSIGNED;
         boolean format = sizeClass == SizeClasses.DESCRIPTOR;
-        int end = format ? Math.min(limit, geometry.descriptorPages) : limit;
-        // The lowest page first, so that a file that is not full can shrink without moving much.
+        int end = format ? geometry.descriptorPages : geometry.pages;
+        // The lowest page first, so that a file that is not full loses little if it shrinks.
         for (int page = hints.from(row, format ? 0 : geometry.reservedPages);
                 page >= 0 && page < end;
                 page = hints.from(row, page + 1)) {
@@ -286,11 +282,6 @@ final class PageAllocator {
                 tables.putLong(entry(page), word(SizeClasses.DESCRIPTOR, 0));
             }
         }
-    }
-
-    /** Stops allocating from a page on. */
-    void limit(int page) {
-        limit = page;
     }
 
     /** Marks a slot as used; returns false if this class has no such slot or it is already used. */

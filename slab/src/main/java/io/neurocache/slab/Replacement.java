@@ -59,47 +59,6 @@ final class Replacement {
         return renewed;
     }
 
-    /** Replaces an intact object by an equal one in other slots. Returns whether it did. */
-    boolean move(long old) {
-        Descriptors descriptors = store.descriptors;
-        HeadSlots slots = store.headSlots;
-        long from = descriptors.offset(old);
-        if (!store.isDescriptionIntact(old)) {
-            return false;
-        }
-        byte[] meta =
-                store.mappedMemory.copyOut(slots.metaOffset(from), descriptors.metaLength(from));
-        SlabWriter writer =
-                new SlabWriter(
-                        store,
-                        space,
-                        slots.key(from),
-                        meta,
-                        descriptors.bodyLength(from),
-                        descriptors.storedAtMillis(from));
-        for (int i = 0; i < slots.runs(from); i++) {
-            if (!writer.hasRoom()
-                    || !store.verifyExtent(old, i)
-                    || writer.write(
-                                    store.mappedMemory.buffer(
-                                            slots.runOffset(from, i), slots.runLength(from, i)))
-                            != WriteResult.OK) {
-                writer.abort();
-                return false;
-            }
-        }
-        if (descriptors.isKept(from)) {
-            writer.keep();
-        }
-        long handle = writer.commit();
-        if (handle != Slab.NONE) {
-            descriptors.lastAccessSeconds(
-                    descriptors.offset(handle), descriptors.lastAccessSeconds(from));
-            store.release(handle);
-        }
-        return handle != Slab.NONE;
-    }
-
     private long renew(long old, long handle, Description description, long millis) {
         long head = space.allocateHead(description.headBytes());
         if (head == PageAllocator.NONE) {

@@ -115,18 +115,6 @@ public final class Slab implements AutoCloseable {
             throws IOException {
         Volume volume = null;
         try {
-            if (file.read() instanceof Superblock.Reading.Valid old) {
-                Superblock.Reading.Valid next = old.resized(disk.sizeBytes());
-                if (next != null && next.geometry().pages < old.geometry().pages) {
-                    var before = new SlabConfig.Disk(disk.file(), old.geometry().sizeBytes, true);
-                    new Volume(
-                                    file,
-                                    file.map(before, number, config, memoryOf),
-                                    this,
-                                    Reclaimer.NEVER)
-                            .evacuate(next.geometry().pages);
-                }
-            }
             volume = new Volume(file, file.map(disk, number, config, memoryOf), this, reclaimer);
             return volume;
         } catch (InternalError | UncheckedIOException e) {
@@ -282,8 +270,7 @@ public final class Slab implements AutoCloseable {
      */
     public long acquire(byte[] key) {
         Volume volume = volumeFor(key);
-        long handle = acquire(volume, key, volume.loadHead);
-        return handle == COLD ? NONE : handle;
+        return acquire(volume, key, volume.loadHead);
     }
 
     /**
@@ -298,13 +285,14 @@ public final class Slab implements AutoCloseable {
     /** Does the same, but reads what {@link #tryAcquire} needs. */
     public long load(byte[] key) {
         Volume volume = volumeFor(key);
-        long handle = acquire(volume, key, volume::loadObject);
-        return handle == COLD ? NONE : handle;
+        return acquire(volume, key, volume::loadObject);
     }
 
     private static long acquire(Volume volume, byte[] key, IntPredicate isLoaded) {
         try {
-            return volume.disk.isFailed() ? NONE : volume.store.acquire(key, isLoaded);
+            long handle = volume.disk.isFailed() ? NONE : volume.store.acquire(key, isLoaded);
+            // A read that fails leaves the object cold.
+            return volume.disk.isFailed() ? NONE : handle;
         } catch (InternalError e) {
             volume.disk.fail(e);
             return NONE;

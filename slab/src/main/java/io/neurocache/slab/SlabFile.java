@@ -31,7 +31,7 @@ final class SlabFile implements AutoCloseable {
 
     // It lives as long as the slab, which closes this file.
     @SuppressWarnings("MustBeClosedChecker")
-    private Arena arena = Arena.ofShared();
+    private final Arena arena = Arena.ofShared();
 
     private SlabFile(
             Path path,
@@ -96,28 +96,19 @@ final class SlabFile implements AutoCloseable {
      */
     record Mapped(ObjectStore store, RecoveryReport report) {}
 
-    /** Returns the superblock. */
-    Reading read() throws IOException {
-        return channel.size() > 0 ? Superblock.read(this) : new Reading.Unusable("");
-    }
-
     /**
-     * Gives the file its size and maps it, instead of an earlier mapping. Recreates it unless it
-     * has a valid superblock whose layout suits the size.
+     * Gives the file its size and maps it. Recreates it unless it has a valid superblock whose
+     * layout suits the size. Recovery drops the objects that reach beyond a new end.
      *
      * @param number of the volume in its slab
      */
-    // The arena lives until the next call, or until the file is closed.
-    @SuppressWarnings("MustBeClosedChecker")
     Mapped map(
             SlabConfig.Disk disk,
             int number,
             SlabConfig config,
             Function<MemorySegment, MappedMemory> memoryOf)
             throws IOException {
-        arena.close();
-        arena = Arena.ofShared();
-        Reading found = read();
+        Reading found = channel.size() > 0 ? Superblock.read(this) : new Reading.Unusable("");
         Reading.Valid superblock =
                 found instanceof Reading.Valid old ? old.resized(disk.sizeBytes()) : null;
         RecoveryReport report = RecoveryReport.empty(Outcome.RECOVERED, "");

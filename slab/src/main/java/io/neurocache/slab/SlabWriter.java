@@ -137,11 +137,6 @@ public final class SlabWriter {
         return phase == Phase.WRITING;
     }
 
-    /** Returns whether the first byte has a slot, and allocates that if necessary. */
-    boolean hasRoom() {
-        return handle != Slab.NONE && (expected == 0 || body.written() > 0 || body.findSpace());
-    }
-
     /** Returns the number of bytes written so far. All of them can be read through the extents. */
     public long written() {
         return body.written();

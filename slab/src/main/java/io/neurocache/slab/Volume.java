@@ -21,9 +21,6 @@ public final class Volume {
 
     private static final int EPOCH_SHIFT = 40;
 
-    /** Limits the time that a start takes after the file was made smaller. */
-    private static final long MAX_MOVED_BYTES = 4L << 30;
-
     final ObjectStore store;
     final DiskAccess disk;
     final EvictingAllocator space;
@@ -65,26 +62,6 @@ public final class Volume {
     double rank(int placement) {
         double uniform = (Hashes.mix(store.identity + placement) >>> 11) * 0x1p-53;
         return store.geometry.sizeBytes / -Math.log(uniform);
-    }
-
-    /** Moves the objects out of the pages from this one on, or removes those that do not fit. */
-    void evacuate(int page) {
-        long end = store.geometry.pageStart(page);
-        long[] moved = {0};
-        store.pages.limit(page);
-        forEach(handle -> {
-            long descriptor = store.descriptors.offset(handle);
-            boolean stays =
-                    descriptor < end
-                            && store.headSlots.allRanges(
-                                    descriptor, Long.MAX_VALUE, (offset, _) -> offset < end);
-            if (!stays && moved[0] < MAX_MOVED_BYTES && replacement.move(handle)) {
-                moved[0] += store.headSlots.slotBytes(descriptor);
-            } else if (!stays) {
-                store.remove(handle);
-            }
-        });
-        force();
     }
 
     private boolean isObjectLoaded(int id) {
