@@ -27,8 +27,11 @@ final class DiskThreads implements AutoCloseable {
 
     static final long RETRY_MILLIS = 50;
 
-    /** A volume fails if none of its tasks ends for this long. */
-    static final long STALL_SECONDS = 60;
+    /**
+     * A volume fails if none of its tasks ends during this many checks. A clock would also count a
+     * pause of the process.
+     */
+    static final int STALL_CHECKS = 6;
 
     private final Map<Volume, Lane> lanes = new ConcurrentHashMap<>();
     private final EdgeEnvironment environment;
@@ -79,11 +82,11 @@ final class DiskThreads implements AutoCloseable {
         });
     }
 
-    /** Starts to look for failed disks. Call it every few seconds. */
+    /** Starts to look for failed disks. Call it every ten seconds. */
     void check() {
         lanes.forEach((volume, lane) -> {
             if (lane.isStalled()) {
-                volume.fail("no response for " + STALL_SECONDS + " s");
+                volume.fail("no response for a minute");
             } else if (volume.failure() == null && !lane.isFull()) {
                 lane.execute(volume::check);
             }
@@ -101,7 +104,7 @@ final class DiskThreads implements AutoCloseable {
         private final List<Worker> workers = new ArrayList<>();
         private final int[] tasks = new int[THREADS];
         private int waiting;
-        private long progressNanos;
+        private int idleChecks;
         private boolean isStopped;
 
         @Override
@@ -114,9 +117,7 @@ final class DiskThreads implements AutoCloseable {
                 workers.add(environment.worker("edge-disk"));
             }
             tasks[chosen]++;
-            if (waiting++ == 0) {
-                progressNanos = environment.clock().nanoTime();
-            }
+            waiting++;
             workers.get(chosen)
                     .execute(() -> {
                         try {
@@ -138,7 +139,7 @@ final class DiskThreads implements AutoCloseable {
         private synchronized void ended(int worker) {
             tasks[worker]--;
             waiting--;
-            progressNanos = environment.clock().nanoTime();
+            idleChecks = 0;
         }
 
         synchronized boolean isFull() {
@@ -146,8 +147,7 @@ final class DiskThreads implements AutoCloseable {
         }
 
         synchronized boolean isStalled() {
-            long nanos = environment.clock().nanoTime() - progressNanos;
-            return waiting > 0 && nanos > TimeUnit.SECONDS.toNanos(STALL_SECONDS);
+            return waiting > 0 && ++idleChecks >= STALL_CHECKS;
         }
 
         synchronized List<Worker> stop() {

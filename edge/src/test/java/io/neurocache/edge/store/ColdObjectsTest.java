@@ -127,11 +127,13 @@ class ColdObjectsTest {
             rig.get("/cache/a");
             rig.holdWorkers("edge-disk");
             rig.edge().checkDisks();
-            assertEquals(0, rig.edge().diskFailures().size());
-            rig.pass(Duration.ofSeconds(DiskThreads.STALL_SECONDS + 1));
-            rig.edge().checkDisks();
+            rig.pass(Duration.ofMinutes(2));
+            for (int i = 0; i < DiskThreads.STALL_CHECKS; i++) {
+                assertEquals(0, rig.edge().diskFailures().size(), "the process may have paused");
+                rig.edge().checkDisks();
+            }
             assertEquals(
-                    List.of("no response for 60 s"),
+                    List.of("no response for a minute"),
                     List.copyOf(rig.edge().diskFailures().values()));
             assertEquals(200, rig.get("/cache/a").statusCode());
             assertEquals(2, rig.edge().counters().originFetches.sum());

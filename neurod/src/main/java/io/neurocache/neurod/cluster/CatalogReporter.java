@@ -67,6 +67,7 @@ public final class CatalogReporter {
     private final int member;
     private final IntSupplier zoneSize;
     private final CacheInspector cache;
+    private final IntSupplier failedDisks;
     private final Worker worker;
     private final LongAdder reported;
 
@@ -85,6 +86,7 @@ public final class CatalogReporter {
     private long maxPauseTicks = 1;
 
     private long reviewTick;
+    private int reviewedFailures;
     private ByteString reviewedKey = ByteString.EMPTY;
 
     /** What the running review keeps so far, the first to be displaced at the head. */
@@ -105,6 +107,7 @@ public final class CatalogReporter {
         this.member = member;
         this.zoneSize = zoneSize;
         this.cache = edge.inspector();
+        this.failedDisks = () -> edge.diskFailures().size();
         this.worker = edge.inspections();
         this.reported = edge.counters().catalogReports;
     }
@@ -151,6 +154,11 @@ public final class CatalogReporter {
 
     private void tick() {
         tick++;
+        if (reviewedKey.equals(ByteString.EMPTY) && reviewedFailures < failedDisks.getAsInt()) {
+            // Its uploads are gone, and requests wait for them while they are listed.
+            reviewedFailures = failedDisks.getAsInt();
+            reviewTick = tick;
+        }
         if (!cluster.isLeased(cluster.appliedIndex())) {
             scheduleTick();
         } else if (tick >= reviewTick && hasRoom()) {

@@ -202,6 +202,20 @@ class CatalogReporterTest {
     }
 
     @Test
+    void theUploadsOfAFailedDiskAreReportedAtOnce() throws IOException {
+        upload("a");
+        edge.pass(SECOND);
+        assertEquals(1, entries());
+        edge.holdWorkers("edge-disk");
+        while (edge.edge().diskFailures().isEmpty()) {
+            edge.edge().checkDisks();
+        }
+        edge.releaseWorkers();
+        edge.pass(SECOND);
+        assertEquals(0, entries());
+    }
+
+    @Test
     void theLeaderRemovesEntriesThatHaveLostAllEdges() {
         var placed = RaftCatalog.placed(new Held("a", 4, 0, 0), 1);
         commit(new EdgeRequest.Place(1, 2, 0, List.of(placed), List.of()));
