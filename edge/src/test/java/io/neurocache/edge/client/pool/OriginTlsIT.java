@@ -322,7 +322,9 @@ class OriginTlsIT {
             RecordedCall call =
                     rig.send(OriginRig.withShortTimeouts(address), OriginRig.get("/")).await();
             assertEquals(Kind.UNREACHABLE, call.kind());
-            assertTrue(call.failure().detail().contains("1000 ms"), call.failure()::detail);
+            assertEquals(
+                    "no connection within " + OriginRig.SHORT_TIMEOUT.toMillis() + " ms",
+                    call.failure().detail());
         }
     }
 
