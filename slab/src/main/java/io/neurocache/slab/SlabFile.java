@@ -1,5 +1,6 @@
 package io.neurocache.slab;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.LockFile;
 import io.neurocache.base.Preallocation;
 import io.neurocache.slab.RecoveryReport.Outcome;
@@ -13,6 +14,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -64,9 +66,11 @@ final class SlabFile implements AutoCloseable {
                 FileChannel channel =
                         FileChannel.open(
                                 absolute,
-                                StandardOpenOption.READ,
-                                StandardOpenOption.WRITE,
-                                StandardOpenOption.CREATE);
+                                Set.of(
+                                        StandardOpenOption.READ,
+                                        StandardOpenOption.WRITE,
+                                        StandardOpenOption.CREATE),
+                                AtomicFiles.mode("rw-------"));
                 return new SlabFile(absolute, lock, channel, created, MapMode.READ_WRITE);
             } catch (IOException e) {
                 lock.close();

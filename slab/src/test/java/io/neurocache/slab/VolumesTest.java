@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -288,6 +289,15 @@ class VolumesTest {
         try (Slab slab = open(disk("a", 8 * MIB))) {
             assertEquals(50, found(slab, 50));
         }
+    }
+
+    @Test
+    void onlyTheOwnerCanReadANewFile() throws IOException {
+        open("a").close();
+
+        assertEquals(
+                PosixFilePermissions.fromString("rw-------"),
+                Files.getPosixFilePermissions(directory.resolve("a")));
     }
 
     @Test
