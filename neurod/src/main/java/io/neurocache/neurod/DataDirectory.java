@@ -200,14 +200,9 @@ public final class DataDirectory implements AutoCloseable {
     private void adoptRestored(Settings settings) throws IOException {
         Path restored = path.resolve(RESTORED).resolve(RAFT);
         LOG.warn("replacing the data of this node by {}: it is a new cluster now", restored);
-        String host = settings.join().identity().host();
-        new Identity(
-                        Identity.State.FOUNDER,
-                        RaftStorage.nodeId(restored),
-                        host,
-                        List.of(),
-                        "",
-                        null)
+        Identity old = settings.join().identity();
+        int id = RaftStorage.nodeId(restored);
+        new Identity(Identity.State.FOUNDER, id, old.host(), List.of(), "", null, old.zone())
                 .write(path);
         for (Path each : List.of(raft(), slab(), events())) {
             deleteContent(each);

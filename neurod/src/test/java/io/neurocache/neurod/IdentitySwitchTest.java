@@ -168,7 +168,7 @@ final class IdentitySwitchTest {
     void aSnapshotThatWasRestoredBesideTheDataReplacesItOnce() throws Exception {
         fill();
         giveJoinOption();
-        new Identity(State.JOINED, 3, "", PEERS, "", null).write(data);
+        new Identity(State.JOINED, 3, "", PEERS, "", null, "fra").write(data);
         RaftStorage.create(
                 Disk.real(), Files.createDirectories(data.resolve("restored/raft")), 1, 7);
 
@@ -178,6 +178,7 @@ final class IdentitySwitchTest {
                 List.of(1, 1), List.of(settings.id(), RaftStorage.nodeId(data.resolve("raft"))));
         assertFalse(Files.exists(data.resolve("slab/slab.dat")));
         assertTrue(Files.exists(data.resolve("secret")));
+        assertEquals("fra", settings.zone());
 
         write("slab/slab.dat", "new");
         start();
