@@ -29,7 +29,8 @@ storage:
 # list only after "kubectl delete statefulset --cascade=orphan".
 disks: []
 
-# The heap and the buffers follow the memory limit. The rest of it holds the most used parts of the cache.
+# The heap and the buffers follow the memory limit. The rest of it holds the index and the most used parts of the cache.
+# The limit must be twice the index, which takes up to 585Mi for each disk. Add 50Mi for each million objects.
 resources:
   requests: { cpu: 100m, memory: 512Mi }
   limits: { memory: 1Gi }

@@ -38,6 +38,7 @@ import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.neurod.join.JoinApi;
 import io.neurocache.neurod.join.Joiner;
 import io.neurocache.neurod.metrics.NodeMetrics;
+import io.neurocache.neurod.metrics.ProcessStatus;
 import io.neurocache.neurod.models.Models;
 import io.neurocache.neurod.prediction.PopularObjects;
 import io.neurocache.neurod.prediction.PredictionService;
@@ -249,6 +250,7 @@ final class Node implements AutoCloseable {
             EdgeConfig config, DataDirectory data, RaftCatalog catalog, EdgeObservers observers)
             throws StartException {
         SlabConfig slab = SlabConfig.of(data.slabFile(), settings.disks());
+        checkIndexFits(slab, ProcessStatus.totalBytes());
         String authorities = System.getenv().getOrDefault("SSL_CERT_FILE", ""); // as OpenSSL
         OriginOptions origins =
                 OriginOptions.defaults()
@@ -269,6 +271,16 @@ final class Node implements AutoCloseable {
                                         observers));
         report(opened.recovery());
         return opened;
+    }
+
+    /** Otherwise the kernel would kill the node once the cache fills, and then at each start. */
+    static void checkIndexFits(SlabConfig slab, long memoryBytes) throws StartException {
+        if (slab.indexBytes() > memoryBytes / 2) {
+            throw new StartException(
+                    "the index of the cache needs %d MiB, more than half of the node's %d MiB of memory"
+                            .formatted(slab.indexBytes() >> 20, memoryBytes >> 20),
+                    "raise the memory limit, or use a smaller --slab or --slab-size");
+        }
     }
 
     private static void report(RecoveryReport found) {

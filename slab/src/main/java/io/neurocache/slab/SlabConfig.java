@@ -66,6 +66,13 @@ public record SlabConfig(
                 verifyInterval.toSeconds());
     }
 
+    /** Returns the anonymous memory of the indexes. Far fewer objects than fit take all of it. */
+    public long indexBytes() {
+        return disks.stream()
+                .mapToLong(disk -> Geometry.of(disk.sizeBytes).buckets * Geometry.BUCKET_BYTES)
+                .sum();
+    }
+
     /** Returns the maximum length of a body in a file of some size. */
     public static long maxBodyBytes(long sizeBytes) {
         return sizeBytes / 4;

@@ -41,10 +41,17 @@ public final class ProcessStatus {
     public static @Nullable Long availableBytes() {
         Long machine = kernelBytes("meminfo", "MemAvailable");
         Long own = kernelBytes("self/status", "RssAnon");
-        if (machine != null && own != null && SYSTEM instanceof UnixOperatingSystemMXBean unix) {
-            return Math.min(machine, Math.max(0, unix.getTotalMemorySize() - own));
+        if (machine != null && own != null) {
+            return Math.min(machine, Math.max(0, totalBytes() - own));
         }
         return machine;
+    }
+
+    /** Returns the memory of the machine, or the limit of the cgroup; the maximum if unknown. */
+    public static long totalBytes() {
+        return SYSTEM instanceof UnixOperatingSystemMXBean unix
+                ? unix.getTotalMemorySize()
+                : Long.MAX_VALUE;
     }
 
     /** Returns the number of open files and sockets. */
