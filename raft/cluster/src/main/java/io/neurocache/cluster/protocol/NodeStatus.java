@@ -66,7 +66,7 @@ public record NodeStatus(
      * Another server, as seen by the leader.
      *
      * @param match the last index up to which its log is known to match the leader's
-     * @param rttMicros its average response time, or {@link #UNKNOWN}
+     * @param rttMicros the shortest of the last round trips to it, or {@link #UNKNOWN}
      */
     public record Peer(
             int id, long match, @JsonProperty("rtt_us") @Default("" + UNKNOWN) long rttMicros) {}

@@ -226,7 +226,7 @@ final class Membership {
             long since = before != null && before.state() == now ? before.sinceNanos() : nowNanos;
             Duration duration = Duration.ofNanos(nowNanos - since);
             latest.put(id, new Observation(now, since));
-            peers.put(id, new Autopilot.Peer(now, duration, driver.networkRoundTripNanos(id)));
+            peers.put(id, new Autopilot.Peer(now, duration, driver.roundTripNanos(id)));
         }
         observations = latest;
         observedNanos = nowNanos;

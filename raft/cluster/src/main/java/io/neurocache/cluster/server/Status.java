@@ -8,6 +8,7 @@ import io.neurocache.raft.Follower;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.Leader;
 import io.neurocache.raft.MemberEndpoints;
+import io.neurocache.raft.PeerStatus;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.Role.Candidate;
 import io.neurocache.raft.Role.PreCandidate;
@@ -93,16 +94,7 @@ final class Status {
     }
 
     private NodeStatus now() {
-        List<NodeStatus.Peer> peers =
-                node.peers().stream()
-                        .map(peer ->
-                                new NodeStatus.Peer(
-                                        peer.id(),
-                                        peer.matchIndex(),
-                                        Math.max(
-                                                NodeStatus.UNKNOWN,
-                                                driver.roundTripMicros(peer.id()))))
-                        .toList();
+        List<NodeStatus.Peer> peers = node.peers().stream().map(this::peer).toList();
         return new NodeStatus(
                 id,
                 version,
@@ -120,6 +112,12 @@ final class Status {
                 peers,
                 Math.max(versions.min(), state.kv().clusterVersion()),
                 versions.max());
+    }
+
+    private NodeStatus.Peer peer(PeerStatus peer) {
+        long micros = Math.ceilDiv(driver.roundTripNanos(peer.id()), 1000);
+        return new NodeStatus.Peer(
+                peer.id(), peer.matchIndex(), micros == 0 ? NodeStatus.UNKNOWN : micros);
     }
 
     private String role() {

@@ -125,13 +125,8 @@ public final class Driver {
         return peers.addresses();
     }
 
-    /** Returns a member's average response time in microseconds; negative if it is unknown. */
-    public long roundTripMicros(int member) {
-        return replica.roundTripMicros(member);
-    }
-
-    /** Returns the round trip to a member without its disk; 0 if it is unknown. */
-    public long networkRoundTripNanos(int member) {
+    /** Returns the round trip to a member; 0 if it is unknown. */
+    public long roundTripNanos(int member) {
         return peers.roundTripNanos(member);
     }
 

@@ -52,7 +52,6 @@ final class Replica {
     private final ElectionTimeout electionTimeout;
     private final StorageHealth storageHealth;
     private final Applier applier;
-    private final RoundTrips roundTrips;
     private final ElectionLog electionLog;
 
     private long checkpointNanos;
@@ -93,7 +92,6 @@ final class Replica {
                         machine,
                         proposals,
                         this::applied);
-        this.roundTrips = new RoundTrips(nanoClock);
 
         this.electionLog = new ElectionLog(node, peers, nanoClock.getAsLong());
     }
@@ -128,11 +126,6 @@ final class Replica {
         }
         request.failed(replyTo(Rejection.NOT_LEADER));
         return null;
-    }
-
-    /** See {@link Driver#roundTripMicros}. */
-    long roundTripMicros(int member) {
-        return roundTrips.micros(member);
     }
 
     ElectionTimeout electionTimeout() {
@@ -213,7 +206,6 @@ final class Replica {
         if (log.isTraceEnabled()) {
             log.trace("n{} t{} received {}", node.id(), node.currentTerm(), message);
         }
-        roundTrips.received(message);
         electionLog.passed(message);
         if (storageHealth.accepts(message)) {
             step(new Event.Received(message));
@@ -286,7 +278,6 @@ final class Replica {
     private void perform(Effect effect) throws IOException {
         switch (effect) {
             case Effect.Send(Message message) -> {
-                roundTrips.sent(message);
                 electionLog.passed(message);
                 driver.listener().sent(message);
                 driver.send(message.to(), new PeerFrame.Rpc(message));
@@ -324,7 +315,6 @@ final class Replica {
             case Effect.SteppedDown down -> {
                 log.info("n{} t{} stepped down: {}", node.id(), down.term(), down.cause());
                 driver.listener().steppedDown();
-                roundTrips.clear();
                 changes.steppedDown(down.cause());
             }
             case Effect.LeaderChanged changed -> leaderChanged(changed.term(), changed.leader());
