@@ -40,8 +40,8 @@ public final class RaftSettings {
                         directory);
         try {
             return ClusterServerConfig.of(
-                            config.withSecurity(settings.readSecurity())
-                                    .withElectionTimeout(settings.timing().electionTimeout()),
+                            config.with(
+                                    settings.readSecurity(), settings.timing().electionTimeout()),
                             version)
                     .withLease(settings.timing().lease());
         } catch (IOException e) {

@@ -119,20 +119,9 @@ final class TreeWriter {
     }
 
     /** A new cell of a leaf. {@code overflowPage} is NONE if the value is stored in the cell. */
-    private static final class NewCell {
-        private final byte[] key;
-        private final int keyLength;
-        private final byte[] value;
-        private final int valueLength;
-        private final int overflowPage;
-
-        NewCell(byte[] key, int keyLength, byte[] value, int valueLength, int overflowPage) {
-            this.key = key;
-            this.keyLength = keyLength;
-            this.value = value;
-            this.valueLength = valueLength;
-            this.overflowPage = overflowPage;
-        }
+    @SuppressWarnings("ArrayRecordComponent") // Neither copied nor compared.
+    private record NewCell(
+            byte[] key, int keyLength, byte[] value, int valueLength, int overflowPage) {
 
         boolean insertInto(ByteBuffer page, int base, int index) {
             return overflowPage == Pages.NONE

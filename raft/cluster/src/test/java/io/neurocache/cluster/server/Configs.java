@@ -42,7 +42,7 @@ final class Configs {
     }
 
     static ClusterServerConfig withSecurity(ClusterServerConfig config, PortSecurity security) {
-        return with(config, config.server().withSecurity(security));
+        return with(config, config.server().with(security, config.server().electionTimeout()));
     }
 
     static ClusterServerConfig withMembers(

@@ -123,8 +123,8 @@ public record RaftServerConfig(
         return new Configuration(voters, Collections.emptySortedSet(), learners);
     }
 
-    /** Returns a copy with other security settings. */
-    public RaftServerConfig withSecurity(PortSecurity other) {
+    /** Returns a copy with the settings that an operator chooses. */
+    public RaftServerConfig with(PortSecurity otherSecurity, Duration otherTimeout) {
         return new RaftServerConfig(
                 id,
                 cluster,
@@ -134,30 +134,11 @@ public record RaftServerConfig(
                 raft,
                 storage,
                 tick,
-                electionTimeout,
+                otherTimeout,
                 snapshotBytes,
                 snapshotAge,
                 memoryBytes,
-                other,
-                versions);
-    }
-
-    /** Returns a copy with another election timeout. */
-    public RaftServerConfig withElectionTimeout(Duration other) {
-        return new RaftServerConfig(
-                id,
-                cluster,
-                listen,
-                members,
-                directory,
-                raft,
-                storage,
-                tick,
-                other,
-                snapshotBytes,
-                snapshotAge,
-                memoryBytes,
-                security,
+                otherSecurity,
                 versions);
     }
 

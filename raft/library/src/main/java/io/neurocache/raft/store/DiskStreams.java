@@ -1,5 +1,6 @@
 package io.neurocache.raft.store;
 
+import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,9 +28,12 @@ final class DiskStreams {
         }
     }
 
-    /** Writes a file from its start. {@code flush} writes the buffered bytes to the file. */
+    /**
+     * Writes a file from its start. {@code flush} writes the buffered bytes; the caller closes the
+     * file.
+     */
     static OutputStream output(Disk.DiskFile file) {
-        return new Output(file);
+        return new BufferedOutputStream(new Output(file), BUFFER_BYTES);
     }
 
     /** Decompresses a file to verify its checksum. */
@@ -73,7 +77,6 @@ final class DiskStreams {
 
     private static final class Output extends OutputStream {
         private final Disk.DiskFile file;
-        private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
         private long position;
 
         Output(Disk.DiskFile file) {
@@ -82,37 +85,13 @@ final class DiskStreams {
 
         @Override
         public void write(int value) throws IOException {
-            if (!buffer.hasRemaining()) {
-                flush();
-            }
-            buffer.put((byte) value);
+            write(new byte[] {(byte) value});
         }
 
         @Override
         public void write(byte[] source, int offset, int length) throws IOException {
-            int done = 0;
-            while (done < length) {
-                if (!buffer.hasRemaining()) {
-                    flush();
-                }
-                int piece = Math.min(buffer.remaining(), length - done);
-                buffer.put(source, offset + done, piece);
-                done += piece;
-            }
-        }
-
-        @Override
-        public void flush() throws IOException {
-            buffer.flip();
-            int count = buffer.remaining();
-            file.write(buffer, position);
-            position += count;
-            buffer.clear();
-        }
-
-        @Override
-        public void close() throws IOException {
-            file.close();
+            file.write(ByteBuffer.wrap(source, offset, length), position);
+            position += length;
         }
     }
 }

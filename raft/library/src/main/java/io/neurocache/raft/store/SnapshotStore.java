@@ -364,7 +364,7 @@ public final class SnapshotStore implements Closeable {
             isClosed = true;
             deflater.end();
             try {
-                output.close();
+                file.close();
             } finally {
                 store.finished(isCommitted);
             }

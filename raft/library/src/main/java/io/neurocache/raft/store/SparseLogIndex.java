@@ -4,6 +4,8 @@ import io.neurocache.base.Check;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * The positions of the log's entries, with 4 bytes for every 32nd entry, and their terms.
@@ -56,7 +58,9 @@ final class SparseLogIndex {
     }
 
     private final List<Run> runs = new ArrayList<>();
-    private final TermRanges terms = new TermRanges();
+
+    /** The terms of the entries, by the few indexes at which they change. */
+    private final NavigableMap<Long, Long> terms = new TreeMap<>();
 
     /** The last compacted entry. Its term is known, or 0 while it is not. */
     private long baseIndex;
@@ -89,7 +93,7 @@ final class SparseLogIndex {
     long term(long index) {
         Check.invariant(
                 index >= baseIndex && index <= lastIndex, "the term is unknown at index", index);
-        return index == baseIndex ? baseTerm : terms.term(index);
+        return index == baseIndex ? baseTerm : terms.floorEntry(index).getValue();
     }
 
     /** Adds an entry. If its index exists, it replaces that entry and all later ones. */
@@ -111,7 +115,11 @@ final class SparseLogIndex {
         }
         isBroken = false;
         run.add(offset);
-        terms.add(index, term);
+        long lastTerm = terms.isEmpty() ? -1 : terms.lastEntry().getValue();
+        if (term != lastTerm) {
+            Check.invariant(term > lastTerm, "the term decreases to", term);
+            terms.put(index, term);
+        }
         lastIndex = index;
     }
 
@@ -123,7 +131,7 @@ final class SparseLogIndex {
             runs.getLast().lastIndex = Math.min(runs.getLast().lastIndex, fromIndex - 1);
         }
         isBroken = true;
-        terms.truncate(fromIndex);
+        terms.tailMap(fromIndex).clear();
         lastIndex = Math.max(baseIndex, fromIndex - 1);
     }
 
@@ -141,7 +149,7 @@ final class SparseLogIndex {
         if (runs.isEmpty()) {
             terms.clear();
         } else {
-            terms.compact(upTo + 1);
+            terms.headMap(terms.floorKey(upTo + 1)).clear();
         }
     }
 
@@ -167,68 +175,5 @@ final class SparseLogIndex {
      */
     int firstGeneration(int otherwise) {
         return runs.isEmpty() ? otherwise : runs.getFirst().generation;
-    }
-
-    /**
-     * The term of every entry, stored as the few indexes where it changes.
-     *
-     * <p>A lookup is a binary search over the terms in the log. Confined to one thread.
-     */
-    static final class TermRanges {
-        private static final int FIRST_CAPACITY = 8;
-
-        private long[] firstIndices = new long[FIRST_CAPACITY];
-        private long[] terms = new long[FIRST_CAPACITY];
-        private int count;
-
-        /** Sets the term from this index on. Indexes and terms must increase. */
-        void add(long index, long term) {
-            if (count > 0 && terms[count - 1] == term) {
-                return;
-            }
-            Check.invariant(
-                    count == 0 || firstIndices[count - 1] < index,
-                    "the index does not increase at",
-                    index);
-            Check.invariant(
-                    count == 0 || terms[count - 1] < term, "the term does not increase at", term);
-            if (count == terms.length) {
-                firstIndices = Arrays.copyOf(firstIndices, 2 * count);
-                terms = Arrays.copyOf(terms, 2 * count);
-            }
-            firstIndices[count] = index;
-            terms[count] = term;
-            count++;
-        }
-
-        /** Removes the entries from this index on. */
-        void truncate(long fromIndex) {
-            while (count > 0 && firstIndices[count - 1] >= fromIndex) {
-                count--;
-            }
-        }
-
-        /** Removes the entries before this index. */
-        void compact(long firstIndex) {
-            int dropped = 0;
-            while (dropped + 1 < count && firstIndices[dropped + 1] <= firstIndex) {
-                dropped++;
-            }
-            System.arraycopy(firstIndices, dropped, firstIndices, 0, count - dropped);
-            System.arraycopy(terms, dropped, terms, 0, count - dropped);
-            count -= dropped;
-        }
-
-        void clear() {
-            count = 0;
-        }
-
-        /** Returns the term of an entry that was added and not removed. */
-        long term(long index) {
-            int found = Arrays.binarySearch(firstIndices, 0, count, index);
-            int range = found >= 0 ? found : -found - 2;
-            Check.invariant(range >= 0, "the term is unknown at index", index);
-            return terms[range];
-        }
     }
 }

@@ -11,7 +11,9 @@ import io.neurocache.raft.SnapshotMeta;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -62,13 +64,16 @@ public final class PeerReader {
                     "nextOffset",
                     "done");
 
+    /** Objects that are passed on as they are. */
+    private static final Set<String> UNPARSED = Set.of("request", "reply", "body");
+
     private final Fields fields = new Fields(KNOWN, ErrorCode.INVALID_REQUEST);
     private Configuration configuration = Configuration.EMPTY;
     private @Nullable EntryScanner entries;
     private @Nullable ByteString data;
-    private @Nullable ByteString request;
-    private @Nullable ByteString reply;
-    private @Nullable ByteString body;
+
+    /** The fields of {@link #UNPARSED} that the frame has. */
+    private final Map<String, ByteString> objects = new HashMap<>();
 
     private PeerReader() {}
 
@@ -119,12 +124,8 @@ public final class PeerReader {
                     configuration =
                             JsonRecords.readBounded(
                                     object(parser, bytes, offset), Configuration.class);
-                } else if (name.equals("request") && token == JsonToken.START_OBJECT) {
-                    request = object(parser, bytes, offset);
-                } else if (name.equals("reply") && token == JsonToken.START_OBJECT) {
-                    reply = object(parser, bytes, offset);
-                } else if (name.equals("body") && token == JsonToken.START_OBJECT) {
-                    body = object(parser, bytes, offset);
+                } else if (UNPARSED.contains(name) && token == JsonToken.START_OBJECT) {
+                    objects.put(name, object(parser, bytes, offset));
                 } else if (name.equals("data") && token == JsonToken.VALUE_STRING) {
                     data = ByteString.wrap(parser.getBinaryValue());
                 } else {
@@ -154,8 +155,8 @@ public final class PeerReader {
         }
         return switch (kind) {
             case "Hello" -> hello();
-            case "Ask" -> forwardedRequest();
-            case "Answer" -> forwardedReply();
+            case "Ask" -> new PeerFrame.ForwardedRequest(unparsed("request"));
+            case "Answer" -> new PeerFrame.ForwardedReply(unparsed("reply"));
             case "Aside" -> sideChannel();
             case "Refused" -> new PeerFrame.Refused(code(), fields.string("message"));
             case String rpc -> new PeerFrame.Rpc(message(rpc));
@@ -195,24 +196,16 @@ public final class PeerReader {
         return fields.has(name) ? fields.number(name) : 0;
     }
 
-    private PeerFrame forwardedRequest() throws WireException {
-        if (request == null) {
-            throw invalid("\"request\" must be an object");
+    private ByteString unparsed(String name) throws WireException {
+        ByteString object = objects.get(name);
+        if (object == null) {
+            throw invalid('"' + name + "\" must be an object");
         }
-        return new PeerFrame.ForwardedRequest(request);
-    }
-
-    private PeerFrame forwardedReply() throws WireException {
-        if (reply == null) {
-            throw invalid("\"reply\" must be an object");
-        }
-        return new PeerFrame.ForwardedReply(reply);
+        return object;
     }
 
     private PeerFrame sideChannel() throws WireException {
-        if (body == null) {
-            throw invalid("\"body\" must be an object");
-        }
+        ByteString body = unparsed("body");
         if (body.length() > PeerFrame.MAX_SIDE_CHANNEL_BYTES) {
             throw invalid("\"body\" is too large");
         }
