@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A demo web site behind NeuroCache: pages with sensible caching headers, a large file, and paths
- * that are slow, fail, or drop the connection on purpose. {@code /stats} returns how often each
- * path was requested, which shows what the cache has saved.
+ * that are slow or fail on purpose. {@code /stats} returns how often each path was requested, which
+ * shows what the cache has saved.
  *
  * <p>Listens on the loopback address only. Uses one virtual thread per request.
  */

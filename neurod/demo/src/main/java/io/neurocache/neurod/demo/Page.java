@@ -40,7 +40,7 @@ final class Page {
     }
 
     /** Returns the response to a GET or HEAD request. Several ranges select the whole page. */
-    DemoResponse.Reply reply(HttpExchange exchange) {
+    DemoResponse reply(HttpExchange exchange) {
         Fields.Builder received = Fields.builder();
         exchange.getRequestHeaders()
                 .forEach((name, values) -> received.add(name, String.join(", ", values)));
@@ -51,20 +51,19 @@ final class Page {
         Conditional.Outcome outcome =
                 Conditional.evaluate(request, head, Conditional.Role.ORIGIN, now);
         if (outcome == Conditional.Outcome.NOT_MODIFIED) {
-            return new DemoResponse.Reply(304, Conditional.notModifiedFields(fields), body, 0, 0);
+            return new DemoResponse(304, Conditional.notModifiedFields(fields), body, 0, 0);
         }
         if (outcome == Conditional.Outcome.PRECONDITION_FAILED) {
-            return new DemoResponse.Reply(412, Fields.EMPTY, body, 0, 0);
+            return new DemoResponse(412, Fields.EMPTY, body, 0, 0);
         }
         return switch (ByteRanges.select(request, head, body.length, now)) {
             case ByteRanges.Whole _, ByteRanges.Multi _ ->
-                    new DemoResponse.Reply(200, fields, body, 0, body.length);
+                    new DemoResponse(200, fields, body, 0, body.length);
             case ByteRanges.Single part ->
-                    new DemoResponse.Reply(
-                                    206, fields, body, (int) part.first(), (int) part.length())
+                    new DemoResponse(206, fields, body, (int) part.first(), (int) part.length())
                             .with("Content-Range", ByteRanges.contentRange(part, body.length));
             case ByteRanges.Unsatisfiable _ ->
-                    new DemoResponse.Reply(416, fields, body, 0, 0)
+                    new DemoResponse(416, fields, body, 0, 0)
                             .with("Content-Range", ByteRanges.unsatisfiedContentRange(body.length));
         };
     }

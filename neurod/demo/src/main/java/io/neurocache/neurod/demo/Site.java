@@ -35,7 +35,6 @@ final class Site {
 
     private final Map<String, Page> pages = new HashMap<>();
     private final RequestCounts counts;
-    private final AtomicLong flakyRequests = new AtomicLong();
     private final AtomicLong edition = new AtomicLong(1);
 
     /** Loads the site's files. */
@@ -96,15 +95,9 @@ final class Site {
         return switch (path) {
             case "/language" -> greeting(exchange);
             case "/slow" -> slow(exchange, number(query, "ms", 1_000, 0, MAX_SLOW_MILLIS));
-            case "/slow-stream" ->
-                    new DemoResponse.Drip(
-                            number(query, "lines", 10, 1, 1_000),
-                            Duration.ofMillis(number(query, "ms", 200, 0, 5_000)));
             case "/news" -> news(exchange);
             case "/publish" -> publish();
             case "/fail" -> failure(number(query, "status", 503, 400, 599), "no-store");
-            case "/flaky" -> flaky(exchange);
-            case "/truncated" -> new DemoResponse.Truncated(100_000);
             case "/stats" -> stats(query.get("of"));
             default -> failure(404, "public, max-age=5");
         };
@@ -151,13 +144,6 @@ final class Site {
     private static DemoResponse failure(int status, String cacheControl) {
         String text = "the demo origin returns " + status + " for this path\n";
         return DemoResponse.text(status, DemoResponse.PLAIN, cacheControl, text);
-    }
-
-    /** Drops the connection of every other request, starting with the first. */
-    private DemoResponse flaky(HttpExchange exchange) {
-        return flakyRequests.getAndIncrement() % 2 == 0
-                ? new DemoResponse.Drop()
-                : Page.text("public, max-age=5", "this time it worked\n").reply(exchange);
     }
 
     private DemoResponse stats(@Nullable List<String> paths) {

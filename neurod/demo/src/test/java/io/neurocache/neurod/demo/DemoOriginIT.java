@@ -1,6 +1,5 @@
 package io.neurocache.neurod.demo;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -11,8 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -139,30 +136,10 @@ final class DemoOriginIT {
         assertTrue(System.nanoTime() - begin >= Duration.ofMillis(150).toNanos());
     }
 
-    @Test
-    void aSlowStreamHasNoLength() throws Exception {
-        HttpResponse<byte[]> drip = get("/slow-stream?lines=3&ms=1");
-        assertTrue(drip.headers().firstValue("Content-Length").isEmpty());
-        assertEquals(3, text(drip).lines().count());
-    }
-
     @ParameterizedTest
     @CsvSource({"/fail,503", "/fail?status=404,404", "/fail?status=200,400", "/nowhere,404"})
     void failuresHaveTheRequestedStatus(String path, int status) throws Exception {
         assertEquals(status, get(path).statusCode());
-    }
-
-    @Test
-    void flakyRespondsEverySecondTime() throws Exception {
-        // Uses plain sockets, because an HTTP client may retry silently.
-        assertEquals("", rawResponse("/flaky"));
-        assertTrue(rawResponse("/flaky").startsWith("HTTP/1.1 200 OK"));
-        assertEquals("", rawResponse("/flaky"));
-    }
-
-    @Test
-    void truncatesABody() {
-        assertThrows(IOException.class, () -> get("/truncated"));
     }
 
     @Test
@@ -195,15 +172,6 @@ final class DemoOriginIT {
     @Test
     void failsIfThePortIsInUse() {
         assertThrows(BindException.class, () -> DemoOrigin.start(origin.port()).close());
-    }
-
-    private String rawResponse(String target) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), origin.port())) {
-            socket.setSoTimeout(5_000);
-            String head = "GET " + target + " HTTP/1.1\r\nHost: demo\r\nConnection: close\r\n\r\n";
-            socket.getOutputStream().write(head.getBytes(US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), US_ASCII);
-        }
     }
 
     private HttpResponse<byte[]> get(String target, String... headers)
