@@ -1,6 +1,7 @@
 package io.neurocache.trainer;
 
 import io.neurocache.predict.trace.Trace;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
@@ -25,17 +26,17 @@ final class Requests {
     /**
      * Selects the requests of a trace.
      *
-     * @throws TrainerException if it has no times or too few requests
+     * @throws IOException if it has no times or too few requests
      */
-    static Requests of(Trace trace) throws TrainerException {
+    static Requests of(Trace trace) throws IOException {
         int[] indexes = sample(trace);
         if (indexes.length < MIN_REQUESTS) {
-            throw new TrainerException(
+            throw new IOException(
                     "%s has %d requests, at least %d are needed"
                             .formatted(trace.name(), indexes.length, MIN_REQUESTS));
         }
         if (trace.seconds() <= 0) {
-            throw new TrainerException(trace.name() + " has no times, or they do not advance");
+            throw new IOException(trace.name() + " has no times, or they do not advance");
         }
         double[] times = new double[indexes.length];
         for (int i = 1; i < times.length; i++) {

@@ -2,6 +2,7 @@ package io.neurocache.trainer;
 
 import ai.djl.engine.Engine;
 import ai.djl.engine.EngineException;
+import java.io.IOException;
 
 /**
  * Loads PyTorch once per process, restricted to one thread and without network access.
@@ -32,11 +33,11 @@ public final class Torch {
      * Loads the native library, which takes seconds. The first call unpacks 432 MB into {@code
      * DJL_CACHE_DIR}, an environment variable or system property; by default in the home directory.
      *
-     * @throws TrainerException if there is no library for this platform, or it cannot be loaded
+     * @throws IOException if there is no library for this platform, or it cannot be loaded
      */
-    public static Engine start() throws TrainerException {
+    public static Engine start() throws IOException {
         if (!isAvailable()) {
-            throw new TrainerException(absence());
+            throw new IOException(absence());
         }
         byDefault("ai.djl.offline", "true");
         byDefault("ai.djl.pytorch.num_threads", "1");
@@ -45,7 +46,7 @@ public final class Torch {
         try {
             return Engine.getEngine("PyTorch");
         } catch (EngineException | UnsatisfiedLinkError e) {
-            throw new TrainerException("cannot load PyTorch: " + e.getMessage(), e);
+            throw new IOException("cannot load PyTorch: " + e.getMessage(), e);
         }
     }
 

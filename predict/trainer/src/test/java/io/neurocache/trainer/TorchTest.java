@@ -32,7 +32,7 @@ class TorchTest {
     @Test
     void aMissingLibraryIsReported() {
         assumeFalse(Torch.isAvailable(), "this platform has a library");
-        TrainerException e = assertThrows(TrainerException.class, Torch::start);
+        IOException e = assertThrows(IOException.class, Torch::start);
         assertEquals(Torch.absence(), e.getMessage());
     }
 }

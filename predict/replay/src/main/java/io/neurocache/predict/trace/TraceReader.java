@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *       required; the first invalid line is an error;
  *   <li>access logs in the formats of {@link LogFormat}; some invalid lines are counted and
  *       skipped;
- *   <li>either of them compressed by gzip, or by zstd, xz or bzip2 if that program is installed.
+ *   <li>either of them compressed by gzip.
  * </ul>
  *
  * <p>Safe from any thread.
@@ -132,7 +132,7 @@ public final class TraceReader {
 
     /** Returns a file's name without directory and extensions. */
     static String baseName(String fileName) {
-        return fileName.replaceFirst("\\.(gz|zst|xz|bz2)$", "").replaceFirst("\\.(csv|log)$", "");
+        return fileName.replaceFirst("\\.gz$", "").replaceFirst("\\.(csv|log)$", "");
     }
 
     /**

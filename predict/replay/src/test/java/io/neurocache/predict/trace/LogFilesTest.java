@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.neurocache.predict.accesslog.LogEntry;
 import io.neurocache.predict.replay.CacheSize;
@@ -14,10 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,22 +52,12 @@ class LogFilesTest {
     }
 
     @Test
-    @Tag("programs")
-    void zstdIsUnpackedByItsProgram() throws IOException, InterruptedException {
-        Path log = write("access.log", line(1, "/a"));
-        Path packed = folder.resolve("access.log.zst");
-        try {
-            Process zstd =
-                    new ProcessBuilder("zstd", "-q", log.toString(), "-o", packed.toString())
-                            .start();
-            assertTrue(zstd.waitFor(20, TimeUnit.SECONDS));
-        } catch (IOException e) {
-            assumeTrue(false, "zstd is not installed");
-        }
-        assertEquals(List.of("/a"), keys(read(packed).getFirst()));
-        Path damaged = write("b.zst", Arrays.copyOf(Files.readAllBytes(packed), 12));
-        IOException e = assertThrows(IOException.class, () -> read(damaged));
-        assertTrue(e.toString().contains("b.zst is damaged"), e.toString());
+    void otherCompressionIsRejectedWithAHint() throws IOException {
+        Path packed = write("access.log.zst", new byte[] {0x28, (byte) 0xB5, 0x2F, (byte) 0xFD});
+
+        IOException e = assertThrows(IOException.class, () -> read(packed));
+
+        assertTrue(e.toString().contains("is compressed with zstd"), e.toString());
     }
 
     @Test
