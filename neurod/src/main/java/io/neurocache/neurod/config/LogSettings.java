@@ -2,6 +2,7 @@ package io.neurocache.neurod.config;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.slf4j.event.Level;
 
 /**
  * The log level and format.
@@ -14,15 +15,6 @@ import java.util.Map;
 public record LogSettings(Level level, Map<String, Level> components, Format format) {
 
     private static final String COMPONENT = "[a-z][a-z0-9]*(\\.[a-z][a-z0-9]*)*";
-
-    /** The log levels, from least to most verbose. */
-    public enum Level {
-        ERROR,
-        WARN,
-        INFO,
-        DEBUG,
-        TRACE
-    }
 
     /** The format of a log line. */
     public enum Format {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.event.Level;
 
 final class SettingsTest {
     @TempDir Path directory;
@@ -373,10 +374,10 @@ final class SettingsTest {
 
         assertEquals(
                 new LogSettings(
-                        LogSettings.Level.WARN,
+                        Level.WARN,
                         Map.of(
-                                "edge", LogSettings.Level.DEBUG,
-                                "edge.tls", LogSettings.Level.TRACE),
+                                "edge", Level.DEBUG,
+                                "edge.tls", Level.TRACE),
                         LogSettings.Format.JSON),
                 read().log());
 
