@@ -344,6 +344,14 @@ final class EdgeHandler implements ExchangeHandler {
             operate(exchange);
             return;
         }
+        if (route != null
+                && peer != null
+                && !(route.isCached() && cacheRequest.isFromEqualPeer())) {
+            // The request has the secrets of the peer's route, and the peer would store the
+            // response.
+            responses.text(exchange, 404, "This edge has another route for the request.");
+            return;
+        }
         if (route == null && !request.isRead()) {
             responses.text(exchange, 404, "No origin matches this path.");
             return;

@@ -453,6 +453,22 @@ class RouteOptionsTest {
         }
     }
 
+    /** A peer's request lacks the cookies that its route removes, so it can match another one. */
+    @Test
+    void aRouteThatDoesNotCacheForwardsNothingForAPeer() throws Exception {
+        try (FakeOrigin origin = origin();
+                VirtualEdge rig =
+                        VirtualEdge.start(
+                                folder,
+                                new Routes(List.of(route(origin).with(RouteKey.CACHE, false))))) {
+            long own = rig.edge().routes().all().getFirst().route().identity();
+            for (long identity : List.of(own, own + 1)) {
+                assertEquals(404, status(rig.ask("GET", "a", "/p", rig.expectPeer(identity))));
+            }
+            assertEquals(List.of(), origin.requests());
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',

@@ -390,7 +390,7 @@ final class GateKeysTest {
             }
             assertEquals("Basic", field(rig.get("/in/a", "Cookie", "wrong"), "WWW-Authenticate"));
             assertEquals(302, status(rig.ask("HEAD", "a", "/in/a")));
-            assertEquals(302, status(rig.ask("GET", "a", "/in/a", rig.expectPeer(0))));
+            assertEquals(404, status(rig.ask("GET", "a", "/in/a", rig.expectPeer(0))));
             assertEquals(403, rig.get("/cache/in/a", "Cookie", "ann").statusCode());
             assertEquals(1, origin.requests().size());
         }
@@ -484,7 +484,7 @@ final class GateKeysTest {
                                     "files.example",
                                     link,
                                     "X-HTTP-Method-Override: DELETE")));
-            assertEquals(403, status(rig.ask("GET", "files.example", "/a.pdf", rig.expectPeer(0))));
+            assertEquals(404, status(rig.ask("GET", "files.example", "/a.pdf", rig.expectPeer(0))));
             assertEquals(1, origin.requests().size());
         }
     }
