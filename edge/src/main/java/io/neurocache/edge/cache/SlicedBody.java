@@ -15,6 +15,7 @@ import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.rules.ByteRanges;
 import io.neurocache.edge.rules.CacheControl;
 import io.neurocache.edge.rules.CacheKey;
@@ -112,6 +113,12 @@ final class SlicedBody implements BodyReader {
         ByteRanges.Single part = Responder.firstPart(exchange, whole, cache.clock.millis());
         if (part == null) {
             Responder.send(cache, exchange, request, whole, status);
+            return;
+        }
+        if (Signatures.isSigned(request.head())) {
+            // The origin would reject the request for a missing slice, and the body would end
+            // there.
+            lookup.forward();
             return;
         }
         follow(() -> {

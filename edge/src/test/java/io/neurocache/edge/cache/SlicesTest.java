@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -351,6 +352,18 @@ class SlicesTest {
         assertWhole(1);
         assertTrue(field(assertRange(1, 9 * SLICE, 10), "Cache-Status").contains("fwd=uri-miss"));
         assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("hit"));
+    }
+
+    @Test
+    void aSignedRequestPassesAsItCameAlthoughASliceIsStored() throws Exception {
+        start();
+        assertRange(1, 0, 10);
+        int before = requests();
+
+        assertWhole(1, "Authorization", "AWS4-HMAC-SHA256 SignedHeaders=host, Signature=1");
+
+        assertEquals(before + 1, requests());
+        assertNull(origin.requests().getLast().field("Range"));
     }
 
     @Test
