@@ -2,6 +2,8 @@ package io.neurocache.edge.server;
 
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs all deadline checks of one event loop, once per period. Confined to that loop.
@@ -10,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * timers would be set and cancelled with every request. Deadlines fire late by at most one period.
  */
 final class DeadlineSweeper implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(DeadlineSweeper.class);
+
     private @Nullable DeadlineCheck first;
     private @Nullable DeadlineCheck cursor;
 
@@ -54,7 +58,13 @@ final class DeadlineSweeper implements Runnable {
         DeadlineCheck deadlineCheck = first;
         while (deadlineCheck != null) {
             cursor = deadlineCheck.next;
-            deadlineCheck.check(nowNanos);
+            try {
+                deadlineCheck.check(nowNanos);
+            } catch (RuntimeException e) {
+                // The event loop would silently end the sweeps, and with them all timeouts.
+                LOG.error("cannot check the deadlines of a connection", e);
+                remove(deadlineCheck);
+            }
             deadlineCheck = cursor;
         }
         cursor = null;
