@@ -25,7 +25,7 @@ public interface OriginCall {
      * Gives the origin more time, because only one client waits, and nothing is gained by timing
      * out before that client does. Called before the response. A body whose length is unknown may
      * then pause for {@link #MAX_STREAM_SILENCE}, and the head may take as long as the rules of the
-     * route say. A call to a peer leaves the time for the head to that peer.
+     * route say. A call to a peer leaves both times to that peer.
      */
     default void waitForClient() {}
 

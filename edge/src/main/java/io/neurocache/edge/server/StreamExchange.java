@@ -5,9 +5,11 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
 import io.netty.util.AttributeMap;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.server.limits.MemoryBudget;
@@ -26,6 +28,10 @@ final class StreamExchange extends BaseExchange {
     private static final int MAX_PINNED_BYTES = 256 << 10;
 
     private static final long UNREAD_NANOS = 1_000_000_000;
+    private static final long PROBE_NANOS = 2 * UNREAD_NANOS;
+
+    /** The type of an HTTP/3 frame without a meaning (RFC 9114 §7.2.8). */
+    private static final long RESERVED_TYPE = 0x1f + 0x21;
 
     private static final Fields EMPTY_BODY = Fields.of("content-length", "0");
 
@@ -125,6 +131,27 @@ final class StreamExchange extends BaseExchange {
         return protocol() == HttpVersion.HTTP_3
                 && isUnread(nowNanos)
                 && channel.bytesBeforeUnwritable() > 0;
+    }
+
+    /**
+     * Writes a frame that a peer ignores, if its stream has been silent for a while. Only a write
+     * reveals that the peer has canceled it, because its visitor has left.
+     */
+    void probePeer(long nowNanos) {
+        if (nowNanos - progressNanos > PROBE_NANOS
+                && pendingBytes == 0
+                && !endSent
+                && !ended()
+                && protocol() == HttpVersion.HTTP_3
+                && request().fields().contains(PeerRequestInfo.NAME)) {
+            pendingBytes++;
+            progressNanos = nowNanos;
+            Futures.ignored(
+                    channel.writeAndFlush(
+                                    new DefaultHttp3UnknownFrame(
+                                            RESERVED_TYPE, Unpooled.EMPTY_BUFFER))
+                            .addListener(new WriteCompletion(1, 0)));
+        }
     }
 
     private boolean isUnread(long nowNanos) {

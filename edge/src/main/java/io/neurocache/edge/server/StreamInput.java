@@ -358,6 +358,7 @@ final class StreamInput extends DeadlineCheck {
             timeOut(current);
         } else {
             current.chargeUnread(nowNanos);
+            current.probePeer(nowNanos);
         }
     }
 

@@ -4,6 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -69,6 +71,15 @@ final class PeerUpstream implements Upstream {
         RequestHead part = UpstreamRequestBuilder.withRange(peerRequest, request.fields());
         Attempt attempt = new Attempt(listener);
         attempt.forwardTo(call.selector.peers.fetch(call.loop, peer.address(), part, attempt));
+        OriginGroup origins = call.request.origins();
+        if (mayFetch
+                && origins != null
+                && origins.responseTimeout().compareTo(RouteKey.RESPONSE_TIMEOUT.defaultValue())
+                        > 0) {
+            // The timeouts for peers only cover the default. The next upstream would repeat the
+            // work.
+            attempt.waitForClient();
+        }
         return attempt;
     }
 

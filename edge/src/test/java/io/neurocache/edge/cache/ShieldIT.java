@@ -24,6 +24,8 @@ import io.neurocache.edge.upstream.PeerSet;
 import io.neurocache.edge.upstream.PeerSet.Peer;
 import io.neurocache.edge.upstream.PeerSet.Place;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,6 +62,7 @@ class ShieldIT {
     private volatile String tag = "news";
     private volatile boolean hangs;
     private volatile boolean fails;
+    private volatile boolean hasStreamEnded;
     private volatile int age;
     private volatile Instant slowUntil = Instant.MIN;
     private volatile String validator = "ETag: \"e\"\r\n";
@@ -115,7 +118,11 @@ class ShieldIT {
                         + tag
                         + "\r\n";
         Await.until(() -> Instant.now().isAfter(slowUntil), () -> "too early");
-        if (fails) {
+        if (request.target().equals("/events")) {
+            with.send("HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n");
+            with.awaitEnd();
+            hasStreamEnded = true;
+        } else if (fails) {
             with.send("HTTP/1.1 500 Error\r\nContent-Length: 5\r\n\r\nsorry");
         } else if (request.field("If-None-Match") == null) {
             with.send(
@@ -299,6 +306,19 @@ class ShieldIT {
         long max = Duration.between(start, Instant.now()).toSeconds() + 1;
         Matcher age = Pattern.compile("\r\nAge: (\\d+)").matcher(response);
         assertTrue(age.find() && Long.parseLong(age.group(1)) <= max, response);
+    }
+
+    @Test
+    void aVisitorWhoLeavesEndsASilentStreamAtTheOrigin() throws Exception {
+        start(rule -> rule);
+        try (Socket visitor = new Socket(InetAddress.getLoopbackAddress(), rigs.get(1).port())) {
+            visitor.setSoTimeout(20_000);
+            visitor.getOutputStream()
+                    .write("GET /events HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(UTF_8));
+            assertEquals('H', visitor.getInputStream().read());
+        }
+
+        Await.until(() -> hasStreamEnded, () -> "the origin's connection is open");
     }
 
     @Test

@@ -7,17 +7,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.client.BodylessCall;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerClient;
+import io.neurocache.edge.client.pool.RecordingListener;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.environment.EdgeContext;
 import io.neurocache.edge.exchange.Visitor;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.CacheObserver;
@@ -25,11 +31,13 @@ import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.LoopEnvironment;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
 import io.neurocache.edge.tls.KeyFingerprint;
 import io.neurocache.edge.upstream.FetchPath.Hop;
 import io.neurocache.edge.upstream.PeerSet.Peer;
 import io.neurocache.edge.upstream.PeerSet.Place;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,6 +48,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Edges 1 to 4 are in syd, 5 to 7 in fra and 8 in iad. The weights rank lower IDs first. */
 class FetchPathTest {
@@ -51,6 +61,7 @@ class FetchPathTest {
     private final EmbeddedChannel time = new EmbeddedChannel();
     private final Set<Integer> failed = new HashSet<>();
     private final UpstreamSelector selector = selector();
+    private boolean waitsForPeer;
 
     private UpstreamSelector selector() {
         time.freezeTime();
@@ -160,6 +171,26 @@ class FetchPathTest {
         assertFalse(path.hasReached(Hop.PREVIOUS_OWNER));
     }
 
+    @ParameterizedTest
+    @CsvSource({"30, false", "120, true"})
+    void aPeerDecidesHowLongItTakesIfTheRouteAllowsMoreThanUsual(int seconds, boolean expected) {
+        settle(2, "fra");
+        Rule rule =
+                Rules.of(Glob.of("**"), ROUTE.origins())
+                        .with(RouteKey.RESPONSE_TIMEOUT, Duration.ofSeconds(seconds));
+        OriginGroup origins = new Routes(List.of(rule)).all().getFirst().route().originGroup();
+        RequestHead head = new RequestHead("GET", "http", "a", "/p", Fields.EMPTY);
+
+        selector.fetch(
+                time.eventLoop(),
+                new FetchRequest(
+                        "http://a/p", 1, path(Hop.OWNER), head, head, origins, Caller.EDGE),
+                new RecordingListener());
+        time.runPendingTasks();
+
+        assertEquals(expected, waitsForPeer);
+    }
+
     private final class Unconnected implements PeerClient, OriginClient {
         @Override
         public boolean isBackingOff(PeerAddress peer) {
@@ -169,7 +200,26 @@ class FetchPathTest {
         @Override
         public OriginCall fetch(
                 EventLoop loop, PeerAddress peer, RequestHead request, OriginListener listener) {
-            throw new AssertionError("selecting a path sends nothing");
+            return new BodylessCall() {
+                @Override
+                public void waitForClient() {
+                    waitsForPeer = true;
+                }
+
+                @Override
+                public void pause() {}
+
+                @Override
+                public void resume() {}
+
+                @Override
+                public void cancel() {}
+
+                @Override
+                public String upstream() {
+                    return peer.hostAndPort();
+                }
+            };
         }
 
         @Override

@@ -51,13 +51,22 @@ final class PeerCall extends PooledCall {
         } else if (!isServed) {
             int max = pool.options().limits().maxConnections();
             reject(Kind.OVERLOADED, "all " + max + " peer connections are in use");
-        } else if (connection != null && connection.pausedStreams() >= MAX_PAUSED_STREAMS) {
-            reject(Kind.OVERLOADED, "slow clients block this peer's connection");
+        } else if (connection != null && isBlocked(connection)) {
+            reject(Kind.OVERLOADED, "slow clients or long responses block this peer's connection");
         } else if (connections.isQueueFull()) {
             reject(Kind.OVERLOADED, "too many calls are waiting for this peer");
         } else {
             enter(connections, fresh);
         }
+    }
+
+    /** Returns whether many responses are not read, or if no stream is free, will not end soon. */
+    private boolean isBlocked(SharedConnection connection) {
+        long nanos = times.waiting().toNanos();
+        return connection.count(PooledCall::isPaused) >= MAX_PAUSED_STREAMS
+                || (!connection.mayOpenStream()
+                        && connection.count(call -> call.waitsForClient() && call.hasLasted(nanos))
+                                > connection.streams.size() / 2);
     }
 
     private void reject(Kind kind, String detail) {
@@ -83,11 +92,10 @@ final class PeerCall extends PooledCall {
         return Math.min(times.head().toNanos(), times.stall().toNanos());
     }
 
-    /** If only one client waits, the peer decides how long the head may take. */
     @Override
     long maxSilenceNanos(ResponseFraming framing, boolean isOpen) {
-        Duration head = waitsForClient() ? MAX_STREAM_SILENCE : times.head();
-        return (hasResponse() ? times.stall() : head).toNanos();
+        Duration usual = hasResponse() ? times.stall() : times.head();
+        return (waitsForClient() ? MAX_STREAM_SILENCE : usual).toNanos();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.neurocache.edge.client.transport.SilenceTimer;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,9 +86,8 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
                 && mayOpenStream();
     }
 
-    /** Returns the number of responses that wait for slow clients. */
-    long pausedStreams() {
-        return streams.stream().filter(stream -> stream.call.isPaused()).count();
+    long count(Predicate<PooledCall> test) {
+        return streams.stream().filter(stream -> test.test(stream.call)).count();
     }
 
     /** Returns a stream for a call, which begins it. */

@@ -181,6 +181,45 @@ class PeerFailuresSlowIT {
     }
 
     @Test
+    void aCallFailsAtOnceWhileLongResponsesHoldAllStreams() {
+        PeerOptions.Times times = new PeerOptions.Times(LONG, SHORT, LONG, LONG, LONG, LONG);
+        PeerOptions narrow =
+                ClientOptions.with(
+                        ClientOptions.with(PeerRig.patient(), times),
+                        new PeerOptions.Limits(1, 1, 1));
+        try (TestPeer peer = new TestPeer();
+                PeerRig rig = PeerRig.with(narrow)) {
+            PeerRig.await(
+                    "a connection",
+                    () -> rig.fetch(peer.address()).get("/bytes/1").await().status() == 200);
+            PeerFetch held = rig.fetch(peer.address()).get("/held").with(OriginCall::waitForClient);
+            PeerRig.await("the request", () -> peer.site.heldCount() == 1);
+            rig.fetch(peer.address()).get("/bytes/1").await();
+
+            assertEquals(
+                    "slow clients or long responses block this peer's connection",
+                    rig.fetch(peer.address()).get("/bytes/1").await().failure().detail());
+            peer.site.release();
+            assertEquals(404, held.await().status(), held::toString);
+        }
+    }
+
+    @Test
+    void aPeerDecidesHowLongABodyMayPauseForOneClient() {
+        try (TestPeer peer = new TestPeer();
+                PeerRig rig = PeerRig.with(waiting(LONG, SURVIVABLE))) {
+            PeerFetch own =
+                    rig.fetch(peer.address()).get("/stall/10").with(OriginCall::waitForClient);
+            PeerRig.await("bytes", () -> own.received() > 0);
+            assertEquals(
+                    Kind.TIMEOUT,
+                    rig.fetch(peer.address()).get("/stall/10").await().failure().kind());
+            assertFalse(own.isOver(), own::toString);
+            own.with(OriginCall::cancel);
+        }
+    }
+
+    @Test
     void aPeerDecidesHowLongAHeadMayTakeForOneClient() {
         try (TestPeer peer = new TestPeer();
                 PeerRig rig = PeerRig.with(waiting(SURVIVABLE, LONG))) {
