@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.neurocache.base.Budget;
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.exchange.MappedCopy;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.Pins;
@@ -128,7 +129,14 @@ final class BodySender implements Exchange.Listener {
                     state == BodyReader.State.COMPLETE
                             && source.available() <= Math.min(MAX_UNCOPIED_BYTES, current.length());
             boolean mayBeLast = readable <= TAIL_BYTES || parts.size() > 1;
-            exchange.writeBody(mayBeLast && !isSmall ? copy(bytes) : bytes);
+            if (mayBeLast && !isSmall) {
+                ByteBuf view = bytes;
+                bytes = ByteBufAllocator.DEFAULT.ioBuffer(view.readableBytes());
+                if (!MappedCopy.move(view, bytes)) {
+                    return abort();
+                }
+            }
+            exchange.writeBody(bytes);
         }
         boolean whole = state == BodyReader.State.COMPLETE && position >= source.available();
         if (whole || sentOfPart == current.length()) {
@@ -148,14 +156,6 @@ final class BodySender implements Exchange.Listener {
         finished = true;
         exchange.abort();
         return false;
-    }
-
-    private static ByteBuf copy(ByteBuf bytes) {
-        try {
-            return ByteBufAllocator.DEFAULT.ioBuffer(bytes.readableBytes()).writeBytes(bytes);
-        } finally {
-            bytes.release();
-        }
     }
 
     private void finish() {

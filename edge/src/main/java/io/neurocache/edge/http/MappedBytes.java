@@ -12,8 +12,8 @@ public interface MappedBytes {
     void pin(Object client, Runnable onRevoked);
 
     /**
-     * Makes Netty copy the bytes before it passes them to a library for TLS or QUIC. If a disk
-     * fails, its mapped pages raise SIGBUS, which the JVM survives only in its own code.
+     * Has the bytes copied before a library for TLS or QUIC gets them. If a disk fails, its mapped
+     * pages raise SIGBUS, which the JVM survives only in its own code.
      */
     void hideFromNativeCode();
 }

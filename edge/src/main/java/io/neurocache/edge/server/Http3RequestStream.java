@@ -144,7 +144,7 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
         input.opened();
         var meter = new InputMeter();
         ctx.pipeline().get(ByteToMessageDecoder.class).setCumulator(meter);
-        ctx.pipeline().addFirst(new RawBytes(meter));
+        ctx.pipeline().addFirst(new RawBytes(meter), new SafeCopies(() -> reset(End.ABORTED)));
     }
 
     /** Sees the bytes of the stream as they leave and enter the QUIC library. */

@@ -44,6 +44,10 @@ public final class EchoHandler implements ExchangeHandler {
 
     public final AtomicInteger broken = new AtomicInteger();
     public final AtomicLong bytesPassed = new AtomicLong();
+
+    /** The next bodies of {@code /given}. */
+    final java.util.Queue<ByteBuf> given = new java.util.concurrent.ConcurrentLinkedQueue<>();
+
     private final java.util.Queue<Exchange> held =
             new java.util.concurrent.ConcurrentLinkedQueue<>();
 
@@ -58,6 +62,10 @@ public final class EchoHandler implements ExchangeHandler {
             new Sender(exchange, Long.parseLong(target.substring(7)), true).start();
         } else if (target.startsWith("/open/")) {
             new Sender(exchange, Long.parseLong(target.substring(6)), false).start();
+        } else if (target.equals("/given")) {
+            exchange.respond(new ResponseHead(200, Fields.EMPTY), Unpooled.EMPTY_BUFFER, true);
+            exchange.writeBody(given.remove());
+            exchange.finish(Fields.EMPTY);
         } else if (target.equals("/sum")) {
             exchange.receiveBody(new Summer(exchange));
         } else if (target.equals("/paused")) {

@@ -18,6 +18,7 @@ import io.netty.handler.codec.http3.Http3HeadersFrame;
 import io.netty.handler.codec.http3.Http3RequestStreamInboundHandler;
 import io.netty.handler.codec.quic.BoringSSLContextOption;
 import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
@@ -241,6 +242,19 @@ final class Http3RawClient implements AutoCloseable {
         stream.writeAndFlush(new DefaultHttp3DataFrame(Unpooled.EMPTY_BUFFER))
                 .addListener(QuicStreamChannel.SHUTDOWN_OUTPUT);
         return response.text.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Sends a GET request. Returns whether the server resets the stream before it ends. */
+    boolean isReset(String path) throws Exception {
+        Answer response =
+                new Answer() {
+                    @Override
+                    protected void handleQuicException(ChannelHandlerContext ctx, QuicException e) {
+                        text.complete(e.getClass().getSimpleName());
+                    }
+                };
+        return response(open(request("GET", path, response)), response)
+                .equals("QuicStreamResetException");
     }
 
     /** Sends a GET request, and cancels the response as soon as its head arrives. */

@@ -1,0 +1,26 @@
+package io.neurocache.edge.exchange;
+
+import io.netty.buffer.ByteBuf;
+
+/** Copies bytes that may be a view of a file whose disk has failed. */
+public final class MappedCopy {
+    private MappedCopy() {}
+
+    /**
+     * Copies the bytes and releases them. If a page is lost, also releases the target, which still
+     * has some of its earlier content, and returns false.
+     */
+    public static boolean move(ByteBuf bytes, ByteBuf target) {
+        try {
+            target.writeBytes(bytes);
+            // Compiled code continues after a SIGBUS, and throws at its next call into the JVM.
+            var _ = Thread.holdsLock(target);
+            return true;
+        } catch (InternalError _) {
+            target.release();
+            return false;
+        } finally {
+            bytes.release();
+        }
+    }
+}
