@@ -179,7 +179,10 @@ final class SlicedBody implements BodyReader {
         }
         RequestHead sent = toOrigin.ofSlice(slice).head();
         long now = cache.clock.millis();
-        return (Storability.mayCollapse(sent) && Credentials.find(sent.fields()) == null)
+        // A 200 may be a page for this client, such as a challenge for bots.
+        return (received.status() != 200
+                        && Storability.mayCollapse(sent)
+                        && Credentials.find(sent.fields()) == null)
                 || Storability.decide(
                                 sent,
                                 new ResponseHead(200, received.fields()),

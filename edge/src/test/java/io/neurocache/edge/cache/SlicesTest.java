@@ -378,20 +378,23 @@ class SlicesTest {
         assertRange(1, 0, 10);
     }
 
-    @Test
-    void anErrorForOneClientDoesNotPurgeTheObject() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"404, public", "200, no-store"})
+    void aPageForOneClientDoesNotPurgeTheObject(int status, String control) throws Exception {
         answer =
                 (request, with) -> {
                     if (request.field("Referer") == null) {
                         file.to(request, with);
                     } else {
-                        with.send("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n");
+                        with.send(
+                                "HTTP/1.1 %d No\r\nCache-Control: %s\r\nContent-Length: 0\r\n\r\n"
+                                        .formatted(status, control));
                     }
                 };
         start();
         assertRange(1, 0, 10);
         assertEquals(
-                404, get("Range", "bytes=-1", "Referer", "https://other.example/").statusCode());
+                status, get("Range", "bytes=-1", "Referer", "https://other.example/").statusCode());
         assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("hit"));
     }
 
