@@ -89,7 +89,7 @@ final class AdminApi {
         this.configApi = configApi;
         this.joinApi = joinApi;
         this.relayApi = new RelayApi(cluster, members);
-        this.catalogApi = new CatalogApi(edge, cluster, relayApi);
+        this.catalogApi = new CatalogApi(edge, cluster, relayApi, this::checkedScope);
         this.diagnosticsApi = new DiagnosticsApi(data);
     }
 
@@ -279,6 +279,10 @@ final class AdminApi {
     /** Returns what a client may do, which is at least to read. */
     private Scope scopeOf(Exchange exchange) throws RequestException {
         require(Scope.READ, exchange);
+        return checkedScope(exchange);
+    }
+
+    private Scope checkedScope(Exchange exchange) {
         Scope scope = accessControl.scopeOf(exchange.request(), exchange::isFromOwnUser);
         return scope == null ? Scope.READ : scope; // It was revoked just now.
     }

@@ -11,7 +11,9 @@ import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
+import io.neurocache.edge.access.AccessTokens.Scope;
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.insight.CacheInspector.StoredObject;
 import io.neurocache.neurod.admin.ObjectSearch.Page;
@@ -37,13 +39,16 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,11 +78,18 @@ final class CatalogApi {
     /** Bounds are cut to this in a request to a node, so that its URL is not too long. */
     private static final int MAX_BOUND_CHARS = 512;
 
+    /** Such prefixes would reveal what {@link UrlText} hides, one character at a time. */
+    private static final Predicate<String> PARAMETERS = Pattern.compile("[?;].").asPredicate();
+
     private final Edge edge;
     private final ClusterServer cluster;
     private final RelayApi relay;
-    private final BlockingRequests lookups = new BlockingRequests("object-lookup", 16);
-    private final BlockingRequests scans = new BlockingRequests("object-scan", 4);
+    private final Function<Exchange, Scope> scopes;
+
+    /** For each scope, so that readers cannot crowd out administrators. */
+    private final Map<Scope, BlockingRequests> lookups = new ConcurrentHashMap<>();
+
+    private final Map<Scope, BlockingRequests> scans = new ConcurrentHashMap<>();
     private final BlockingRequests pages = new BlockingRequests("object-page", 32);
 
     /** One object, and in {@code here} the copy on this edge, or null. */
@@ -108,13 +120,14 @@ final class CatalogApi {
         void accept(Listing listing) throws IOException, InterruptedException;
     }
 
-    CatalogApi(Edge edge, ClusterServer cluster, RelayApi relay) {
+    CatalogApi(Edge edge, ClusterServer cluster, RelayApi relay, Function<Exchange, Scope> scopes) {
         this.edge = edge;
         this.cluster = cluster;
         this.relay = relay;
+        this.scopes = scopes;
     }
 
-    private Selection select(Query query) throws RequestException {
+    private Selection select(Exchange exchange, Query query) throws RequestException {
         String key = query.text("key");
         String prefix = query.text("prefix");
         try {
@@ -123,6 +136,10 @@ final class CatalogApi {
             }
             List<String> prefixes =
                     prefix.isEmpty() ? List.of("") : edge.names().storedPrefixes(prefix);
+            if (scopes.apply(exchange) == Scope.READ && prefixes.stream().anyMatch(PARAMETERS)) {
+                throw new RequestException(
+                        403, "A prefix with parameters needs the scope purge.", Fields.EMPTY);
+            }
             return new Selection(false, prefixes, "prefix=" + encode(prefix));
         } catch (IllegalArgumentException e) {
             throw new RequestException("Invalid name: " + e.getMessage() + ".");
@@ -134,7 +151,7 @@ final class CatalogApi {
     }
 
     void top(Exchange exchange, Query query) throws RequestException {
-        Selection selection = select(query);
+        Selection selection = select(exchange, query);
         boolean isByBytes = query.text("by").equals("bytes");
         ToDoubleFunction<CacheEntry> rank =
                 entry ->
@@ -166,7 +183,12 @@ final class CatalogApi {
 
     /** Lists objects with their full keys, which may contain secrets. */
     void list(Exchange exchange, Query query) throws RequestException {
-        search(exchange, query, select(query), found -> json(exchange, withRequests(found)));
+        search(
+                exchange,
+                query,
+                select(exchange, query),
+                query.text("after"),
+                found -> json(exchange, withRequests(found)));
     }
 
     /** Adds the hits that the catalog has counted. */
@@ -191,8 +213,8 @@ final class CatalogApi {
     }
 
     void object(Exchange exchange, Query query) throws RequestException {
-        Selection selection = select(new Query(Map.of("key", query.text("key"))));
-        search(exchange, query, selection, found -> object(exchange, selection.names, found));
+        Selection selection = select(exchange, new Query(Map.of("key", query.text("key"))));
+        search(exchange, query, selection, "", found -> object(exchange, selection.names, found));
     }
 
     private void object(Exchange exchange, List<String> keys, Listing listing)
@@ -225,39 +247,47 @@ final class CatalogApi {
             throw new RequestException(
                     "Specify \"key\", \"prefix\" or \"all=true\". Tags cannot be counted.");
         }
-        search(exchange, query, select(query), found -> json(exchange, count(found)));
+        search(exchange, query, select(exchange, query), "", found -> json(exchange, count(found)));
     }
 
-    private static PurgeCount count(Listing listing) {
-        long bytes = 0;
+    static PurgeCount count(Listing listing) {
+        // An origin may claim any length.
+        double bytes = 0;
         SortedSet<Integer> edges = new TreeSet<>();
         for (CachedObject object : listing.objects()) {
-            bytes += object.size() * object.edges().size();
+            bytes += (double) object.size() * object.edges().size();
             edges.addAll(object.edges());
         }
         List<Integer> missing = listing.missingNodes();
         boolean isAll = !listing.more() && missing.isEmpty();
-        return new PurgeCount(listing.objects().size(), bytes, List.copyOf(edges), isAll, missing);
+        return new PurgeCount(
+                listing.objects().size(), (long) bytes, List.copyOf(edges), isAll, missing);
     }
 
     /** Finds the copies of a cache key. */
     void findKey(Exchange exchange, Query query, String key, Receiver receiver)
             throws RequestException {
-        search(exchange, query, exactly(key), receiver);
+        search(exchange, query, exactly(key), "", receiver);
     }
 
     private static Selection exactly(String key) {
         return new Selection(true, List.of(key), "exact_key=" + encode(key));
     }
 
-    private void search(Exchange exchange, Query query, Selection selection, Receiver receiver)
+    private void search(
+            Exchange exchange, Query query, Selection selection, String after, Receiver receiver)
             throws RequestException {
-        String after = query.text("after");
         var search = new ObjectSearch(after, query.count("limit", MAX_OBJECTS, MAX_OBJECTS));
         Duration timeout =
                 Duration.ofMillis(
                         query.count("timeout", DEFAULT_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS));
-        BlockingRequests requests = selection.isKey ? lookups : scans;
+        BlockingRequests requests =
+                (selection.isKey ? lookups : scans)
+                        .computeIfAbsent(
+                                scopes.apply(exchange),
+                                _ ->
+                                        new BlockingRequests(
+                                                "object-search", selection.isKey ? 16 : 4));
         requests.start(
                 exchange, () -> receiver.accept(search.run(nodes(selection, after), timeout)));
     }
@@ -285,7 +315,7 @@ final class CatalogApi {
     /** Sends a page of this node's objects to the search of another one. */
     void stored(Exchange exchange, Query query) throws RequestException {
         String exact = query.text("exact_key");
-        Selection selection = exact.isEmpty() ? select(query) : exactly(exact);
+        Selection selection = exact.isEmpty() ? select(exchange, query) : exactly(exact);
         int from = query.count("from", 1, Integer.MAX_VALUE);
         String after = query.text("after_key");
         String before = query.text("before_key");

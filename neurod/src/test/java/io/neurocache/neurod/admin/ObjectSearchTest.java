@@ -48,6 +48,13 @@ class ObjectSearchTest {
     }
 
     @Test
+    void forgedSizesDoNotOverflowTheirSum() {
+        var huge = new CachedObject("a", Long.MAX_VALUE / 3, "", 0, 0, List.of(1, 2));
+        var listing = new Listing(List.of(huge, huge), false, List.of());
+        assertEquals(Long.MAX_VALUE, CatalogApi.count(listing).bytes());
+    }
+
+    @Test
     void aNodeLearnsWhichKeysAreNoLongerNeeded() throws InterruptedException {
         List<String> bounds = new ArrayList<>();
         Source keys = node(1, "c", "d", "b", "a");

@@ -1,9 +1,12 @@
 package io.neurocache.neurod.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.base.Sha256;
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply.PurgeCount;
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
@@ -130,6 +133,9 @@ class AccessIT {
         "GET, /admin/stored, admin",
         "GET, /admin/object?key=a, read",
         "GET, /admin/purge?key=a, read",
+        "GET, /admin/purge?prefix=a, read",
+        "GET, /admin/purge?prefix=a%3Ftoken%3Db, purge",
+        "GET, /admin/top?prefix=a%3Bsid%3Db, purge",
         "GET, /admin/config, admin",
         "GET, /admin/config/history, read",
         "GET, /admin/explain?url=/a, read",
@@ -196,6 +202,13 @@ class AccessIT {
                     status("POST", "/admin/raft", true, scope, "{\"id\":1," + fields + "}"),
                     scope);
         }
+    }
+
+    @Test
+    void aCountDoesNotRevealHowKeysCompareWithAGuess() throws Exception {
+        assertEquals(201, node.put("/cache/guessed?token=m", new byte[1]).statusCode());
+        byte[] count = node.get("/admin/purge?prefix=guessed&after=z&timeout=60000").body();
+        assertEquals(1, AdminJson.read(new String(count, UTF_8), PurgeCount.class).objects());
     }
 
     @Test
