@@ -81,6 +81,13 @@ test("origins are those that the edges report, in the order of the routes", () =
     expect(names).toEqual(["z:1", "a:1", "b:1"]);
 });
 
+test.each([0, 3_000, 9_000])("a node that reports every 10 s has its rate %i ms later", (ms) => {
+    const stats = (t: number, hit: number) => event("stats", { t, stats: { outcomes: { hit } } });
+    const later = event("annotation", { t: 22_000 + ms, text: "" });
+    const events = [stats(0, 0), stats(11_000, 550), stats(22_000, 1_100), later];
+    expect(trafficAt(events, 3, foldAll(events)).total).toBeCloseTo(50);
+});
+
 test("a node that restarted counts from zero", () => {
     const stats = (t: number, hit: number) => event("stats", { t, stats: { outcomes: { hit } } });
     const events = [stats(1_000, 5_000), stats(2_000, 40)];

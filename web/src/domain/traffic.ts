@@ -77,6 +77,8 @@ export function growth(before: number, after: number): number {
 
 /** Nodes report every second while values change. After that time without a report, nothing happened. */
 const REPORT_MS = 2_500;
+/** The least time between the reports of other nodes while no client watched this one. */
+const SPARSE_MS = 10_000;
 
 /** The growth of a node's counters in a time range. */
 export interface Change {
@@ -95,12 +97,15 @@ export function changeOf(
     const own = samples.filter((sample) => sample.node === node);
     const last = own[own.length - 1];
     if (last === undefined) return null;
-    const begin = now - windowMs;
+    // A sparse report holds until the next one is due.
+    const isSparse =
+        last.t - (own[own.length - 2] ?? last).t >= SPARSE_MS && now - last.t < SPARSE_MS * 1.5;
+    const begin = (isSparse ? last.t : now) - windowMs;
     const first = own.reduce((best, sample) =>
         Math.abs(sample.t - begin) < Math.abs(best.t - begin) ? sample : best,
     );
     if (first === last) return null;
-    const isQuiet = now - last.t > REPORT_MS;
+    const isQuiet = !isSparse && now - last.t > REPORT_MS;
     const ms = isQuiet ? windowMs : last.t - first.t;
     return { from: first.metrics, to: last.metrics, seconds: Math.max(1, ms / 1000) };
 }

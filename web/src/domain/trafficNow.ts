@@ -72,7 +72,7 @@ export function trafficAt(
     state: ClusterState,
     windowMs = NOW_MS,
 ): Traffic {
-    const samples = samplesIn(events, end, windowMs * 2);
+    const samples = samplesIn(events, end, Math.max(windowMs * 2, 30_000));
     const reports = state.nodes.map((node) => {
         const isUp = node.up !== false;
         const change = isUp ? changeOf(samples, node.id, state.t, windowMs) : null;

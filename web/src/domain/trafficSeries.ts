@@ -9,7 +9,7 @@ export interface Point {
 }
 
 /** Metrics that are further apart say nothing about the time between them: the node was down. */
-const MAX_STEP_MS = 15_000;
+const MAX_STEP_MS = 25_000;
 
 /** What counters grew by between two times in ms. */
 export interface Interval {

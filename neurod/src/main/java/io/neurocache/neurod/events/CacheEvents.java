@@ -146,6 +146,12 @@ final class CacheEvents {
         }
     }
 
+    /** Makes the next {@link #publishState} publish the metrics and the whole map. */
+    void repeatState() {
+        lastStats = null;
+        occupied = new int[0];
+    }
+
     /** Publishes the parts of the state that have changed; called once a second. */
     void publishState() {
         stats();

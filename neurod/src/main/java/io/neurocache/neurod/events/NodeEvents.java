@@ -86,8 +86,8 @@ public final class NodeEvents implements AutoCloseable {
         }
 
         @Override
-        public EventBus.EventBatch ownEventsAfter(int to, long after, int maxBytes) {
-            return eventBus.ownEventsAfter(to, after, maxBytes);
+        public EventBus.EventBatch ownEventsAfter(long after, boolean isWatched) {
+            return eventBus.ownEventsAfter(after, isWatched);
         }
 
         @Override
@@ -219,7 +219,9 @@ public final class NodeEvents implements AutoCloseable {
         }
 
         void tick(long nowNanos) {
-            peerEventSync.tick(nowNanos);
+            if (peerEventSync.tick(nowNanos, eventBus.readers() > 0)) {
+                cache.repeatState();
+            }
             if (nowNanos - summaryNanos >= SUMMARY_NANOS) {
                 summaryNanos = nowNanos;
                 raft.tick(nowNanos, cluster.status());

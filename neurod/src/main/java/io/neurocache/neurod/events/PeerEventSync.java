@@ -6,6 +6,7 @@ import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBus;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
+import io.neurocache.raft.wire.Default;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Fields;
 import io.neurocache.raft.wire.JsonRecords;
@@ -26,9 +27,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replicates the events of the other nodes. Each node polls every other node for events after the
- * last one it has. The other node replies as soon as it has any, or after a timeout without. The
- * poller knows its position, so broken connections and restarts neither lose nor duplicate events.
- * Replies also serve as a heartbeat.
+ * last one it has. The poller knows its position, so broken connections and restarts neither lose
+ * nor duplicate events. It gets those about traffic only while it is watched, that is, while a
+ * client reads its stream. The messages also serve as a heartbeat.
  *
  * <pre>
  *   n1 --{"after":41,"version":"0.1.0"}--> n2     n1 has events up to 41
@@ -44,17 +45,11 @@ import org.slf4j.LoggerFactory;
 final class PeerEventSync {
     private static final Logger LOG = LoggerFactory.getLogger(PeerEventSync.class);
 
-    /** A reply is sent after this time even if there are no events. */
-    static final long REPLY_NANOS = 500_000_000L;
-
-    /** A request is repeated if there is no reply after this time. */
-    static final long RETRY_NANOS = 1_000_000_000L;
+    /** The time between two polls; half of it while this node is watched. */
+    private static final long POLL_NANOS = 500_000_000L;
 
     /** A node is considered down if no message has arrived for this time. */
     static final long DOWN_NANOS = 2_000_000_000L;
-
-    /** Leaves room in a frame for the escaping of quotes. */
-    private static final int MAX_BYTES = 64 << 10;
 
     /** A request and a reply of each node may wait. Further ones are dropped and sent again. */
     private static final int MAX_INBOX = 2 * Configuration.MAX_MEMBERS;
@@ -69,6 +64,7 @@ final class PeerEventSync {
     private final Host host;
     private final BlockingQueue<PeerMessage> inbox = new ArrayBlockingQueue<>(MAX_INBOX);
     private final Map<Integer, PeerState> peers = new HashMap<>();
+    private boolean hasNewWatcher;
 
     /** Sends messages to other nodes and publishes events on this one. */
     interface Host {
@@ -76,7 +72,7 @@ final class PeerEventSync {
         void send(int to, ByteString body);
 
         /** Returns this node's own events after an id, for another node. */
-        EventBus.EventBatch ownEventsAfter(int to, long after, int maxBytes);
+        EventBus.EventBatch ownEventsAfter(long after, boolean isWatched);
 
         /** Publishes an event of another node. Returns false if the queue is full. */
         boolean tryPublish(Event event);
@@ -87,7 +83,7 @@ final class PeerEventSync {
 
     private record PeerMessage(int from, ByteString body) {}
 
-    record Poll(long after, String version) {}
+    record Poll(long after, String version, @Default boolean watched) {}
 
     record Batch(long behind, long reached, List<String> lines) {}
 
@@ -96,16 +92,7 @@ final class PeerEventSync {
         private String address = "";
         private long reached = FROM_NOW;
         private long requestedNanos;
-        private boolean isRequested;
-
-        /** The position it has requested events for; {@code isReplyDue} until the reply is sent. */
-        private long requestedAfter;
-
-        /** The id up to which the journal has been searched for the reply. */
-        private long searchedId;
-
-        private long requestReceivedNanos;
-        private boolean isReplyDue;
+        private boolean isWatched;
 
         private final long addedNanos;
         private long receivedNanos;
@@ -114,6 +101,7 @@ final class PeerEventSync {
 
         private PeerState(long nowNanos) {
             addedNanos = nowNanos;
+            requestedNanos = nowNanos - POLL_NANOS;
         }
     }
 
@@ -149,8 +137,13 @@ final class PeerEventSync {
         }
     }
 
-    /** Processes messages, sends requests and replies, and detects nodes that are down. */
-    void tick(long nowNanos) {
+    /**
+     * Processes messages, sends polls, and detects nodes that are down.
+     *
+     * @return whether another node is newly watched, and has missed changes of the state
+     */
+    boolean tick(long nowNanos, boolean isWatched) {
+        hasNewWatcher = false;
         List<Reply.Member> known = members.get();
         peers.keySet().retainAll(known.stream().map(Reply.Member::id).collect(Collectors.toSet()));
         for (Reply.Member member : known) {
@@ -164,9 +157,12 @@ final class PeerEventSync {
         messages.forEach(each -> handle(each, nowNanos));
         peers.forEach((id, each) -> {
             detectDown(id, each, nowNanos);
-            reply(id, each, nowNanos);
-            request(id, each, nowNanos);
+            if (nowNanos - each.requestedNanos >= (isWatched ? POLL_NANOS / 2 : POLL_NANOS)) {
+                each.requestedNanos = nowNanos;
+                host.send(id, json(new Poll(each.reached, version, isWatched)));
+            }
         });
+        return hasNewWatcher;
     }
 
     private PeerState addPeer(int id, long nowNanos) {
@@ -190,11 +186,10 @@ final class PeerEventSync {
             from.receivedNanos = nowNanos;
             if (isPoll) {
                 Poll poll = JsonRecords.read(body, Poll.class);
-                from.requestedAfter = poll.after();
-                from.searchedId = poll.after();
-                from.requestReceivedNanos = nowNanos;
-                from.isReplyDue = true;
+                hasNewWatcher |= poll.watched() && !(from.isWatched && from.isUp);
+                from.isWatched = poll.watched();
                 markUp(message.from(), from, poll.version());
+                reply(message.from(), poll);
             } else {
                 handleReply(message.from(), from, JsonRecords.read(body, Batch.class));
             }
@@ -217,13 +212,11 @@ final class PeerEventSync {
         }
         for (String line : batch.lines()) {
             if (!accept(id, from, line)) {
-                // The queue is full. The rest is requested again after RETRY_NANOS.
+                // The queue is full. The next poll requests the rest again.
                 return;
             }
         }
         from.reached = batch.reached();
-        // Not reached after an error: then the request is repeated later, not immediately.
-        from.isRequested = false;
     }
 
     private boolean accept(int id, PeerState from, String line) throws IOException {
@@ -260,55 +253,22 @@ final class PeerEventSync {
         }
     }
 
-    private void reply(int id, PeerState each, long nowNanos) {
-        if (!each.isReplyDue) {
-            return;
-        }
-        long after = each.searchedId == FROM_NOW ? Long.MAX_VALUE - 1 : each.searchedId;
-        EventBus.EventBatch batch = host.ownEventsAfter(id, after, MAX_BYTES);
-        boolean isOverdue = nowNanos - each.requestReceivedNanos >= REPLY_NANOS;
-        each.searchedId = batch.reached();
-        if (!batch.lines().isEmpty() || isOverdue) {
-            each.isReplyDue = false;
-            host.send(id, reply(id, each.requestedAfter, after, batch));
-        }
-    }
-
     /**
-     * Returns a reply that fits into a frame. Halves the number of bytes while escaping makes it
-     * too long. A single event that is too long is left out, or later ones would never be
-     * replicated.
+     * Leaves out an event that is too long for a frame, or later ones would never be replicated.
      */
-    private ByteString reply(int id, long behind, long after, EventBus.EventBatch first) {
-        EventBus.EventBatch batch = first;
-        ByteString body = reply(behind, batch.reached(), batch.lines());
-        for (int maxBytes = MAX_BYTES / 2; !fits(body) && batch.lines().size() > 1; maxBytes /= 2) {
-            batch = host.ownEventsAfter(id, after, maxBytes);
-            body = reply(behind, batch.reached(), batch.lines());
-        }
-        if (!fits(body)) {
+    private void reply(int id, Poll poll) {
+        long after = poll.after() == FROM_NOW ? Long.MAX_VALUE : poll.after();
+        EventBus.EventBatch batch = host.ownEventsAfter(after, poll.watched());
+        ByteString body = json(new Batch(poll.after(), batch.reached(), batch.lines()));
+        if (body.length() > PeerFrame.MAX_SIDE_CHANNEL_BYTES) {
             LOG.warn(
-                    "skipped an event that is too long for a frame to n{}: {} bytes",
-                    id,
-                    body.length());
-            body = reply(behind, batch.reached(), List.of());
+                    "skipped an event of {} bytes, too long for a frame to n{}", body.length(), id);
+            body = json(new Batch(poll.after(), batch.reached(), List.of()));
         }
-        return body;
+        host.send(id, body);
     }
 
-    private static boolean fits(ByteString body) {
-        return body.length() <= PeerFrame.MAX_SIDE_CHANNEL_BYTES;
-    }
-
-    private static ByteString reply(long behind, long reached, List<String> lines) {
-        return ByteString.wrap(JsonRecords.bytes(new Batch(behind, reached, lines)));
-    }
-
-    private void request(int id, PeerState each, long nowNanos) {
-        if (!each.isRequested || nowNanos - each.requestedNanos >= RETRY_NANOS) {
-            each.isRequested = true;
-            each.requestedNanos = nowNanos;
-            host.send(id, ByteString.wrap(JsonRecords.bytes(new Poll(each.reached, version))));
-        }
+    private static ByteString json(Record message) {
+        return ByteString.wrap(JsonRecords.bytes(message));
     }
 }

@@ -65,6 +65,9 @@ public final class MetricsHistory {
     /** The most origins of which a node keeps the numbers. */
     static final int MAX_ORIGINS = 8;
 
+    /** The counts of another node are spread over the time since its last report, up to this. */
+    private static final int MAX_REPORT_SECONDS = 25;
+
     private static final int MAX_OTHER_NODES = 8;
     private static final int VERSION = 1;
     private static final int SAVE_SECONDS = 60;
@@ -84,6 +87,7 @@ public final class MetricsHistory {
     private final Map<Integer, long[]> totals = new TreeMap<>();
 
     private final Map<Integer, ObjectNode> lastStats = new TreeMap<>();
+    private final Map<Integer, Long> lastSeconds = new TreeMap<>();
     private long savedMinute;
 
     /** The origin that each group of columns belongs to; null if it is free. */
@@ -136,7 +140,7 @@ public final class MetricsHistory {
         long second = nowMillis / 1_000;
         add(node, second, now, byOrigin);
         statsOfOthers.forEach((other, stats) -> {
-            // Most nodes report every second. The same numbers again mean that nothing has changed.
+            // The same numbers again mean that no report has arrived.
             if (!stats.equals(lastStats.put(other, stats))) {
                 add(other, second, columns(stats), Map.of());
             }
@@ -189,13 +193,19 @@ public final class MetricsHistory {
             }
         }
         long[] last = totals.put(node, all);
-        if (last != null) {
+        Long before = lastSeconds.put(node, second);
+        if (last == null || before == null) {
+            return;
+        }
+        int parts = node == self ? 1 : Math.clamp(second - before, 1, MAX_REPORT_SECONDS);
+        for (int part = 1; part <= parts; part++) {
             long[] counts = new long[all.length];
             for (int i = 0; i < all.length; i++) {
                 // Lower numbers mean that the node has restarted.
-                counts[i] = all[i] < last[i] ? all[i] : all[i] - last[i];
+                long count = all[i] < last[i] ? all[i] : all[i] - last[i];
+                counts[i] = count * part / parts - count * (part - 1) / parts;
             }
-            rows.add(second, counts);
+            rows.add(second - parts + part, counts);
         }
     }
 

@@ -119,6 +119,15 @@ class CacheEventsTest {
     }
 
     @Test
+    void repeatsTheStateForANodeThatHasMissedItsChanges() {
+        events.publishState();
+        List<String> whole = recorder.drainText().subList(0, 2);
+        events.repeatState();
+        events.publishState();
+        assertEquals(whole, recorder.drainText());
+    }
+
+    @Test
     void publishesMetricsWhenTheyChangeAndEveryTenSeconds() {
         events.publishState();
         recorder.drain();

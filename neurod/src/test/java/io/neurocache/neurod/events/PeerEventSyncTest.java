@@ -10,6 +10,7 @@ import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.JsonRecords;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +39,7 @@ class PeerEventSyncTest {
         private boolean hasFaults;
         private boolean isBusy;
         private int published;
+        private final long[] bytesTo = new long[4];
 
         private record Packet(int from, int to, ByteString body, long dueNanos) {}
 
@@ -61,6 +63,7 @@ class PeerEventSyncTest {
         }
 
         private void send(int from, int to, ByteString body) {
+            bytesTo[to] += body.length();
             int copies = 1;
             if (hasFaults) {
                 copies = random.nextInt(10) < 2 ? 0 : random.nextInt(10) < 2 ? 2 : 1;
@@ -177,6 +180,52 @@ class PeerEventSyncTest {
         }
     }
 
+    // ---- Events about traffic.
+
+    /** Returns the bytes that n1, n2 and n3 get while n1 fills for ten seconds. */
+    private static List<Long> bytesWhileFilling(World world, int perSecond) {
+        Arrays.fill(world.bytesTo, 0);
+        for (int second = 0; second < 10; second++) {
+            for (int i = 0; i < perSecond; i++) {
+                world.node(1).publish(new EventBody.Fill("/" + i, "origin", 1, 1, 0, 1));
+            }
+            world.run(1);
+        }
+        return Arrays.stream(world.bytesTo).skip(1).boxed().toList();
+    }
+
+    @Test
+    void fillsCostNoBytesExceptToTheNodeThatIsWatched() {
+        World world = new World(3, 1);
+        world.run(3);
+        List<Long> idle = bytesWhileFilling(world, 0);
+        assertEquals(idle, bytesWhileFilling(world, 50));
+
+        int known = world.node(2).idsOf(1).size();
+        world.node(2).isWatched = true;
+        world.run(2);
+        idle = bytesWhileFilling(world, 0);
+        assertEquals(idle.getLast(), bytesWhileFilling(world, 50).getLast());
+        world.run(1);
+        assertEquals(known + 500, world.node(2).idsOf(1).size());
+    }
+
+    @Test
+    void aNodeLearnsWhenAnotherBeginsToBeWatchedOrReturns() {
+        World world = new World(2, 1);
+        world.run(3);
+        assertEquals(0, world.node(1).newWatchers);
+        world.node(2).isWatched = true;
+        world.run(3);
+        assertEquals(1, world.node(1).newWatchers);
+        world.disconnected.add(2);
+        world.run(3);
+        world.disconnected.clear();
+        world.run(3);
+        assertEquals(2, world.node(1).newWatchers);
+        assertEquals(0, world.node(2).newWatchers);
+    }
+
     // ---- Which nodes are up.
 
     @Test
@@ -260,6 +309,21 @@ class PeerEventSyncTest {
             node.tick(now);
         }
 
+        /** Returns the next poll. */
+        String poll() {
+            int before = sent.size();
+            while (sent.size() == before) {
+                tick();
+            }
+            return sent.getLast();
+        }
+
+        /** Polls as n2, and returns the reply. */
+        String replyTo(long after) {
+            receive("{\"after\":" + after + ",\"version\":\"x\"}");
+            return sent.stream().filter(each -> each.startsWith("{\"behind\"")).toList().getLast();
+        }
+
         void receive(String body) {
             node.received(2, ByteString.utf8(body));
             tick();
@@ -289,7 +353,7 @@ class PeerEventSyncTest {
     void aNewNodeRequestsOnlyNewEvents() {
         SingleNode single = new SingleNode();
         assertEquals("{\"after\":-1,\"version\":\"v1\"}", single.sent.getFirst());
-        assertEquals("{\"after\":40,\"version\":\"v1\"}", single.sent.get(1));
+        assertEquals("{\"after\":40,\"version\":\"v1\"}", single.poll());
     }
 
     @Test
@@ -297,7 +361,7 @@ class PeerEventSyncTest {
         SingleNode single = new SingleNode();
         single.reply(40, 45, SingleNode.line(42), SingleNode.line(44));
         single.assertIds(42L, 44L);
-        assertEquals("{\"after\":45,\"version\":\"v1\"}", single.sent.getLast());
+        assertEquals("{\"after\":45,\"version\":\"v1\"}", single.poll());
     }
 
     @Test
@@ -308,7 +372,7 @@ class PeerEventSyncTest {
         single.reply(40, 44, SingleNode.line(42), SingleNode.line(44));
         single.reply(44, 46, SingleNode.line(46));
         single.assertIds(42L, 44L, 46L);
-        assertEquals("{\"after\":46,\"version\":\"v1\"}", single.sent.getLast());
+        assertEquals("{\"after\":46,\"version\":\"v1\"}", single.poll());
     }
 
     @Test
@@ -363,14 +427,10 @@ class PeerEventSyncTest {
         single.node.publish(new EventBody.Annotation("x".repeat(300 << 10)));
         single.node.publish(new EventBody.Annotation("next"));
         single.tick();
-        single.receive("{\"after\":999999,\"version\":\"x\"}");
-        single.tick();
-        String first = single.sent.getLast();
+        String first = single.replyTo(999_999);
         assertTrue(first.startsWith("{\"behind\":999999,\"reached\":1000000,"), first);
         assertTrue(first.endsWith("\"lines\":[]}"), "the event is skipped");
-        single.receive("{\"after\":1000000,\"version\":\"x\"}");
-        single.tick();
-        assertTrue(single.sent.getLast().contains("next"), "later events are sent");
+        assertTrue(single.replyTo(1_000_000).contains("next"), "later events are sent");
     }
 
     @Test
@@ -383,9 +443,7 @@ class PeerEventSyncTest {
         single.tick();
         long after = 999_999;
         for (int i = 0; i < 3; i++) {
-            single.receive("{\"after\":" + after + ",\"version\":\"x\"}");
-            single.tick();
-            String reply = single.sent.getLast();
+            String reply = single.replyTo(after);
             assertTrue(reply.getBytes(UTF_8).length <= 256 << 10, "fits into a frame");
             assertTrue(reply.contains("\\\"" + i + "\\\\\\\""), "of event " + i);
             after++;
@@ -444,17 +502,13 @@ class PeerEventSyncTest {
     }
 
     @Test
-    void waitsBeforeTheNextRequestAfterAnInvalidReply() {
+    void anInvalidReplyCausesNoFurtherPoll() {
         SingleNode single = new SingleNode();
         int requests = single.sent.size();
-        for (int i = 0; i < 10; i++) {
+        for (int i = 0; i < 20; i++) {
             single.reply(40, 44, "nonsense");
         }
-        assertEquals(requests, single.sent.size());
-        for (int i = 0; i < 20; i++) {
-            single.tick();
-        }
-        assertEquals(requests + 1, single.sent.size());
+        assertEquals(requests + 2, single.sent.size(), "two in a second");
     }
 
     @ParameterizedTest
@@ -472,7 +526,7 @@ class PeerEventSyncTest {
         SingleNode single = new SingleNode();
         single.receive(body);
         single.assertIds();
-        single.reply(single.sent.getLast().contains("-1") ? -1 : 40, 41, SingleNode.line(41));
+        single.reply(40, 41, SingleNode.line(41));
         single.assertIds(41L);
     }
 
@@ -495,28 +549,12 @@ class PeerEventSyncTest {
     }
 
     @Test
-    void repliesImmediatelyWithEventsAndAfterATimeoutWithout() {
+    void repliesToEachPollWithOrWithoutEvents() {
         SingleNode single = new SingleNode();
-        single.receive("{\"after\":999999,\"version\":\"x\"}");
-        int sent = single.sent.size();
-        single.tick();
+        assertEquals(
+                "{\"behind\":999999,\"reached\":999999,\"lines\":[]}", single.replyTo(999_999));
         // By now the journal has the node-up event of n2.
-        assertEquals(sent + 1, single.sent.size());
-        assertTrue(single.sent.getLast().startsWith("{\"behind\":999999,\"reached\":1000000,"));
-
-        single.receive("{\"after\":1000000,\"version\":\"x\"}");
-        for (int i = 0; i < 9; i++) {
-            single.tick();
-        }
-        assertEquals(1, replies(single));
-        single.tick();
-        assertEquals(2, replies(single));
-        assertTrue(
-                single.sent.contains("{\"behind\":1000000,\"reached\":1000000,\"lines\":[]}"),
-                single.sent::toString);
-    }
-
-    private static long replies(SingleNode single) {
-        return single.sent.stream().filter(each -> each.startsWith("{\"behind\"")).count();
+        assertTrue(single.replyTo(999_999).contains("node-up"));
+        assertEquals("{\"behind\":-1,\"reached\":1000000,\"lines\":[]}", single.replyTo(-1));
     }
 }

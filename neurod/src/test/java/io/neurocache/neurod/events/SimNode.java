@@ -4,7 +4,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neurod.events.journal.Event;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBus;
-import io.neurocache.neurod.events.journal.EventText;
+import io.neurocache.neurod.events.journal.TestOutbox;
 import io.neurocache.raft.ByteString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,8 +19,14 @@ import java.util.Queue;
  */
 final class SimNode implements PeerEventSync.Host {
     final int id;
+    boolean isWatched;
+
+    /** How often another node has begun to be watched. */
+    int newWatchers;
+
     private final Network network;
     private final List<Entry> journal = new ArrayList<>();
+    private final TestOutbox outbox = new TestOutbox();
     private final Queue<Event> queue = new ArrayDeque<>();
     private List<Reply.Member> members;
     private Map<Integer, NodeView> views = new HashMap<>();
@@ -35,11 +41,7 @@ final class SimNode implements PeerEventSync.Host {
     }
 
     /** A line of the journal. */
-    record Entry(long id, Event event) {
-        String line() {
-            return EventText.line(id, event);
-        }
-    }
+    record Entry(long id, Event event) {}
 
     SimNode(int id, List<Reply.Member> members, Network network) {
         this.id = id;
@@ -85,13 +87,16 @@ final class SimNode implements PeerEventSync.Host {
     }
 
     void tick(long nowNanos) {
-        peerEventSync.tick(nowNanos);
+        newWatchers += peerEventSync.tick(nowNanos, isWatched) ? 1 : 0;
         if (isDiskFull) {
             List<Event> lost = queue.stream().filter(each -> each.node() != id).toList();
             queue.clear();
             peerEventSync.eventsLost(lost);
         }
         for (Event event = queue.poll(); event != null; event = queue.poll()) {
+            if (event.node() == id) {
+                outbox.add(nextId, event);
+            }
             journal.add(new Entry(nextId++, event));
             view(event.node()).advanceTo(event.source());
         }
@@ -128,25 +133,8 @@ final class SimNode implements PeerEventSync.Host {
     }
 
     @Override
-    public EventBus.EventBatch ownEventsAfter(int to, long after, int maxBytes) {
-        List<String> lines = new ArrayList<>();
-        long reached = Math.min(after, nextId - 1);
-        int bytes = 0;
-        for (Entry each : journal) {
-            if (each.id <= after) {
-                continue;
-            }
-            String line = each.line();
-            if (each.event.node() == id) {
-                if (bytes > 0 && bytes + line.length() > maxBytes) {
-                    break;
-                }
-                lines.add(line);
-                bytes += line.length();
-            }
-            reached = each.id;
-        }
-        return new EventBus.EventBatch(reached, lines);
+    public EventBus.EventBatch ownEventsAfter(long after, boolean isPeerWatched) {
+        return outbox.after(after, isPeerWatched, nextId - 1);
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -122,6 +123,27 @@ class MetricsHistoryTest {
             Map<String, Object> read = read(later, period(START + 100, START + 110, 1));
             assertEquals(List.of(5L, 5L), first(read, "nodes"));
         }
+    }
+
+    @Test
+    void aReportOfAnotherNodeIsSpreadOverTheTimeSinceItsLast() throws Exception {
+        MetricsHistory history = open();
+        long[] counts = new long[MetricsHistory.COLUMNS.size()];
+        history.add(2, START, counts.clone(), Map.of());
+        counts[0] = 10;
+        history.add(2, START + 4, counts, Map.of());
+        Map<String, Object> read = read(history, period(START, START + 60, 1));
+        List<?> points =
+                (List<?>)
+                        Objects.requireNonNull(
+                                JsonReader.objects(read, "nodes").getLast().get("points"));
+        assertEquals(
+                List.of(
+                        List.of(START + 1, 2L),
+                        List.of(START + 2, 3L),
+                        List.of(START + 3, 2L),
+                        List.of(START + 4, 3L)),
+                points.stream().map(point -> ((List<?>) point).subList(0, 2)).toList());
     }
 
     @Test

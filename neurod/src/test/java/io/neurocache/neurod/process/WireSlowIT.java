@@ -116,15 +116,35 @@ class WireSlowIT {
         try (NeurodCluster cluster = NeurodCluster.start(folder, 3)) {
             List<String> before = awaitAll(cluster, 0, 3);
             cluster.node(0).kill();
-            cluster.node(1).put("/cache/while-away", BODY);
-            awaitLine(cluster.node(1), "\"key\":\"while-away\"");
+            cluster.node(1).post("/admin/annotations", "{\"text\":\"while-away\"}");
+            awaitLine(cluster.node(1), "while-away");
             cluster.restart(0).awaitReady();
-            awaitLine(cluster.node(0), "\"key\":\"while-away\"");
+            awaitLine(cluster.node(0), "while-away");
             List<String> after = history(cluster.node(0), "?limit=100000");
             assertTrue(after.size() > before.size());
             assertEquals(before, after.subList(0, before.size()));
             checkNumbers(after);
             checkOnce(after);
+            checkTrafficArrivesOnlyWhileWatched(cluster.node(0), cluster.node(1));
+        }
+    }
+
+    private static void checkTrafficArrivesOnlyWhileWatched(NeurodProcess node, NeurodProcess other)
+            throws Exception {
+        other.put("/cache/unwatched", BODY);
+        awaitLine(other, "\"type\":\"fill\".*unwatched");
+        other.post("/admin/annotations", "{\"text\":\"after-the-fill\"}");
+        awaitLine(node, "after-the-fill");
+        String traffic = "?node=2&types=fill,slab";
+        assertEquals(
+                List.of(),
+                history(node, traffic).stream().filter(line -> line.contains("\"src\":")).toList());
+
+        try (WireReader reader = new WireReader(node.address(), traffic)) {
+            reader.until(
+                    event -> event.type().equals("slab") && event.data().contains("\"base\":0,"));
+            other.put("/cache/watched", BODY);
+            reader.until(event -> event.data().contains("\"key\":\"watched\""));
         }
     }
 

@@ -12,10 +12,8 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -50,9 +48,6 @@ public final class EventBus implements AutoCloseable {
     private static final int MAX_HISTORIES = 8;
     private static final int BATCH = 1_024;
 
-    /** Chunks of the journal searched at once for another node. */
-    private static final int MAX_CHUNKS = 16;
-
     /** Maximum time between two ticks. Without readers it is five times as long. */
     private static final long TICK_NANOS = 50_000_000L;
 
@@ -70,7 +65,7 @@ public final class EventBus implements AutoCloseable {
     private final Semaphore histories = new Semaphore(MAX_HISTORIES);
     private final LongAdder dropped = new LongAdder();
     private final Queue<EventReader> readers = new ConcurrentLinkedQueue<>();
-    private final Map<Integer, Journal.Cursor> cursors = new HashMap<>();
+    private final Outbox outbox = new Outbox();
     private @Nullable Thread thread;
     private volatile boolean isStopping;
     private volatile boolean isClosed;
@@ -92,16 +87,18 @@ public final class EventBus implements AutoCloseable {
             Clock clock,
             LongSupplier nanoClock)
             throws IOException {
-        this.journal =
-                Journal.open(directory, limits, clock.millis(), line -> restore(line, projection));
         this.node = node;
         this.projection = projection;
+        this.journal = Journal.open(directory, limits, clock.millis(), this::restore);
         this.clock = clock;
         this.nanoClock = nanoClock;
         this.warnedNanos = nanoClock.getAsLong() - WARN_NANOS;
     }
 
-    private static boolean restore(Line line, StateProjection projection) {
+    private boolean restore(Line line) {
+        if (line.node() == node && !line.type().equals("snapshot")) {
+            outbox.add(line);
+        }
         try {
             projection.restore(line.event());
         } catch (IOException | IllegalArgumentException e) {
@@ -144,63 +141,19 @@ public final class EventBus implements AutoCloseable {
     }
 
     /**
-     * Returns this node's own events after an id, for another node, as complete lines of JSON.
-     * Returns at least one line if there is any, then at most {@code maxBytes}. Stops after
-     * searching a megabyte. Call it only in a tick, on the event bus thread.
+     * Returns this node's own events after an id, for another node, as lines of JSON. Call it only
+     * in a tick, on the event bus thread.
      *
-     * @param to the node that requests them; its position in the journal is remembered
-     * @param after the last event that it has
+     * @param isWatched whether that node has readers, and so gets events about traffic, too
      */
-    public EventBatch ownEventsAfter(int to, long after, int maxBytes) {
-        List<String> lines = new ArrayList<>();
-        long[] reached = {Math.min(after, journal.newest())};
-        int[] bytes = {0};
-        try {
-            Journal.Cursor cursor = cursorOf(to, after);
-            boolean hasMore = true;
-            for (int i = 0; i < MAX_CHUNKS && hasMore && bytes[0] < maxBytes; i++) {
-                hasMore =
-                        journal.read(
-                                cursor,
-                                EventReader.CHUNK_BYTES,
-                                line -> {
-                                    boolean isOwn =
-                                            line.node() == node && !line.type().equals("snapshot");
-                                    if (isOwn
-                                            && bytes[0] > 0
-                                            && bytes[0] + line.text().length() > maxBytes) {
-                                        bytes[0] = maxBytes;
-                                        return false;
-                                    }
-                                    if (isOwn) {
-                                        lines.add(line.text());
-                                        bytes[0] += line.text().length();
-                                    }
-                                    reached[0] = line.id();
-                                    return true;
-                                });
-            }
-        } catch (IOException e) {
-            warn("cannot read the event journal", e);
-        }
-        return new EventBatch(reached[0], lines);
-    }
-
-    private Journal.Cursor cursorOf(int to, long after) throws IOException {
-        long from = Math.clamp(after, journal.oldest() - 1, journal.newest()) + 1;
-        Journal.Cursor known = cursors.get(to);
-        if (known != null && known.id() == from && !journal.isExpired(known)) {
-            return known;
-        }
-        Journal.Cursor found = journal.cursor(from);
-        cursors.put(to, found);
-        return found;
+    public EventBatch ownEventsAfter(long after, boolean isWatched) {
+        return outbox.after(after, isWatched, journal.newest());
     }
 
     /**
      * Events for another node.
      *
-     * @param reached the id up to which the journal was searched
+     * @param reached the id up to which they are complete
      * @param lines the events
      */
     public record EventBatch(long reached, List<String> lines) {}
@@ -305,6 +258,11 @@ public final class EventBus implements AutoCloseable {
                 projection.apply(event);
             }
             journal.flush();
+            for (int i = 0; i < events.size(); i++) {
+                if (events.get(i).node() == node) {
+                    outbox.add(Line.parse(events.get(i).line(ids.get(i))));
+                }
+            }
         } catch (IOException e) {
             warn("cannot write the event journal, events are dropped", e);
             lostListener.accept(lost(events, ids));

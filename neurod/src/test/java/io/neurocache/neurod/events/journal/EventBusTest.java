@@ -486,48 +486,23 @@ class EventBusTest {
     // ---- Other nodes.
 
     @Test
-    void returnsOnlyOwnEventsToAnotherNode() throws Exception {
-        eventBus.close();
-        AtomicLong after = new AtomicLong(FIRST);
-        List<EventBus.EventBatch> batches =
-                java.util.Collections.synchronizedList(new ArrayList<>());
-        eventBus =
-                new EventBus(
-                        directory, JournalLimits.DEFAULT, 1, new EventCounter(), CLOCK, nanos::get);
-        eventBus.start(_ -> batches.add(eventBus.ownEventsAfter(2, after.get(), 180)), _ -> {});
+    void returnsOnlyOwnEventsToAnotherNodeAlsoAfterARestart() throws Exception {
         for (int i = 0; i < 6; i++) {
             eventBus.tryPublish(new Event(NOW, 2, 70 + i, VOTE));
             eventBus.publish(new EventBody.Annotation("" + i));
         }
-        long newest = FIRST + 12;
-        exchange("")
-                .await(
-                        () -> !batches.isEmpty() && batches.getLast().lines().size() == 2,
-                        "a batch of two lines");
-        List<String> lines = new ArrayList<>();
-        while (after.get() < newest) {
-            batches.clear();
-            exchange("").await(() -> batches.size() > 1, "a batch");
-            EventBus.EventBatch last = batches.getLast();
-            lines.addAll(last.lines());
-            assertTrue(last.reached() > after.get(), "no progress");
-            after.set(last.reached());
-            exchange("")
-                    .await(
-                            () ->
-                                    batches.getLast().reached() > after.get()
-                                            || after.get() == newest,
-                            "the next batch");
-        }
-        assertEquals(6, lines.size());
+        awaitApplied(12);
+        eventBus.close();
+        EventBus.EventBatch batch = eventBus.ownEventsAfter(0, true);
+        assertEquals(FIRST + 12, batch.reached());
         assertEquals(
                 LongStream.range(0, 6).map(i -> FIRST + 2 + 2 * i).boxed().toList(),
-                numbers(SEQ, String.join("\n", lines)));
+                numbers(SEQ, String.join("\n", batch.lines())));
 
-        after.set(Long.MAX_VALUE);
-        batches.clear();
-        exchange("").await(() -> batches.size() > 1, "a batch");
-        assertEquals(new EventBus.EventBatch(newest, List.of()), batches.getLast());
+        eventBus =
+                new EventBus(
+                        directory, JournalLimits.DEFAULT, 1, new EventCounter(), CLOCK, nanos::get);
+        assertEquals(batch, eventBus.ownEventsAfter(0, true));
     }
 
     @ParameterizedTest
