@@ -91,8 +91,8 @@ public final class NodeEvents implements AutoCloseable {
         }
 
         @Override
-        public boolean tryPublish(Event event) {
-            return eventBus.tryPublish(event);
+        public boolean tryAppend(Event event) {
+            return eventBus.tryAppend(event);
         }
 
         @Override
@@ -205,7 +205,7 @@ public final class NodeEvents implements AutoCloseable {
         CacheEvents cache =
                 new CacheEvents(
                         edge, metrics, eviction, objects.keys, hitCounts, eventBus::publish);
-        eventBus.start(new Ticker(cache)::tick, peerEventSync::eventsLost);
+        eventBus.start(new Ticker(cache)::tick);
     }
 
     /** Calls the periodic publishers when they are due. Confined to the event bus thread. */

@@ -74,8 +74,8 @@ final class PeerEventSync {
         /** Returns this node's own events after an id, for another node. */
         EventBus.EventBatch ownEventsAfter(long after, boolean isWatched);
 
-        /** Publishes an event of another node. Returns false if the queue is full. */
-        boolean tryPublish(Event event);
+        /** Writes an event of another node to the journal. Returns false if that fails. */
+        boolean tryAppend(Event event);
 
         /** Publishes an event of this node. */
         void publish(EventBody body);
@@ -94,13 +94,12 @@ final class PeerEventSync {
         private long requestedNanos;
         private boolean isWatched;
 
-        private final long addedNanos;
         private long receivedNanos;
         private boolean isUp;
         private boolean isDown;
 
         private PeerState(long nowNanos) {
-            addedNanos = nowNanos;
+            receivedNanos = nowNanos;
             requestedNanos = nowNanos - POLL_NANOS;
         }
     }
@@ -122,18 +121,6 @@ final class PeerEventSync {
     void received(int from, ByteString body) {
         if (!inbox.offer(new PeerMessage(from, body))) {
             LOG.debug("dropped a message from n{}, the inbox is full", from);
-        }
-    }
-
-    /**
-     * Called when accepted events of other nodes could not be written. They are requested again.
-     */
-    void eventsLost(List<Event> events) {
-        for (Event event : events) {
-            PeerState from = peers.get(event.node());
-            if (from != null) {
-                from.reached = Math.min(from.reached, event.source() - 1);
-            }
         }
     }
 
@@ -212,7 +199,7 @@ final class PeerEventSync {
         }
         for (String line : batch.lines()) {
             if (!accept(id, from, line)) {
-                // The queue is full. The next poll requests the rest again.
+                // The disk is full. The next poll requests the rest again.
                 return;
             }
         }
@@ -234,7 +221,7 @@ final class PeerEventSync {
         if (event.source() <= from.reached) {
             return true;
         }
-        boolean isAccepted = host.tryPublish(event);
+        boolean isAccepted = host.tryAppend(event);
         if (isAccepted) {
             from.reached = event.source();
         }
@@ -244,8 +231,7 @@ final class PeerEventSync {
     // ---- Sent messages.
 
     private void detectDown(int id, PeerState each, long nowNanos) {
-        long since = each.receivedNanos == 0 ? each.addedNanos : each.receivedNanos;
-        if (nowNanos - since >= DOWN_NANOS && !each.isDown) {
+        if (nowNanos - each.receivedNanos >= DOWN_NANOS && !each.isDown) {
             each.isDown = true;
             each.isUp = false;
             String reason = "no message for " + DOWN_NANOS / 1_000_000_000L + " s";

@@ -385,7 +385,7 @@ class PeerEventSyncTest {
     }
 
     @Test
-    void requestsEventsAgainLaterIfTheQueueWasFull() {
+    void requestsTheRestOfAReplyAgainLaterIfAWriteFailed() {
         SingleNode single = new SingleNode();
         single.node.capacity(2);
         int requests = single.sent.size();
@@ -398,7 +398,7 @@ class PeerEventSyncTest {
                 SingleNode.line(45));
         single.assertIds(41L, 42L);
         assertEquals(
-                requests, single.sent.size(), "requested immediately although the queue is full");
+                requests, single.sent.size(), "requested immediately although the disk is full");
         single.node.capacity(9);
         for (int i = 0; i < 20; i++) {
             single.tick();
@@ -418,7 +418,7 @@ class PeerEventSyncTest {
         for (int i = 0; i < 20; i++) {
             single.tick();
         }
-        assertEquals("{\"after\":41,\"version\":\"v1\"}", single.sent.getLast());
+        assertEquals("{\"after\":40,\"version\":\"v1\"}", single.sent.getLast());
     }
 
     @Test

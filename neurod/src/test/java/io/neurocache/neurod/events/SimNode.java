@@ -67,12 +67,12 @@ final class SimNode implements PeerEventSync.Host {
         peerEventSync = newSync();
     }
 
-    /** Sets the capacity of the queue. */
+    /** Sets how many more events of other nodes can be written. */
     void capacity(int events) {
         capacity = events;
     }
 
-    /** Sets whether queued events are lost instead of written. */
+    /** Sets whether all writes fail. */
     void diskFull(boolean isFull) {
         isDiskFull = isFull;
     }
@@ -89,16 +89,11 @@ final class SimNode implements PeerEventSync.Host {
     void tick(long nowNanos) {
         newWatchers += peerEventSync.tick(nowNanos, isWatched) ? 1 : 0;
         if (isDiskFull) {
-            List<Event> lost = queue.stream().filter(each -> each.node() != id).toList();
             queue.clear();
-            peerEventSync.eventsLost(lost);
         }
         for (Event event = queue.poll(); event != null; event = queue.poll()) {
-            if (event.node() == id) {
-                outbox.add(nextId, event);
-            }
+            outbox.add(nextId, event);
             journal.add(new Entry(nextId++, event));
-            view(event.node()).advanceTo(event.source());
         }
     }
 
@@ -138,8 +133,14 @@ final class SimNode implements PeerEventSync.Host {
     }
 
     @Override
-    public boolean tryPublish(Event event) {
-        return queue.size() < capacity && queue.add(event);
+    public boolean tryAppend(Event event) {
+        if (isDiskFull || capacity == 0) {
+            return false;
+        }
+        capacity--;
+        journal.add(new Entry(nextId++, event));
+        view(event.node()).advanceTo(event.source());
+        return true;
     }
 
     @Override

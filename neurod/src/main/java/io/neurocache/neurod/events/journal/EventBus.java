@@ -22,7 +22,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -37,9 +36,9 @@ import org.slf4j.LoggerFactory;
  * dropped and counted. Each reader reads the journal at its own position. A slow reader therefore
  * needs no buffer and does not delay others.
  *
- * <p>{@link #publish}, {@link #tryPublish}, {@link #stream}, {@link #history}, {@link #dropped} and
- * {@link #endReaders} are safe from any thread, including event loops. {@link #start}, {@link
- * #stop} and {@link #close} belong to the owner.
+ * <p>{@link #publish}, {@link #stream}, {@link #history}, {@link #dropped} and {@link #endReaders}
+ * are safe from any thread, including event loops. {@link #start}, {@link #stop} and {@link #close}
+ * belong to the owner.
  */
 public final class EventBus implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventBus.class);
@@ -111,11 +110,9 @@ public final class EventBus implements AutoCloseable {
      * Starts the event bus thread. Events published before wait in the queue.
      *
      * @param ticker called on that thread about 20 times a second, 4 times without readers
-     * @param lostListener called on that thread with events of other nodes, in order, that were
-     *     accepted but could not be written
      */
-    public void start(LongConsumer ticker, Consumer<List<Event>> lostListener) {
-        thread = Thread.ofPlatform().daemon().name("wire").start(() -> run(ticker, lostListener));
+    public void start(LongConsumer ticker) {
+        thread = Thread.ofPlatform().daemon().name("wire").start(() -> run(ticker));
     }
 
     /** Publishes an event of this node that has just happened. */
@@ -125,9 +122,20 @@ public final class EventBus implements AutoCloseable {
         }
     }
 
-    /** Publishes an event of another node. Returns false if the queue is full. */
-    public boolean tryPublish(Event event) {
-        return queue.offer(event);
+    /** Writes an event to the journal, or returns false. Call it only in a tick. */
+    public boolean tryAppend(Event event) {
+        try {
+            long id = journal.append(event, this::snapshot);
+            projection.apply(event);
+            journal.flush();
+            if (event.node() == node) {
+                outbox.add(Line.parse(event.line(id)));
+            }
+            return true;
+        } catch (IOException e) {
+            warn("cannot write the event journal, events are dropped", e);
+            return false;
+        }
     }
 
     /** Returns how many events of this node were dropped because the queue or the disk was full. */
@@ -226,10 +234,10 @@ public final class EventBus implements AutoCloseable {
 
     // Top of the thread: an error here must not stop the node, which can serve without events.
     @SuppressWarnings("CatchingUnchecked")
-    private void run(LongConsumer ticker, Consumer<List<Event>> lostListener) {
+    private void run(LongConsumer ticker) {
         try {
             while (!isClosed) {
-                runOnce(ticker, lostListener);
+                runOnce(ticker);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -240,8 +248,7 @@ public final class EventBus implements AutoCloseable {
         readers.forEach(EventReader::end);
     }
 
-    private void runOnce(LongConsumer ticker, Consumer<List<Event>> lostListener)
-            throws InterruptedException {
+    private void runOnce(LongConsumer ticker) throws InterruptedException {
         long wait = readers.isEmpty() ? 5 * TICK_NANOS : TICK_NANOS;
         Event first = queue.poll(wait, TimeUnit.NANOSECONDS);
         long now = nanoClock.getAsLong();
@@ -251,41 +258,12 @@ public final class EventBus implements AutoCloseable {
             events.add(first);
         }
         queue.drainTo(events, BATCH);
-        List<Long> ids = new ArrayList<>();
-        try {
-            for (Event event : events) {
-                ids.add(journal.append(event, this::snapshot));
-                projection.apply(event);
+        for (Event event : events) {
+            if (!tryAppend(event)) {
+                dropped.increment();
             }
-            journal.flush();
-            for (int i = 0; i < events.size(); i++) {
-                if (events.get(i).node() == node) {
-                    outbox.add(Line.parse(events.get(i).line(ids.get(i))));
-                }
-            }
-        } catch (IOException e) {
-            warn("cannot write the event journal, events are dropped", e);
-            lostListener.accept(lost(events, ids));
         }
         serve(now);
-    }
-
-    /**
-     * Counts lost events of this node and returns those of others. Drops queued ones of other
-     * nodes, too, as they must arrive in order.
-     */
-    private List<Event> lost(List<Event> events, List<Long> ids) {
-        List<Event> others = new ArrayList<>();
-        for (int i = 0; i < events.size(); i++) {
-            boolean isWritten = i < ids.size() && ids.get(i) <= journal.newest();
-            if (!isWritten && events.get(i).node() == node) {
-                dropped.increment();
-            } else if (!isWritten) {
-                others.add(events.get(i));
-            }
-        }
-        queue.removeIf(each -> each.node() != node && others.add(each));
-        return others;
     }
 
     private Event snapshot() {

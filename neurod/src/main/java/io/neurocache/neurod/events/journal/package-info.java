@@ -6,7 +6,7 @@
  * <pre>{@code
  * EventBus events =
  *         new EventBus(directory, JournalLimits.DEFAULT, node, projection, clock, System::nanoTime);
- * events.start(now -> ..., lost -> ...);
+ * events.start(now -> ...);
  * events.publish(new EventBody.Annotation("deployed"));
  * events.stream(exchange);           // GET /wire
  * events.history(exchange);          // GET /wire/history

@@ -16,6 +16,9 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -53,6 +56,7 @@ class EventBusTest {
     private final AtomicInteger applied = new AtomicInteger();
     private final List<EventBody> restored = new ArrayList<>();
     private final AtomicBoolean isAllowed = new AtomicBoolean(true);
+    private final Queue<Runnable> inTick = new ConcurrentLinkedQueue<>();
     private EventBus eventBus;
 
     /** Counts applied events. */
@@ -90,7 +94,11 @@ class EventBusTest {
 
     private void open(JournalLimits limits) throws IOException {
         eventBus = new EventBus(directory, limits, 1, new EventCounter(), CLOCK, nanos::get);
-        eventBus.start(_ -> {}, _ -> {});
+        eventBus.start(_ -> {
+            for (Runnable task = inTick.poll(); task != null; task = inTick.poll()) {
+                task.run();
+            }
+        });
     }
 
     @AfterEach
@@ -129,6 +137,11 @@ class EventBusTest {
         reader.awaitText("\"text\":\"" + (already + count - 1) + "\"");
         reader.disconnect();
         reader.awaitEnd();
+    }
+
+    /** Appends an event on the bus's thread, as replication does. */
+    private boolean append(Event event) {
+        return CompletableFuture.supplyAsync(() -> eventBus.tryAppend(event), inTick::add).join();
     }
 
     private void awaitApplied(int count) {
@@ -234,9 +247,10 @@ class EventBusTest {
         FakeExchange types = stream("?types=leader,vote&after=" + (FIRST + 1));
         FakeExchange node = stream("?node=2&after=" + (FIRST + 1));
         eventBus.publish(LEADER);
-        eventBus.tryPublish(new Event(NOW, 2, 77, new EventBody.Commit(1, 1, 1, "leader")));
-        eventBus.tryPublish(new Event(NOW, 3, 78, VOTE));
-        eventBus.tryPublish(new Event(NOW, 2, 79, LEADER));
+        awaitApplied(2);
+        append(new Event(NOW, 2, 77, new EventBody.Commit(1, 1, 1, "leader")));
+        append(new Event(NOW, 3, 78, VOTE));
+        append(new Event(NOW, 2, 79, LEADER));
         types.awaitText("\"src\":79");
         node.awaitText("\"src\":79");
 
@@ -487,17 +501,15 @@ class EventBusTest {
 
     @Test
     void returnsOnlyOwnEventsToAnotherNodeAlsoAfterARestart() throws Exception {
-        for (int i = 0; i < 6; i++) {
-            eventBus.tryPublish(new Event(NOW, 2, 70 + i, VOTE));
+        for (int i = 0; i < 2; i++) {
+            append(new Event(NOW, 2, 70 + i, VOTE));
             eventBus.publish(new EventBody.Annotation("" + i));
+            awaitApplied(2 * i + 2);
         }
-        awaitApplied(12);
         eventBus.close();
         EventBus.EventBatch batch = eventBus.ownEventsAfter(0, true);
-        assertEquals(FIRST + 12, batch.reached());
-        assertEquals(
-                LongStream.range(0, 6).map(i -> FIRST + 2 + 2 * i).boxed().toList(),
-                numbers(SEQ, String.join("\n", batch.lines())));
+        assertEquals(FIRST + 4, batch.reached());
+        assertEquals(List.of(FIRST + 2, FIRST + 4), numbers(SEQ, String.join("\n", batch.lines())));
 
         eventBus =
                 new EventBus(
@@ -554,29 +566,21 @@ class EventBusTest {
     @Test
     void reportsLostEventsOfOtherNodesAndCountsItsOwn() throws IOException {
         eventBus.close();
-        List<Event> lost = java.util.Collections.synchronizedList(new ArrayList<>());
-        JournalLimits limits = new JournalLimits(4 << 10, 4);
-        eventBus = new EventBus(directory, limits, 1, new EventCounter(), CLOCK, nanos::get);
-        eventBus.start(_ -> {}, lost::addAll);
+        open(new JournalLimits(4 << 10, 4));
         eventBus.publish(new EventBody.Annotation("x".repeat(4 << 10)));
         awaitApplied(1);
         // The next event needs a new segment, but a file is in the place of the directory.
         deleteAll();
         Files.createFile(directory);
-        for (int i = 0; i < 3; i++) {
-            eventBus.tryPublish(new Event(NOW, 2, 70 + i, VOTE));
-        }
+        assertFalse(append(new Event(NOW, 2, 70, VOTE)));
         eventBus.publish(new EventBody.Annotation("lost"));
-        exchange("").await(() -> lost.size() == 3 && eventBus.dropped() == 1, "lost");
-        assertEquals(List.of(70L, 71L, 72L), lost.stream().map(Event::source).toList());
+        exchange("").await(() -> eventBus.dropped() == 1, "lost");
         Files.delete(directory);
-        int before = applied.get();
-        eventBus.tryPublish(new Event(NOW, 2, 73, VOTE));
-        exchange("").await(() -> applied.get() > before, "written again");
+        assertTrue(append(new Event(NOW, 2, 73, VOTE)));
         assertTrue(
                 history("?from=" + (FIRST + 2)).contains("\"src\":73"),
                 "the event is in the journal");
-        assertEquals(3, lost.size());
+        assertEquals(1, eventBus.dropped());
     }
 
     private void deleteAll() throws IOException {
