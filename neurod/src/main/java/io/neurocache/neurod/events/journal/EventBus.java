@@ -126,8 +126,7 @@ public final class EventBus implements AutoCloseable {
     public boolean tryAppend(Event event) {
         try {
             long id = journal.append(event, this::snapshot);
-            projection.apply(event);
-            journal.flush();
+
             if (event.node() == node) {
                 outbox.add(Line.parse(event.line(id)));
             }
@@ -135,6 +134,9 @@ public final class EventBus implements AutoCloseable {
         } catch (IOException e) {
             warn("cannot write the event journal, events are dropped", e);
             return false;
+        } finally {
+            // Health depends on the state, also with a full disk.
+            projection.apply(event);
         }
     }
 

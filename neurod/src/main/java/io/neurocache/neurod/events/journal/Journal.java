@@ -3,7 +3,6 @@ package io.neurocache.neurod.events.journal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.Check;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -23,10 +22,9 @@ import org.slf4j.LoggerFactory;
  * Stores events on disk with consecutive ids, in segment files named after their first id. Each
  * segment starts with a snapshot, so that older ones can be deleted.
  *
- * <p>Appended events are buffered and become readable when they are {@linkplain #flush flushed}.
- * They are not forced to disk, so they survive a crash of the process but not a power failure. An
- * incomplete last line is dropped on opening. If a write fails, the buffered events are lost and
- * their ids are reused, as no reader has seen them.
+ * <p>Events are not forced to disk, so they survive a crash of the process but not a power failure.
+ * An incomplete last line is dropped on opening. If a write fails, its event is lost and the id is
+ * reused, as no reader has seen it.
  *
  * <p>The ids of a new journal start at the current time in milliseconds times 1000, above all ids
  * of a previous journal in the same directory. Confined to one thread.
@@ -39,17 +37,13 @@ final class Journal implements AutoCloseable {
     /** Names of segment files. Other files are ignored. */
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
-    /** The buffer is flushed at this size. */
-    private static final int WRITE_BYTES = 256 << 10;
-
     private final Path directory;
     private final JournalLimits limits;
-    private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+
     private final NavigableMap<Long, Segment> segments = new TreeMap<>();
     private Segment last;
     private FileChannel channel;
     private long nextId;
-    private long writtenId;
 
     /** Receives lines in the order of their ids. */
     @FunctionalInterface
@@ -94,7 +88,7 @@ final class Journal implements AutoCloseable {
         this.limits = limits;
         this.last = last;
         this.nextId = nextId;
-        this.writtenId = nextId - 1;
+
         this.channel = FileChannel.open(last.path, StandardOpenOption.WRITE);
         channel.truncate(last.bytes);
     }
@@ -190,34 +184,18 @@ final class Journal implements AutoCloseable {
 
     /** Returns the id of the newest readable event. */
     long newest() {
-        return writtenId;
-    }
-
-    /** Whether the next event should start a new segment. */
-    private boolean isFull() {
-        return last.bytes + buffer.size() >= limits.fileBytes();
+        return nextId - 1;
     }
 
     /** Appends an event and returns its id. A new segment gets the state before it first. */
     long append(Event event, Supplier<Event> snapshot) throws IOException {
-        if (isFull()) {
-            flush();
+        if (last.bytes >= limits.fileBytes()) {
             startSegment();
         }
-        if (last.bytes + buffer.size() == 0) {
-            add(snapshot.get());
-        }
-        long id = add(event);
-        if (buffer.size() >= WRITE_BYTES) {
-            flush();
-        }
-        return id;
-    }
-
-    private long add(Event event) {
-        long id = nextId++;
-        buffer.writeBytes(event.line(id).getBytes(UTF_8));
-        buffer.write('\n');
+        String state = last.bytes == 0 ? snapshot.get().line(nextId) + "\n" : "";
+        long id = state.isEmpty() ? nextId : nextId + 1;
+        write(ByteBuffer.wrap((state + event.line(id) + "\n").getBytes(UTF_8)));
+        nextId = id + 1;
         return id;
     }
 
@@ -233,24 +211,13 @@ final class Journal implements AutoCloseable {
         }
     }
 
-    /**
-     * Writes the buffered events.
-     *
-     * @throws IOException if they could not be written; they are lost then
-     */
-    void flush() throws IOException {
-        if (buffer.size() == 0) {
-            return;
-        }
-        ByteBuffer bytes = ByteBuffer.wrap(buffer.toByteArray());
-        buffer.reset();
-        int length = bytes.remaining();
+    private void write(ByteBuffer bytes) throws IOException {
         try {
             while (bytes.hasRemaining()) {
                 channel.write(bytes, last.bytes + bytes.position());
             }
         } catch (IOException e) {
-            nextId = writtenId + 1;
+
             try {
                 channel.truncate(last.bytes);
             } catch (IOException more) {
@@ -259,8 +226,7 @@ final class Journal implements AutoCloseable {
             }
             throw e;
         }
-        last.bytes += length;
-        writtenId = nextId - 1;
+        last.bytes += bytes.limit();
     }
 
     /**
@@ -380,10 +346,6 @@ final class Journal implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try {
-            flush();
-        } finally {
-            channel.close();
-        }
+        channel.close();
     }
 }

@@ -57,8 +57,7 @@ class JournalProperties {
 
         void step() throws IOException {
             switch (random.nextInt(10)) {
-                case 0, 1, 2, 3 -> append(1 + random.nextInt(8));
-                case 4 -> journal.flush();
+                case 0, 1, 2, 3, 4 -> append(1 + random.nextInt(8));
                 case 5 -> join();
                 case 6 -> reopen();
                 default -> read();
@@ -120,7 +119,7 @@ class JournalProperties {
 
         private void check(TestReader reader, Line line) {
             assertEquals(reader.next, line.id(), "wrong order");
-            assertTrue(line.id() <= journal.newest(), "not flushed yet");
+            assertTrue(line.id() <= journal.newest(), "not written yet");
             String text = texts.get((int) (line.id() - first));
             assertTrue(line.text().contains(text), () -> "wrong text: " + line.text());
             reader.next++;
@@ -128,7 +127,6 @@ class JournalProperties {
 
         /** Asserts that every reader can read to the end. */
         void finish() throws IOException {
-            journal.flush();
             for (TestReader reader : readers) {
                 if (journal.isExpired(reader.cursor)) {
                     continue;

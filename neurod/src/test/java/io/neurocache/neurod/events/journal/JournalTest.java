@@ -66,7 +66,6 @@ class JournalTest {
     private void append(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             append();
-            journal.flush();
         }
     }
 
@@ -133,7 +132,6 @@ class JournalTest {
         assertEquals(FIRST - 1, journal.newest());
 
         assertEquals(FIRST + 1, append());
-        journal.flush();
 
         assertEquals("snapshot", read(FIRST).getFirst().type());
         assertEquals(FIRST + 1, journal.newest());
@@ -150,11 +148,8 @@ class JournalTest {
     }
 
     @Test
-    void eventsAreReadableAfterAFlush() throws IOException {
+    void eventsAreReadableAtOnce() throws IOException {
         append();
-        assertEquals(FIRST - 1, journal.newest());
-        assertEquals(List.of(), idsFrom(FIRST));
-        journal.flush();
         assertEquals(range(FIRST, FIRST + 1), idsFrom(FIRST));
     }
 
@@ -292,7 +287,6 @@ class JournalTest {
         restart();
         assertEquals(range(FIRST, FIRST + 2), found);
         assertEquals(FIRST + 3, append());
-        journal.flush();
         assertEquals(range(FIRST, FIRST + 3), idsFrom(FIRST));
     }
 
@@ -397,8 +391,7 @@ class JournalTest {
         Path file = directory.resolve(next + ".ndjson");
         Files.createSymbolicLink(file, full);
         for (int i = 0; i < 3; i++) {
-            assertEquals(next + 1, append());
-            assertThrows(IOException.class, journal::flush);
+            assertThrows(IOException.class, this::append);
             assertEquals(next - 1, journal.newest());
             assertEquals(List.of(), idsFrom(next));
         }
@@ -413,7 +406,6 @@ class JournalTest {
     @Test
     void keepsTextOfAnyScript() throws IOException {
         journal.append(event("größer €𝄞"), JournalTest::snapshot);
-        journal.flush();
         restart();
         Line line = read(FIRST + 1).getFirst();
         assertEquals("{\"t\":" + NOW + ",\"node\":1,\"text\":\"größer €𝄞\"}", line.data());
