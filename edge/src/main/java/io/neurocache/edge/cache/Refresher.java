@@ -1,5 +1,7 @@
 package io.neurocache.edge.cache;
 
+import com.aayushatharva.brotli4j.Brotli4jLoader;
+import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
@@ -10,21 +12,35 @@ import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.fill.FillRequest;
 import io.neurocache.edge.fill.StaleResponse;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.HttpDate;
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.insight.CacheRefresher;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.slab.Slab;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Fetches objects without a visitor. A refresh is an ordinary fill, with all its guards against
@@ -41,7 +57,11 @@ public final class Refresher implements CacheRefresher {
     private static final VaryKey OF_BROWSERS =
             new VaryKey(List.of("accept-encoding"), List.of("br, gzip"));
 
-    private static final long SETTLED_MILLIS = 120_000;
+    private static final Logger LOG = LoggerFactory.getLogger(Refresher.class);
+    private static final int MAX_PLAYLIST_BYTES = 1 << 20;
+    private static final Pattern NUMBERED =
+            Pattern.compile(
+                    "(?![^?]*init)([^?]*?)(\\d{1,18})([^?\\d]*\\.(m4[sav]|mp4|cmf[av]|webm)(\\?.*)?)");
     private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0, 0);
 
     private final Cache cache;
@@ -140,13 +160,87 @@ public final class Refresher implements CacheRefresher {
     }
 
     @Override
-    public boolean isSettled(String key, long variant) {
-        CacheRequest request = request(key, variant);
-        Fields fields =
-                request == null ? null : cache.read(acquire(request), (_, head) -> head.fields());
-        long now = cache.clock.millis();
-        return fields != null
-                && HttpDate.parse(fields, "Last-Modified", now) < now - SETTLED_MILLIS;
+    public List<String> segmentsAfter(String playlist, String key, int count) {
+        CacheRequest list = request(playlist, SelectedVariant.NONE.id());
+        long handle = list == null ? Slab.NONE : acquire(list);
+        try {
+            String text = cache.read(handle, (_, head) -> text(playlist, handle, head));
+            CacheRequest current = request(key, OF_BROWSERS);
+            if (text == null || current == null) {
+                return List.of();
+            }
+            boolean isHls = text.startsWith("#EXTM3U");
+            URI base = URI.create(isHls ? playlist : key);
+            String file = key.replaceFirst("^[^?]*/", "");
+            Stream<String> uris =
+                    isHls
+                            ? listedAfter(text, base, current, file.split("\\?", 2)[0])
+                            : numberedAfter(text, file);
+            return uris.limit(count).flatMap(uri -> listedKey(base, uri, current)).toList();
+        } catch (UncheckedIOException | IllegalArgumentException e) {
+            LOG.debug("cannot read the playlist {}", UrlText.of(playlist));
+            return List.of();
+        }
+    }
+
+    /** Returns a decoded playlist; null if it is purged or too large. */
+    private @Nullable String text(String key, long handle, StoredHead head) {
+        if (state(key, head) == State.ABSENT
+                || cache.store.bodyLength(handle) > MAX_PLAYLIST_BYTES) {
+            return null;
+        }
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        try {
+            cache.store.copyBody(handle, body::write);
+            InputStream raw = new ByteArrayInputStream(body.toByteArray());
+            try (InputStream in =
+                    switch (head.fields().first("Content-Encoding")) {
+                        case "gzip" -> new GZIPInputStream(raw);
+                        case "br" ->
+                                Brotli4jLoader.isAvailable() ? new BrotliInputStream(raw) : raw;
+                        case null, default -> raw;
+                    }) {
+                byte[] bytes = in.readNBytes(MAX_PLAYLIST_BYTES);
+                return in.read() < 0 ? new String(bytes, StandardCharsets.UTF_8) : null;
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the URIs after a segment in an HLS media playlist (RFC 8216). */
+    private Stream<String> listedAfter(
+            String text, URI playlist, CacheRequest current, String name) {
+        return text.lines()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .distinct()
+                .dropWhile(uri ->
+                        !uri.contains(name)
+                                || listedKey(playlist, uri, current)
+                                        .noneMatch(current.key()::equals))
+                .skip(1);
+    }
+
+    /** Counts on from a DASH segment, unless an encoder may be writing the next ones. */
+    private static Stream<String> numberedAfter(String manifest, String file) {
+        Matcher name = NUMBERED.matcher(file);
+        if (!manifest.contains("$Number") || manifest.contains("dynamic") || !name.matches()) {
+            return Stream.empty();
+        }
+        String digits = "%0" + name.group(2).length() + "d";
+        return LongStream.iterate(Long.parseLong(name.group(2)) + 1, n -> n + 1)
+                .mapToObj(
+                        n -> name.group(1) + String.format(Locale.ROOT, digits, n) + name.group(3));
+    }
+
+    /** Returns the key of a URI in a playlist, unless it has another site or other origins. */
+    private Stream<String> listedKey(URI playlist, String uri, CacheRequest current) {
+        URI url = playlist.resolve(uri.strip());
+        return Stream.ofNullable(
+                        Prefetcher.request(url.toString(), cache.routes.get(), Prefetcher.FIELDS))
+                .filter(_ -> url.resolve("/").equals(playlist.resolve("/")))
+                .filter(request -> request.routeIdentity() == current.routeIdentity())
+                .map(CacheRequest::key);
     }
 
     /** Returns whether a refresh could take the last request that the origin accepts. */

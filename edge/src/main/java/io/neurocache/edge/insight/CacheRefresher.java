@@ -55,8 +55,8 @@ public interface CacheRefresher {
      */
     State state(String key, long variant);
 
-    /** Returns whether an object is stored, and has no Last-Modified in the last two minutes. */
-    boolean isSettled(String key, long variant);
+    /** Returns the keys after a segment of a stored playlist, of the same site and origins. */
+    List<String> segmentsAfter(String playlist, String key, int count);
 
     /**
      * Validates or fetches an object, unless it stays fresh for a while or must not be refreshed.

@@ -43,6 +43,9 @@ final class EdgeWarmer implements WarmedCache {
     /** How often a page may wake the thread without starting a fetch. */
     private static final long WAKE_UP_NANOS = 1_000_000_000;
 
+    /** Searches of playlists may use up the share of this much time at once. */
+    private static final long SAVED_NANOS = 5_000_000_000L;
+
     private static final int MAX_ROUTES = 1_024;
     private static final int USER_AGENT_SLOTS = 256;
     private static final double NANOS = 1e9;
@@ -69,6 +72,9 @@ final class EdgeWarmer implements WarmedCache {
 
     private int running;
     private long wakeUpNanos;
+
+    /** The time until which searches of playlists have used their tenth of a core. */
+    private long searchedNanos = Long.MIN_VALUE;
 
     private record Fetched(String key, CacheRefresher.Result result, long startNanos, long nanos) {}
 
@@ -283,8 +289,15 @@ final class EdgeWarmer implements WarmedCache {
     }
 
     @Override
-    public boolean isSettled(String key, long variant) {
-        return refresher.isSettled(key, variant);
+    public List<String> segmentsAfter(String playlist, String key, int count) {
+        long start = requests.nanos();
+        if (searchedNanos > start) {
+            return List.of();
+        }
+        List<String> keys = refresher.segmentsAfter(playlist, key, count);
+        searchedNanos =
+                Math.max(searchedNanos, start - SAVED_NANOS) + 10 * (requests.nanos() - start);
+        return keys;
     }
 
     @Override

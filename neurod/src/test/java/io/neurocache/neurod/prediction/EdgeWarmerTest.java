@@ -1,10 +1,13 @@
 package io.neurocache.neurod.prediction;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.aayushatharva.brotli4j.Brotli4jLoader;
+import com.aayushatharva.brotli4j.encoder.BrotliOutputStream;
 import io.neurocache.base.Check;
 import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.address.AddressRange;
@@ -15,7 +18,6 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.exchange.ResponseListener;
 import io.neurocache.edge.glob.Glob;
-import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.edge.testing.Await;
@@ -31,7 +33,9 @@ import io.neurocache.predict.forecast.RateAgent;
 import io.neurocache.predict.warm.Forecast.Decision;
 import io.neurocache.predict.warm.OriginStats;
 import io.neurocache.predict.warm.WarmedCache.Reason;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +45,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,6 +66,8 @@ class EdgeWarmerTest implements PredictionListener {
     private final List<String> counted = new ArrayList<>();
     private volatile String fields = "Cache-Control: max-age=10";
     private volatile String body = "v1";
+    private volatile String playlist = "";
+    private volatile String playlistCoding = "identity";
     private volatile boolean isOriginDown;
     private volatile Function<Conversation.Request, @Nullable String> special = _ -> null;
     private volatile CountDownLatch held = new CountDownLatch(0);
@@ -107,6 +114,8 @@ class EdgeWarmerTest implements PredictionListener {
             with.reset();
         } else if (head != null) {
             with.send(FakeOrigin.lines("HTTP/1.1 " + head, "Content-Length: 0", "", ""));
+        } else if (!playlist.isEmpty() && request.target().matches(".*\\.(m3u8|mpd).*")) {
+            sendPlaylist(with);
         } else if (request.field("If-None-Match") == null) {
             with.send(
                     FakeOrigin.lines(
@@ -121,6 +130,28 @@ class EdgeWarmerTest implements PredictionListener {
         } else {
             with.send(FakeOrigin.lines("HTTP/1.1 304 Not Modified", fields, "ETag: \"1\"", "", ""));
         }
+    }
+
+    private void sendPlaylist(Conversation with) throws IOException {
+        Brotli4jLoader.ensureAvailability();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out =
+                switch (playlistCoding) {
+                    case "gzip" -> new GZIPOutputStream(bytes);
+                    case "br" -> new BrotliOutputStream(bytes);
+                    default -> bytes;
+                }) {
+            out.write(playlist.getBytes(ISO_8859_1));
+        }
+        String coding =
+                playlistCoding.equals("identity") ? "" : "\r\nContent-Encoding: " + playlistCoding;
+        with.send(
+                FakeOrigin.lines(
+                        "HTTP/1.1 200 OK",
+                        fields + coding,
+                        "Content-Length: " + bytes.size(),
+                        "",
+                        bytes.toString(ISO_8859_1)));
     }
 
     private long nanos() {
@@ -171,11 +202,15 @@ class EdgeWarmerTest implements PredictionListener {
         return EdgeRig.status(response).contains("; hit");
     }
 
-    /** Earns budget, and makes an object popular. */
-    private void makePopular(String path, String... more) throws IOException {
+    private void earn() throws IOException {
         for (int i = 0; i < 20; i++) {
             get("/once-" + lastClient);
         }
+    }
+
+    /** Earns budget, and makes an object popular. */
+    private void makePopular(String path, String... more) throws IOException {
+        earn();
         for (int i = 0; i < 3; i++) {
             get(path, more);
             pass(.25);
@@ -193,40 +228,119 @@ class EdgeWarmerTest implements PredictionListener {
         requests.purged(purge);
     }
 
-    @Test
-    void theNextSegmentsOfAPlaylistAreFetched() throws IOException {
+    /** Earns budget, and lets a player request a playlist. */
+    private void open(String path, String text) throws IOException {
         fields = "Cache-Control: max-age=86400";
-        makePopular("/film.m3u8");
-        for (int i = 1; i <= 20; i++) {
-            assertEquals(i > 2, isHit(begin(7, "/film/seg" + i + ".ts").get()), "segment " + i);
+        playlist = text;
+        earn();
+        assertEquals(200, begin(7, path, "Accept-Encoding", "br, gzip").get().statusCode());
+    }
+
+    /** Lets the player request some paths, and returns all prefetches so far. */
+    private List<String> play(String... paths) throws IOException {
+        for (String path : paths) {
+            begin(7, path).get();
             pass(1);
         }
-        assertEquals("/film/seg22.ts", prefetches().getLast().target());
-        assertEquals(20, prefetches().size());
+        return prefetches().stream().map(Conversation.Request::target).sorted().toList();
     }
 
     @ParameterizedTest
-    @CsvSource({"10, false", "600, true"})
-    void segmentsAreNotGuessedWhileTheNextMayBeHalfWritten(int ageSeconds, boolean isGuessed)
-            throws IOException {
-        makePopular("/live.m3u8");
-        fields =
-                "Cache-Control: max-age=86400\r\nLast-Modified: "
-                        + HttpDate.format(rig.now().minusSeconds(ageSeconds).toEpochMilli());
-        for (int i = 1; i <= 3; i++) {
-            assertEquals(isGuessed && i == 3, isHit(begin(7, "/live/" + i + ".ts").get()));
+    @ValueSource(strings = {"identity", "gzip", "br"})
+    void theSegmentsThatAnHlsPlaylistListsNextAreFetched(String coding) throws IOException {
+        playlistCoding = coding;
+        open(
+                "/film/hd.m3u8?v=1",
+                """
+                #EXTM3U
+                #EXT-X-MAP:URI="init.mp4"
+                #EXTINF:4,
+                f3a9.ts?token=x
+                #EXTINF:4,\r
+                ../b/07c1.ts?token=y\r
+
+                #EXTINF:4,
+                /c/e5
+                #EXTINF:4,
+                http://127.0.0.1:8080/d/9d.ts
+                #EXT-X-ENDLIST
+                """);
+        assertEquals(List.of(), play("/film/init.mp4", "/film/f3a9.ts?token=other"));
+        List<String> next = List.of("/b/07c1.ts?token=y", "/c/e5", "/d/9d.ts");
+        assertEquals(next.subList(0, 2), play("/film/f3a9.ts?token=x"));
+        for (String path : next) {
+            assertTrue(isHit(begin(7, path).get()), path);
             pass(1);
         }
+        assertEquals(next, play());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "http://other.test/2.ts",
+                "//127.0.0.1:81/2.ts",
+                "https://127.0.0.1:8080/2.ts",
+                "file:/etc/passwd",
+                "mailto:a",
+                "%zz",
+                "/closed/2.ts",
+                "/elsewhere/2.ts"
+            })
+    void aPlaylistCannotReachOtherSitesOrClosedPaths(String uri) throws IOException {
+        List<AddressRange> local = List.of(AddressRange.parse("127.0.0.1"));
+        Rule closed =
+                Rules.of(Glob.of("/closed/**"), List.of(origin.address()))
+                        .with(RouteKey.ALLOW, local);
+        Rule elsewhere =
+                Rules.of(
+                        Glob.of("/elsewhere/**"),
+                        List.of(OriginAddress.parse(origin.address() + "/other")));
+        rig.edge().activate(new Routes(List.of(closed, elsewhere, rule()), local));
+        open("/a.m3u8", "#EXTM3U\n1.ts\n" + uri + "\n8.ts\n9.ts\n10.ts\n");
+        play("/1.ts", "/9.ts");
+        assertEquals(
+                List.of("/10.ts"), play().stream().filter(path -> !path.equals("/8.ts")).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"identity", "gzip"})
+    void aPlaylistAboveOneMebibyteIsNotRead(String coding) throws IOException {
+        playlistCoding = coding;
+        open("/a.m3u8", "#EXTM3U\n1.ts\n2.ts\n" + "#".repeat(1 << 20));
+        assertEquals(List.of(), play("/1.ts"));
     }
 
     @Test
-    void segmentsOfALiveStreamAreNotRequestedAgainBeforeTheyExist() throws IOException {
-        special = request -> request.field("Sec-Purpose") == null ? null : "404 Not Found";
-        for (int i = 1; i <= 40; i++) {
-            assertEquals(200, begin(7, "/live/" + i + ".m4s").get().statusCode());
-            pass(1);
-        }
-        assertTrue(prefetches().size() == 1 || prefetches().size() == 2, prefetches().toString());
+    void aPurgedPlaylistIsNotRead() throws IOException {
+        open("/a.m3u8", "#EXTM3U\n1.ts\n2.ts\n");
+        purge(new Purge(Purge.Target.PREFIX, List.of("//127.0.0.1:8080/a"), false));
+        assertEquals(List.of(), play("/1.ts"));
+    }
+
+    @Test
+    void segmentsOfALiveStreamAreFetchedOnceTheyAreListed() throws IOException {
+        open("/a.m3u8", "#EXTM3U\n1.ts\n2.ts\n");
+        assertEquals(List.of(), play("/2.ts"));
+        playlist = "#EXTM3U\n2.ts\n3.ts\n4.ts\n";
+        rig.pass(Duration.ofDays(1));
+        assertEquals(List.of("/4.ts"), play("/a.m3u8", "/3.ts"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "static, $Number%05d$, /chunk-stream0-00009.m4s, /chunk-stream0-00010.m4s"
+                + " /chunk-stream0-00011.m4s",
+        "static, $Number$, /1/9.mp4?v=2/3, /1/10.mp4?v=2/3 /1/11.mp4?v=2/3",
+        "static, $Number$, /init-stream0.m4s, ''",
+        "static, $Number$, /order/7, ''",
+        "static, $Time$, /9.m4s, ''",
+        "dynamic, $Number$, /9.m4s, ''"
+    })
+    void numberedSegmentsOfAStaticDashManifestAreFetched(
+            String type, String media, String path, String next) throws IOException {
+        open("/a.mpd", "<MPD type='%s'><SegmentTemplate media='%s'/></MPD>".formatted(type, media));
+        assertEquals(next, String.join(" ", play(path)));
     }
 
     @ParameterizedTest

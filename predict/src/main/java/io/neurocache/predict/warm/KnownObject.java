@@ -54,9 +54,6 @@ final class KnownObject {
     /** Whether it is being fetched because a player has requested the segments before it. */
     boolean isNextSegment;
 
-    /** Whether it, or an earlier segment, did not exist in advance: the playlist is live. */
-    boolean isLive;
-
     private final long firstClient;
     private boolean isShared;
     private double wait;

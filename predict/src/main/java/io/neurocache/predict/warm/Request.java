@@ -14,6 +14,11 @@ public record Request(String key, String origin, long client, Role role, boolean
     /** Requests with longer keys are ignored. */
     public static final int MAX_KEY_CHARS = 512;
 
+    /** Returns whether it seems to be for an HLS playlist or a DASH manifest. */
+    boolean isPlaylist() {
+        return key.contains(".m3u8") || key.contains(".mpd");
+    }
+
     /** What a request is for. */
     public enum Role {
         /** A document that a person navigates to. */

@@ -1,5 +1,7 @@
 package io.neurocache.predict.warm;
 
+import java.util.List;
+
 /** The cache as seen by the {@link Warmer}. No method may block or call the warmer. */
 public interface WarmedCache {
     /** The state of an object. */
@@ -30,9 +32,9 @@ public interface WarmedCache {
     /** Returns the state of an object's {@linkplain Response#variant variant}. */
     State state(String key, long variant);
 
-    /** Returns whether a segment is so old that its encoder cannot be writing the next ones. */
-    default boolean isSettled(String key, long variant) {
-        return true;
+    /** Returns the keys of the segments that a stored playlist lists after one. */
+    default List<String> segmentsAfter(String playlist, String key, int count) {
+        return List.of();
     }
 
     /**

@@ -2,6 +2,7 @@ package io.neurocache.predict.warm;
 
 import io.neurocache.base.Check;
 import io.neurocache.base.Hashes;
+import io.neurocache.base.LruTable;
 import io.neurocache.predict.forecast.Agent;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
@@ -22,6 +23,7 @@ import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain PageFiles files} that are stale and likely enough for the same price.
  *
  * <p>A GET can have side effects on a badly built site. So only such objects are fetched that two
- * clients have requested themselves, and whose response was reusable. The exception is video: once
- * two consecutive {@linkplain Segment segments} of a playlist were requested, the next ones are
- * treated like the files of a page.
+ * clients have requested themselves, and whose response was reusable. The exception is video: the
+ * segments that a client's playlist lists after the requested one are treated like the files of a
+ * page.
  *
  * <h2>The budget</h2>
  *
@@ -89,6 +91,8 @@ public final class Warmer {
     private static final double MIN_FILE_CHANCE = .2;
 
     private static final int SEGMENTS_AHEAD = 2;
+    private static final int MAX_PLAYLISTS = 8;
+    private static final int PLAYERS_BYTES = 4 << 20;
 
     /** The assumed probability that a player continues with the next segment. */
     private static final double SEGMENT_CHANCE = .9;
@@ -125,6 +129,9 @@ public final class Warmer {
 
     /** The last view of each client. A client takes the slot of another with the same hash. */
     private final @Nullable View[] views = new View[VIEW_SLOTS];
+
+    /** The playlists that each client has requested, the latest first. */
+    private final LruTable<List<String>> players = new LruTable<>(PLAYERS_BYTES);
 
     private double budget;
     private double now = Double.NEGATIVE_INFINITY;
@@ -239,6 +246,7 @@ public final class Warmer {
         }
         double expired = object.expires;
         boolean wasShared = object.isShared();
+        boolean isNew = response.source() != Source.CACHE || object.unusedFetches > 0;
         object.served(request.client(), response, budget, now);
         if (Math.abs(object.expires - expired) > TOLERANCE_SECONDS
                 || wasShared != object.isShared()
@@ -248,7 +256,13 @@ public final class Warmer {
         if (request.role() == Request.Role.FILE && !request.isCrawler()) {
             learnFile(object, request.client());
         }
-        if (!request.isCrawler() && object.lifetime >= MIN_LIFETIME_SECONDS) {
+        if (request.isPlaylist()) {
+            addPlaylist(Long.toString(request.client()), request.key());
+        } else if (isNew
+                && !request.isCrawler()
+                && object.lifetime >= MIN_LIFETIME_SECONDS
+                && budget > 0) {
+            // After other hits, the next segments are probably stored as well.
             fetchNextSegments(request, object);
         }
         if (object.isShared()) {
@@ -264,31 +278,28 @@ public final class Warmer {
         }
     }
 
+    private void addPlaylist(String client, String key) {
+        Stream<String> known = Stream.ofNullable(players.get(client)).flatMap(List::stream);
+        List<String> keys =
+                Stream.concat(Stream.of(key), known).distinct().limit(MAX_PLAYLISTS).toList();
+        players.put(client, keys, keys.stream().mapToInt(LruTable::bytesOf).sum());
+    }
+
     private void fetchNextSegments(Request request, KnownObject current) {
-        Segment segment = Segment.of(request.key());
-        if (segment == null) {
-            return;
+        List<String> playlists = players.get(Long.toString(request.client()));
+        List<String> keys = List.of();
+        for (int i = 0; playlists != null && i < playlists.size() && keys.isEmpty(); i++) {
+            keys = cache.segmentsAfter(playlists.get(i), request.key(), SEGMENTS_AHEAD);
         }
-        KnownObject previous =
-                objects.getOrDefault(
-                        segment.key(-1, segment.digits()), objects.get(segment.key(-1, 0)));
-        if (previous == null) {
-            return;
-        }
-        current.isLive |= previous.isLive;
-        for (int ahead = 1; ahead <= SEGMENTS_AHEAD && !current.isLive; ahead++) {
-            String key = segment.key(ahead, segment.digits());
+        double chance = 1;
+        for (String key : keys) {
+            chance *= SEGMENT_CHANCE;
             KnownObject known = objects.get(key);
-            if (known != null && known.isLive) {
-                return;
-            }
-            boolean isMissing = known == null || (known.fetch == null && known.expires <= now);
-            if (isMissing
-                    && cache.state(key, current.variant) != State.FRESH
-                    && cache.isSettled(previous.key, previous.variant)) {
+            if ((known == null || known.fetch == null)
+                    && cache.state(key, current.variant) != State.FRESH) {
                 Request next =
                         new Request(key, request.origin(), request.client(), request.role(), false);
-                fetchSegment(next, current, Math.pow(SEGMENT_CHANCE, ahead));
+                fetchSegment(next, current, chance);
             }
         }
     }
@@ -558,12 +569,10 @@ public final class Warmer {
         OriginBudget origin = object.origin;
         origin.running--;
         boolean hasFailed = response.lifetimeSeconds() == 0 && response.source() != Source.CACHE;
-        if (hasFailed && object.isNextSegment) {
-            // The playlist ends here, for now or for good.
-            object.isLive = true;
-        } else if (hasFailed) {
+        // A segment that is missing is the end of its stream.
+        if (hasFailed && !object.isNextSegment) {
             origin.failed(key);
-        } else if (response.source() == Source.ORIGIN) {
+        } else if (!hasFailed && response.source() == Source.ORIGIN) {
             origin.succeeded();
         }
         object.endFetch(response, now);

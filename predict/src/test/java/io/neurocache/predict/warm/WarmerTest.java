@@ -11,6 +11,7 @@ import io.neurocache.predict.warm.Request.Role;
 import io.neurocache.predict.warm.Response.Source;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,37 +86,45 @@ class WarmerTest {
         assertEquals(Decision.ONE_CLIENT, forecast("/mine").decision());
     }
 
-    @ParameterizedTest
-    @CsvSource({"/720p/seg-%d.m4s, 9", "/v1/a%03d.ts?token=5.ts, 99", "/%d-video.MP4, 0"})
-    void aPlayerWaitsOnlyForItsFirstSegments(String pattern, int first) {
-        earn(20);
-        int waits = 0;
-        for (int i = first; i < first + 50; i++) {
-            waits += site.get(pattern.formatted(i), 7) ? 1 : 0;
-            site.pass(4);
-        }
-        assertEquals(2, waits);
-        assertEquals(20 + 50 + 2, site.originRequests);
-        assertEquals(20 + 50, site.stats().without().originRequests());
-        site.pass(86_400);
-        assertEquals(20 + 50 + 2, site.originRequests);
+    private List<String> playlist(String name, int segments) {
+        List<String> keys = IntStream.range(0, segments).mapToObj(i -> name + "/" + i).toList();
+        site.playlists.put(name + ".m3u8", keys);
+        return keys;
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {"/order/%d", "/photo%d.jpg", "/%d/film.mp4", "/film.ts?at=%d", "/seg%d0.ts"})
-    void otherNumberedUrlsAreNotGuessed(String pattern) {
-        earn(100);
-        for (int i = 0; i < 5; i++) {
-            view(7, pattern.formatted(i));
+    @Test
+    void aPlayerWaitsOnlyForTheFirstSegmentOfEachStream() {
+        earn(40);
+        List<String> video = playlist("/video", 50);
+        List<String> audio = playlist("/audio", 50);
+        view(7, "/video.m3u8", "/audio.m3u8");
+        long waits = site.waits;
+        for (int i = 0; i < 50; i++) {
+            view(7, video.get(i), audio.get(i));
+            site.pass(4);
         }
+        assertEquals(2, site.waits - waits);
+        assertEquals(40 + 2 + 100, site.originRequests);
+        assertEquals(40 + 2 + 100, site.stats().without().originRequests());
+        site.pass(86_400);
+        assertEquals(40 + 2 + 100, site.originRequests);
+    }
+
+    @Test
+    void playlistsAreNotSearchedForHitsOrForOtherClients() {
+        earn(100);
+        List<String> film = playlist("/film", 9);
+        view(7, "/film.m3u8");
+        view(8, film.get(0), film.get(1));
+        view(7, film.get(0), film.get(1));
+        assertEquals(0, site.playlistSearches);
         assertEquals(List.of(), site.fetched);
     }
 
     @Test
     void playersThatLeaveAtOnceStayWithinTheBudget() {
         for (int film = 0; film < 100; film++) {
-            view(7, "/" + film + "/1.ts", "/" + film + "/2.ts");
+            view(7, "/" + film + ".m3u8", playlist("/" + film, 9).getFirst());
             site.pass(1);
         }
         assertTrue(
