@@ -35,7 +35,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +60,7 @@ public final class Refresher implements CacheRefresher {
     private static final int MAX_PLAYLIST_BYTES = 1 << 20;
     private static final Pattern NUMBERED =
             Pattern.compile(
-                    "(?![^?]*init)([^?]*?)(\\d{1,18})([^?\\d]*\\.(m4[sav]|mp4|cmf[av]|webm)(\\?.*)?)");
+                    "(?![^?]*init)([^?]*?)(\\d{1,18})([^/?\\d]*\\.(m4[sav]|mp4|cmf[av]|webm)(\\?.*)?)");
     private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0, 0);
 
     private final Cache cache;
@@ -169,13 +168,11 @@ public final class Refresher implements CacheRefresher {
             if (text == null || current == null) {
                 return List.of();
             }
-            boolean isHls = text.startsWith("#EXTM3U");
-            URI base = URI.create(isHls ? playlist : key);
-            String file = key.replaceFirst("^[^?]*/", "");
+            URI base = URI.create(playlist);
             Stream<String> uris =
-                    isHls
-                            ? listedAfter(text, base, current, file.split("\\?", 2)[0])
-                            : numberedAfter(text, file);
+                    text.startsWith("#EXTM3U")
+                            ? listedAfter(text, base, current)
+                            : numberedAfter(text, base.resolve(".").toString(), key);
             return uris.limit(count).flatMap(uri -> listedKey(base, uri, current)).toList();
         } catch (UncheckedIOException | IllegalArgumentException e) {
             LOG.debug("cannot read the playlist {}", UrlText.of(playlist));
@@ -209,8 +206,8 @@ public final class Refresher implements CacheRefresher {
     }
 
     /** Returns the URIs after a segment in an HLS media playlist (RFC 8216). */
-    private Stream<String> listedAfter(
-            String text, URI playlist, CacheRequest current, String name) {
+    private Stream<String> listedAfter(String text, URI playlist, CacheRequest current) {
+        String name = current.key().replaceAll("^[^?]*/|\\?.*", "");
         return text.lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .distinct()
@@ -222,25 +219,28 @@ public final class Refresher implements CacheRefresher {
     }
 
     /** Counts on from a DASH segment, unless an encoder may be writing the next ones. */
-    private static Stream<String> numberedAfter(String manifest, String file) {
-        Matcher name = NUMBERED.matcher(file);
+    private static Stream<String> numberedAfter(String manifest, String directory, String key) {
+        Matcher name =
+                NUMBERED.matcher(
+                        key.startsWith(directory) ? key.substring(directory.length()) : "");
         if (!manifest.contains("$Number") || manifest.contains("dynamic") || !name.matches()) {
             return Stream.empty();
         }
-        String digits = "%0" + name.group(2).length() + "d";
-        return LongStream.iterate(Long.parseLong(name.group(2)) + 1, n -> n + 1)
-                .mapToObj(
-                        n -> name.group(1) + String.format(Locale.ROOT, digits, n) + name.group(3));
+        String format = "%s%0" + name.group(2).length() + "d%s";
+        return Stream.iterate(Long.parseLong(name.group(2)) + 1, n -> n + 1)
+                .map(n -> String.format(Locale.ROOT, format, name.group(1), n, name.group(3)));
     }
 
     /** Returns the key of a URI in a playlist, unless it has another site or other origins. */
     private Stream<String> listedKey(URI playlist, String uri, CacheRequest current) {
         URI url = playlist.resolve(uri.strip());
-        return Stream.ofNullable(
-                        Prefetcher.request(url.toString(), cache.routes.get(), Prefetcher.FIELDS))
-                .filter(_ -> url.resolve("/").equals(playlist.resolve("/")))
-                .filter(request -> request.routeIdentity() == current.routeIdentity())
-                .map(CacheRequest::key);
+        CacheRequest request =
+                Prefetcher.request(url.toString(), cache.routes.get(), Prefetcher.FIELDS);
+        return request != null
+                        && request.routeIdentity() == current.routeIdentity()
+                        && url.resolve("/").equals(playlist.resolve("/"))
+                ? Stream.of(request.key())
+                : Stream.empty();
     }
 
     /** Returns whether a refresh could take the last request that the origin accepts. */

@@ -92,9 +92,8 @@ final class PeerEventSync {
         private String address = "";
         private long reached = FROM_NOW;
         private long requestedNanos;
-        private boolean isWatched;
-
         private long receivedNanos;
+        private boolean isWatched;
         private boolean isUp;
         private boolean isDown;
 

@@ -193,12 +193,9 @@ public final class MetricsHistory {
             }
         }
         long[] last = totals.put(node, all);
-        Long before = lastSeconds.put(node, second);
-        if (last == null || before == null) {
-            return;
-        }
+        long before = Objects.requireNonNullElse(lastSeconds.put(node, second), second);
         int parts = node == self ? 1 : Math.clamp(second - before, 1, MAX_REPORT_SECONDS);
-        for (int part = 1; part <= parts; part++) {
+        for (int part = 1; last != null && part <= parts; part++) {
             long[] counts = new long[all.length];
             for (int i = 0; i < all.length; i++) {
                 // Lower numbers mean that the node has restarted.

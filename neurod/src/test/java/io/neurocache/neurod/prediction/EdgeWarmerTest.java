@@ -329,17 +329,20 @@ class EdgeWarmerTest implements PredictionListener {
 
     @ParameterizedTest
     @CsvSource({
-        "static, $Number%05d$, /chunk-stream0-00009.m4s, /chunk-stream0-00010.m4s"
-                + " /chunk-stream0-00011.m4s",
-        "static, $Number$, /1/9.mp4?v=2/3, /1/10.mp4?v=2/3 /1/11.mp4?v=2/3",
-        "static, $Number$, /init-stream0.m4s, ''",
-        "static, $Number$, /order/7, ''",
-        "static, $Time$, /9.m4s, ''",
-        "dynamic, $Number$, /9.m4s, ''"
+        "static, $Number%05d$, /f/c0-00009.m4s, /f/c0-00010.m4s /f/c0-00011.m4s",
+        "static, $Number$, /f/1/9.mp4?v=2/3, /f/1/10.mp4?v=2/3 /f/1/11.mp4?v=2/3",
+        "static, $Number$, /f/init-stream0.m4s, ''",
+        "static, $Number$, /f/order/7, ''",
+        "static, $Number$, /f/7/film.mp4, ''",
+        "static, $Number$, /other/9.m4s, ''",
+        "static, $Time$, /f/9.m4s, ''",
+        "dynamic, $Number$, /f/9.m4s, ''"
     })
     void numberedSegmentsOfAStaticDashManifestAreFetched(
             String type, String media, String path, String next) throws IOException {
-        open("/a.mpd", "<MPD type='%s'><SegmentTemplate media='%s'/></MPD>".formatted(type, media));
+        open(
+                "/f/a.mpd?v=1",
+                "<MPD type='%s'><SegmentTemplate media='%s'/></MPD>".formatted(type, media));
         assertEquals(next, String.join(" ", play(path)));
     }
 

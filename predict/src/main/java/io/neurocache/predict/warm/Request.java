@@ -16,7 +16,8 @@ public record Request(String key, String origin, long client, Role role, boolean
 
     /** Returns whether it seems to be for an HLS playlist or a DASH manifest. */
     boolean isPlaylist() {
-        return key.contains(".m3u8") || key.contains(".mpd");
+        int end = key.contains("?") ? key.indexOf('?') : key.length();
+        return key.startsWith(".m3u8", end - 5) || key.startsWith(".mpd", end - 4);
     }
 
     /** What a request is for. */

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.TreeMap;
@@ -279,9 +280,12 @@ public final class Warmer {
     }
 
     private void addPlaylist(String client, String key) {
-        Stream<String> known = Stream.ofNullable(players.get(client)).flatMap(List::stream);
+        List<String> known = Objects.requireNonNullElse(players.get(client), List.of());
         List<String> keys =
-                Stream.concat(Stream.of(key), known).distinct().limit(MAX_PLAYLISTS).toList();
+                Stream.concat(Stream.of(key), known.stream())
+                        .distinct()
+                        .limit(MAX_PLAYLISTS)
+                        .toList();
         players.put(client, keys, keys.stream().mapToInt(LruTable::bytesOf).sum());
     }
 

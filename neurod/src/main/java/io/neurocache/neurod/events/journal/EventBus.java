@@ -255,10 +255,7 @@ public final class EventBus implements AutoCloseable {
         Event first = queue.poll(wait, TimeUnit.NANOSECONDS);
         long now = nanoClock.getAsLong();
         ticker.accept(now);
-        List<Event> events = new ArrayList<>();
-        if (first != null) {
-            events.add(first);
-        }
+        List<Event> events = new ArrayList<>(first == null ? List.of() : List.of(first));
         queue.drainTo(events, BATCH);
         for (Event event : events) {
             if (!tryAppend(event)) {
