@@ -91,6 +91,8 @@ class ProtocolsIT {
             assertEquals(expected, hash(rig.client(), plain, HttpClient.Version.HTTP_1_1), "h1");
             assertEquals(expected, hash(tls, secure, HttpClient.Version.HTTP_1_1), "h1 TLS");
             assertEquals(expected, hash(tls, secure, HttpClient.Version.HTTP_2), "h2 TLS");
+            // The first connection may have been idle for too long.
+            http3 = Http3Clients.connected(health);
             assertEquals(expected, hash(http3, secure, HttpClient.Version.HTTP_2), "h3, warm");
             // One for http and one for https, which are two sites.
             assertEquals(2, origin.requests().size(), () -> String.valueOf(origin.requests()));
