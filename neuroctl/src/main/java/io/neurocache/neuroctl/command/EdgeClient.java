@@ -143,7 +143,8 @@ public final class EdgeClient {
     }
 
     private boolean hasLeader() throws IOException {
-        String health = withTimeout(Math.min(timeoutMillis, HEALTH_MILLIS)).get("/health").text();
+        int millis = Math.clamp(HEALTH_MILLIS, timeoutMillis / 4, timeoutMillis);
+        String health = withTimeout(millis).get("/health").text();
         return Json.parse(health).at("/checks/raft").asText().equals("ok");
     }
 
