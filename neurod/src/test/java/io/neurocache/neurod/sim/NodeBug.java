@@ -54,7 +54,7 @@ enum NodeBug implements SimulatedBug {
             38,
             NodeBug::hasOneZone,
             "edge/fill/Fill.java",
-            "return [!fillKey.isEmpty()] &&",
+            "usesPeers = [!fillKey.isEmpty()] &&",
             "!fillKey.isEmpty() && validation == null"),
     OWNER_IS_IN_ANY_ZONE(
             2,
