@@ -134,16 +134,17 @@ final class StreamExchange extends BaseExchange {
     }
 
     /**
-     * Writes a frame that a peer ignores, if its stream has been silent for a while. Only a write
-     * reveals that the peer has canceled it, because its visitor has left.
+     * Writes a frame that the client ignores to a silent stream, because only a write reveals a
+     * cancellation. That is needed if the handler waits for writability, or the client is a peer,
+     * whose visitor may have left.
      */
-    void probePeer(long nowNanos) {
+    void probe(long nowNanos) {
         if (nowNanos - progressNanos > PROBE_NANOS
                 && pendingBytes == 0
                 && !endSent
                 && !ended()
                 && protocol() == HttpVersion.HTTP_3
-                && request().fields().contains(PeerRequestInfo.NAME)) {
+                && (!channel.isWritable() || request().fields().contains(PeerRequestInfo.NAME))) {
             pendingBytes++;
             progressNanos = nowNanos;
             Futures.ignored(

@@ -358,7 +358,7 @@ final class StreamInput extends DeadlineCheck {
             timeOut(current);
         } else {
             current.chargeUnread(nowNanos);
-            current.probePeer(nowNanos);
+            current.probe(nowNanos);
         }
     }
 

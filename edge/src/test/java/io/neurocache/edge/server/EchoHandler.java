@@ -25,7 +25,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *   <li>{@code POST /ignore}: responds at once and does not read the body
  *   <li>{@code GET /held}: responds after {@link #release}
  *   <li>{@code GET /begun}: sends a head and part of a body, and ends it after {@link #release}
- *   <li>{@code GET /unfinished}: sends a head and part of a body after {@link #release}
+ *   <li>{@code GET /unfinished}: sends a head and, without {@code ?head}, part of a body after
+ *       {@link #release}
  *   <li>{@code GET /cookie}: the first Cookie line of the request
  *   <li>{@code GET /length}: the length of the request body as known from the head
  *   <li>{@code /over}, {@code /under}: a body longer or shorter than its Content-Length
@@ -72,7 +73,7 @@ public final class EchoHandler implements ExchangeHandler {
             exchange.receiveBody(new Summer(exchange));
             exchange.pauseBody();
             held.add(exchange);
-        } else if (target.equals("/held") || target.equals("/unfinished")) {
+        } else if (target.equals("/held") || target.startsWith("/unfinished")) {
             held.add(exchange);
         } else if (target.equals("/begun")) {
             exchange.respond(new ResponseHead(200, Fields.EMPTY), Unpooled.EMPTY_BUFFER, true);
@@ -126,12 +127,14 @@ public final class EchoHandler implements ExchangeHandler {
                     .execute(() -> {
                         if (one.request().target().equals("/held")) {
                             text(one, 200, "released");
-                        } else if (one.request().target().equals("/unfinished")) {
+                        } else if (one.request().target().startsWith("/unfinished")) {
                             one.respond(
                                     new ResponseHead(200, Fields.EMPTY),
                                     Unpooled.EMPTY_BUFFER,
                                     true);
-                            one.writeBody(Unpooled.wrappedBuffer(new byte[1]));
+                            if (!one.request().target().endsWith("?head")) {
+                                one.writeBody(Unpooled.wrappedBuffer(new byte[1]));
+                            }
                         } else if (one.request().target().equals("/begun")) {
                             one.finish(Fields.EMPTY);
                         } else {

@@ -23,6 +23,8 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Limits on the cost of an HTTP/3 client, and cleanup after it. */
 final class Http3LimitsIT {
@@ -91,11 +93,12 @@ final class Http3LimitsIT {
         }
     }
 
-    @Test
-    void aResponseThatIsCanceledBetweenWritesEnds() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"/unfinished", "/unfinished?head"})
+    void aResponseThatIsCanceledBetweenWritesEnds(String path) throws Exception {
         try (TestServer server = server();
                 Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
-            QuicStreamChannel stream = Objects.requireNonNull(client.request("/unfinished"));
+            QuicStreamChannel stream = Objects.requireNonNull(client.request(path));
             stream.shutdownOutput().sync();
             TestServer.await("the request", () -> server.handler.heldCount() == 1);
             stream.shutdownInput(H3_REQUEST_CANCELLED).sync();
