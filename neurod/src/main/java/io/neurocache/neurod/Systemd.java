@@ -7,13 +7,9 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.neurocache.base.InvariantViolation;
+import io.neurocache.base.CFunction;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,34 +64,18 @@ record Systemd(String socket) {
     }
 
     private static boolean sendTo(MemorySegment address, MemorySegment text) {
-        MethodHandle open = function("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
-        MethodHandle send =
-                function(
+        CFunction open = new CFunction("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
+        CFunction send =
+                new CFunction(
                         "sendto", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS,
                         JAVA_INT);
-        MethodHandle close = function("close", JAVA_INT, JAVA_INT);
-        try {
-            int descriptor = (int) open.invokeExact((int) AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK, 0);
-            if (descriptor < 0) {
-                return false;
-            }
-            int length = (int) address.byteSize();
-            long sent =
-                    (long) send.invokeExact(descriptor, text, text.byteSize(), 0, address, length);
-            return (int) close.invokeExact(descriptor) == 0 && sent >= 0;
-        } catch (RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            // The signature of the handles declares Throwable, but C functions throw nothing.
-            throw new InvariantViolation("a C function threw " + e);
+        CFunction close = new CFunction("close", JAVA_INT, JAVA_INT);
+        int descriptor = (int) open.call((int) AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK, 0);
+        if (descriptor < 0) {
+            return false;
         }
-    }
-
-    // This class has to call C; the signatures are those of POSIX.
-    @SuppressWarnings("restricted")
-    private static MethodHandle function(String name, MemoryLayout result, MemoryLayout... args) {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(result, args));
+        long sent =
+                send.call(descriptor, text, text.byteSize(), 0, address, (int) address.byteSize());
+        return close.call(descriptor) == 0 && sent >= 0;
     }
 }

@@ -71,12 +71,10 @@ class ArchitectureTest {
                 .check(MAIN);
         noClasses()
                 .that()
-                .doNotHaveSimpleName("Preallocation")
-                .and()
-                .doNotHaveSimpleName("VirtualMemory")
+                .haveNameNotMatching(".*\\.(CFunction|Preallocation|VirtualMemory)")
                 .should()
                 .dependOnClassesThat()
-                .haveFullyQualifiedName("java.lang.foreign.Linker")
+                .haveNameMatching(".*\\.(Linker|CFunction)")
                 .check(MAIN);
     }
 

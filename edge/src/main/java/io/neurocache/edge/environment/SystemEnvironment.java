@@ -1,5 +1,8 @@
 package io.neurocache.edge.environment;
 
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import io.neurocache.base.CFunction;
 import io.neurocache.base.Check;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -15,6 +18,10 @@ enum SystemEnvironment implements EdgeEnvironment, EdgeClock {
     INSTANCE;
 
     private static final Logger LOG = LoggerFactory.getLogger(SystemEnvironment.class);
+
+    private static final int PRIO_PROCESS = 0;
+    private static final int CURRENT_THREAD = 0;
+    private static final int NICE = 10;
 
     @Override
     public EdgeClock clock() {
@@ -43,7 +50,18 @@ enum SystemEnvironment implements EdgeEnvironment, EdgeClock {
 
     @Override
     public Worker lowPriorityWorker(String name) {
-        return new ThreadWorker(name, LowPriority::apply);
+        return new ThreadWorker(name, SystemEnvironment::lowerPriority);
+    }
+
+    /**
+     * Gives the current thread about a tenth of the weight of others. Java's own priorities have no
+     * effect on Linux, and elsewhere this call is for the whole process.
+     */
+    private static void lowerPriority() {
+        if (System.getProperty("os.name").equals("Linux")) {
+            new CFunction("setpriority", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT)
+                    .call(PRIO_PROCESS, CURRENT_THREAD, NICE);
+        }
     }
 
     /** A worker whose thread exists only while there are tasks. */

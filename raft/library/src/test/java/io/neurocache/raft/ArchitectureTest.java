@@ -76,7 +76,7 @@ class ArchitectureTest {
                     .resideInAPackage(CORE)
                     .should()
                     .dependOnClassesThat()
-                    .haveSimpleName("Preallocation");
+                    .haveNameMatching(".*\\.(Preallocation|CFunction)");
 
     @ArchTest
     static final ArchRule theCoreReadsNoClock =

@@ -1,17 +1,16 @@
 package io.neurocache.base;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.SymbolLookup;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * Allocates disk blocks for a file before it is mapped.
@@ -40,61 +39,30 @@ public final class Preallocation {
      * @throws IOException if the file cannot be opened or written for another reason
      */
     public static int allocate(Path path, FileChannel channel, long bytes) throws IOException {
-        SymbolLookup library = Linker.nativeLinker().defaultLookup();
-        Optional<MemorySegment> function = library.find("posix_fallocate");
-        if (function.isEmpty()) {
+        if (!CFunction.exists("posix_fallocate")) {
             writeZeros(channel, bytes);
             return 0;
         }
-        return fallocate(library, function.get(), path, bytes);
-    }
-
-    private static int fallocate(
-            SymbolLookup library, MemorySegment function, Path path, long bytes)
-            throws IOException {
-        MethodHandle open =
-                downcall(
-                        library.findOrThrow("open"),
-                        FunctionDescriptor.of(
-                                ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT),
+        CFunction open =
+                new CFunction(
+                        "open",
+                        FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
                         Linker.Option.firstVariadicArg(2));
-        MethodHandle close =
-                downcall(
-                        library.findOrThrow("close"),
-                        FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-        MethodHandle fallocate =
-                downcall(
-                        function,
-                        FunctionDescriptor.of(
-                                ValueLayout.JAVA_INT,
-                                ValueLayout.JAVA_INT,
-                                ValueLayout.JAVA_LONG,
-                                ValueLayout.JAVA_LONG));
+        CFunction fallocate =
+                new CFunction("posix_fallocate", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG);
+        CFunction close = new CFunction("close", JAVA_INT, JAVA_INT);
         try (Arena arena = Arena.ofConfined()) {
-            int descriptor =
-                    (int) open.invokeExact(arena.allocateFrom(path.toString()), READ_WRITE);
+            int descriptor = (int) open.call(arena.allocateFrom(path.toString()), READ_WRITE);
             if (descriptor < 0) {
                 throw new IOException("cannot open " + path + " to allocate its blocks");
             }
             int error = INTERRUPTED;
             for (int i = 0; error == INTERRUPTED && i < MAX_INTERRUPTIONS; i++) {
-                error = (int) fallocate.invokeExact(descriptor, 0L, bytes);
+                error = (int) fallocate.call(descriptor, 0L, bytes);
             }
-            int closed = (int) close.invokeExact(descriptor);
+            int closed = (int) close.call(descriptor);
             return error != 0 ? error : Math.max(0, -closed);
-        } catch (IOException | RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            // The signature of the handles declares Throwable, but C functions throw nothing.
-            throw new InvariantViolation("a C function threw " + e);
         }
-    }
-
-    // This class has to call C; the signatures are those of POSIX.
-    @SuppressWarnings("restricted")
-    private static MethodHandle downcall(
-            MemorySegment function, FunctionDescriptor signature, Linker.Option... options) {
-        return Linker.nativeLinker().downcallHandle(function, signature, options);
     }
 
     private static void writeZeros(FileChannel channel, long bytes) throws IOException {
