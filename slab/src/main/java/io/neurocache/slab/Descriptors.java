@@ -122,15 +122,21 @@ final class Descriptors {
     long open(long offset, long generation) {
         int id = (int) (offset / BYTES);
         mappedMemory.putLong(offset + HEAD, 0);
+        lastAccessSeconds(offset, 0);
+        long state = resetLine2(offset, generation, WRITING);
+        mappedMemory.putLongVolatile(offset + STATE, state);
+        return handle(state, id);
+    }
+
+    /** Clears what belongs to this run. Returns the state to write next, with one reference. */
+    private long resetLine2(long offset, long generation, long kind) {
         mappedMemory.putLong(offset + RETIRED, 0);
         mappedMemory.putLong(offset + HEIR, Slab.NONE);
-        mappedMemory.putLong(offset + SECONDS, 0);
+        verifiedAtSeconds(offset, 0);
         for (int i = 0; i < Slab.POLICY_WORDS; i++) {
             mappedMemory.putLong(offset + POLICY + 8L * i, 0);
         }
-        long state = (generation & GENERATION_MASK) << GENERATION_SHIFT | WRITING << KIND_SHIFT | 1;
-        mappedMemory.putLongVolatile(offset + STATE, state);
-        return handle(state, id);
+        return (generation & GENERATION_MASK) << GENERATION_SHIFT | kind << KIND_SHIFT | 1;
     }
 
     /** Retains a published object by its id; returns {@link Slab#NONE} if the id is not in use. */
@@ -414,14 +420,7 @@ final class Descriptors {
 
     /** Recovery: initializes line 2 of a surviving object, which only the index references. */
     void revive(long offset, long generation) {
-        mappedMemory.putLong(offset + RETIRED, 0);
-        mappedMemory.putLong(offset + HEIR, Slab.NONE);
-        mappedMemory.putInt(offset + SECONDS + 4, 0);
-        for (int i = 0; i < Slab.POLICY_WORDS; i++) {
-            mappedMemory.putLong(offset + POLICY + 8L * i, 0);
-        }
-        long state = (generation & GENERATION_MASK) << GENERATION_SHIFT | LIVE << KIND_SHIFT | 1;
-        mappedMemory.putLong(offset + STATE, state);
+        mappedMemory.putLong(offset + STATE, resetLine2(offset, generation, LIVE));
     }
 
     /** Recovery: clears an invalid descriptor. */

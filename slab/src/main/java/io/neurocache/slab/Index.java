@@ -37,7 +37,9 @@ final class Index {
     private final HeadSlots headSlots;
     private final LongConsumer release;
     private final AtomicLong entries = new AtomicLong();
-    private final long capacity;
+
+    /** The number of entries at which it counts as full. */
+    final long capacity;
 
     /** {@code release} drops a reference that a lookup took on an object with a different key. */
     Index(
@@ -57,10 +59,6 @@ final class Index {
 
     long size() {
         return entries.get();
-    }
-
-    long capacity() {
-        return capacity;
     }
 
     /** Finds and retains the object of a key; returns {@link Slab#NONE} if it is absent. */

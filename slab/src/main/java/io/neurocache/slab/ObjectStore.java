@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /**
  * Publishes, replaces, removes and frees objects.
@@ -47,14 +47,13 @@ final class ObjectStore {
     final HeadSlots headSlots;
     final Index index;
     final SipHash hash;
-    final SipHash stateHash;
 
-    private final ReentrantLock[] stripes = new ReentrantLock[STRIPES];
+    private final Object[] stripes = Stream.generate(Object::new).limit(STRIPES).toArray();
     private final CopyOnWriteArrayList<ObjectListener> listeners = new CopyOnWriteArrayList<>();
     private final CopyOnWriteArrayList<KeyListener> keyListeners = new CopyOnWriteArrayList<>();
     private final AtomicLong sequence = new AtomicLong();
     private final AtomicLong generation = new AtomicLong();
-    private final LongAdder payloadBytes = new LongAdder();
+
     private final LongAdder keptBytes = new LongAdder();
 
     ObjectStore(
@@ -70,7 +69,7 @@ final class ObjectStore {
         this.idBits = volume << Geometry.ID_BITS;
         this.hash = SipHash.oneThree(superblock.seed0(), superblock.seed1());
         // A different seed than the index uses, so that neither hash reveals the other.
-        this.stateHash = SipHash.oneThree(~superblock.seed1(), ~superblock.seed0());
+        SipHash stateHash = SipHash.oneThree(~superblock.seed1(), ~superblock.seed0());
 
         this.identity = stateHash.low(new byte[0]);
 
@@ -78,9 +77,6 @@ final class ObjectStore {
         this.descriptors = new Descriptors(mappedMemory, geometry, pages, stateHash, volume);
         this.headSlots = new HeadSlots(mappedMemory, descriptors, geometry.classes);
         this.index = new Index(tables, geometry, descriptors, headSlots, this::release);
-        for (int i = 0; i < STRIPES; i++) {
-            stripes[i] = new ReentrantLock();
-        }
     }
 
     void addListener(ObjectListener listener) {
@@ -91,19 +87,12 @@ final class ObjectStore {
         keyListeners.add(listener);
     }
 
-    long payloadBytes() {
-        return payloadBytes.sum();
-    }
-
     /** Counts an object that was added (1) or removed (-1). */
     void count(long descriptor, int sign) {
-        long bytes =
-                descriptors.keyLength(descriptor)
-                        + descriptors.metaLength(descriptor)
-                        + descriptors.bodyLength(descriptor);
-        payloadBytes.add(sign * bytes);
         if (descriptors.isKept(descriptor)) {
-            keptBytes.add(sign * (bytes + Descriptors.BYTES));
+            long head =
+                    descriptors.keyLength(descriptor) + (long) descriptors.metaLength(descriptor);
+            keptBytes.add(sign * (Descriptors.BYTES + head + descriptors.bodyLength(descriptor)));
         }
     }
 
@@ -247,17 +236,13 @@ final class ObjectStore {
     boolean publish(long handle, byte[] key) {
         long low = hash.low(key);
         long old;
-        ReentrantLock lock = stripe(low);
-        lock.lock();
-        try {
+        synchronized (stripe(low)) {
             commitAndPublish(handle);
             old = index.acquire(key, low);
             if (!insert(low, handle, old)) {
                 descriptors.withdraw(handle);
                 return false;
             }
-        } finally {
-            lock.unlock();
         }
         count(descriptors.offset(handle), 1);
         try {
@@ -290,42 +275,37 @@ final class ObjectStore {
         boolean keepsKey = headSlots.hasKey(oldDescriptor, key);
         long newLow = keepsKey ? low : hash.low(key);
         long replaced = Slab.NONE;
-        ReentrantLock first = stripes[Math.min(stripeOf(low), stripeOf(newLow))];
-        ReentrantLock second = stripes[Math.max(stripeOf(low), stripeOf(newLow))];
-        first.lock();
-        second.lock();
-        try {
-            if (!descriptors.isLive(old)) {
-                return false;
-            }
-            descriptors.writeHead(
-                    descriptor, head, sharesBody ? descriptors.extents(oldDescriptor) : 0);
-            if (descriptors.isKept(oldDescriptor)) {
-                descriptors.writeKept(descriptor);
-            }
-            commitAndPublish(handle);
-            if (keepsKey) {
-                index.replace(low, Descriptors.id(old), Descriptors.id(handle));
-            } else {
-                replaced = index.acquire(key, newLow);
-                if (!insert(newLow, handle, replaced)) {
-                    descriptors.withdraw(handle);
-                    descriptors.writeHead(descriptor, 0, 0);
+        synchronized (stripes[Math.min(stripeOf(low), stripeOf(newLow))]) {
+            synchronized (stripes[Math.max(stripeOf(low), stripeOf(newLow))]) {
+                if (!descriptors.isLive(old)) {
                     return false;
                 }
-                index.remove(low, Descriptors.id(old));
+                descriptors.writeHead(
+                        descriptor, head, sharesBody ? descriptors.extents(oldDescriptor) : 0);
+                if (descriptors.isKept(oldDescriptor)) {
+                    descriptors.writeKept(descriptor);
+                }
+                commitAndPublish(handle);
+                if (keepsKey) {
+                    index.replace(low, Descriptors.id(old), Descriptors.id(handle));
+                } else {
+                    replaced = index.acquire(key, newLow);
+                    if (!insert(newLow, handle, replaced)) {
+                        descriptors.withdraw(handle);
+                        descriptors.writeHead(descriptor, 0, 0);
+                        return false;
+                    }
+                    index.remove(low, Descriptors.id(old));
+                }
+                if (sharesBody) {
+                    descriptors.retain(handle);
+                    descriptors.heir(oldDescriptor, handle);
+                }
+                descriptors.unlink(old);
+                if (sharesBody) {
+                    headSlots.repairOwners(descriptor);
+                }
             }
-            if (sharesBody) {
-                descriptors.retain(handle);
-                descriptors.heir(oldDescriptor, handle);
-            }
-            descriptors.unlink(old);
-            if (sharesBody) {
-                headSlots.repairOwners(descriptor);
-            }
-        } finally {
-            second.unlock();
-            first.unlock();
         }
         count(descriptors.offset(handle), 1);
         try {
@@ -370,14 +350,10 @@ final class ObjectStore {
         if (headSlots.isNamedByItsSlots(descriptor)) {
             return;
         }
-        ReentrantLock lock = stripe(descriptors.hashLow(descriptor));
-        lock.lock();
-        try {
+        synchronized (stripe(descriptors.hashLow(descriptor))) {
             if (descriptors.isLive(handle)) {
                 headSlots.repairOwners(descriptor);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -391,17 +367,13 @@ final class ObjectStore {
     boolean remove(byte[] key) {
         long low = hash.low(key);
         long old;
-        ReentrantLock lock = stripe(low);
-        lock.lock();
-        try {
+        synchronized (stripe(low)) {
             old = index.acquire(key, low);
             if (old == Slab.NONE) {
                 return false;
             }
             index.remove(low, Descriptors.id(old));
             descriptors.unlink(old);
-        } finally {
-            lock.unlock();
         }
         afterUnlinkOfAcquired(old);
         return true;
@@ -410,16 +382,12 @@ final class ObjectStore {
     /** Removes an object that the caller references; returns false if it is no longer current. */
     boolean remove(long handle) {
         long low = hashLow(handle);
-        ReentrantLock lock = stripe(low);
-        lock.lock();
-        try {
+        synchronized (stripe(low)) {
             if (!descriptors.isLive(handle)) {
                 return false;
             }
             index.remove(low, Descriptors.id(handle));
             descriptors.unlink(handle);
-        } finally {
-            lock.unlock();
         }
         afterUnlink(handle);
         return true;
@@ -529,7 +497,7 @@ final class ObjectStore {
         }
     }
 
-    private ReentrantLock stripe(long hashLow) {
+    private Object stripe(long hashLow) {
         return stripes[stripeOf(hashLow)];
     }
 

@@ -36,7 +36,7 @@ final class Recovery {
         this.classes = store.geometry.classes;
     }
 
-    RecoveryReport run(boolean clean) {
+    RecoveryReport run() {
         long start = System.nanoTime();
         pages.readMarks();
         forEachDescriptor(this::index);
@@ -45,7 +45,6 @@ final class Recovery {
         return new RecoveryReport(
                 RecoveryReport.Outcome.RECOVERED,
                 "",
-                clean,
                 store.index.size(),
                 torn,
                 superseded,

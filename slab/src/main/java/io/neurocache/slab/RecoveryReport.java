@@ -7,7 +7,6 @@ import java.time.Duration;
  *
  * @param outcome whether the file was new, recovered or recreated
  * @param detail the reason why the file was recreated, otherwise empty
- * @param cleanShutdown whether the slab was closed properly
  * @param objects the number of available objects
  * @param torn the number of descriptors dropped because of a wrong checksum
  * @param superseded the number of objects dropped because the key had a later complete one
@@ -17,7 +16,6 @@ import java.time.Duration;
 public record RecoveryReport(
         Outcome outcome,
         String detail,
-        boolean cleanShutdown,
         long objects,
         long torn,
         long superseded,
@@ -41,7 +39,6 @@ public record RecoveryReport(
                         ? other.outcome
                         : outcome,
                 detail.isEmpty() ? other.detail : detail,
-                cleanShutdown && other.cleanShutdown,
                 objects + other.objects,
                 torn + other.torn,
                 superseded + other.superseded,
@@ -50,6 +47,6 @@ public record RecoveryReport(
     }
 
     static RecoveryReport empty(Outcome outcome, String detail) {
-        return new RecoveryReport(outcome, detail, false, 0, 0, 0, 0, Duration.ZERO);
+        return new RecoveryReport(outcome, detail, 0, 0, 0, 0, Duration.ZERO);
     }
 }

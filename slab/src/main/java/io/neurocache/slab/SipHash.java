@@ -19,6 +19,10 @@ final class SipHash {
     private static final VarHandle LONGS =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
+    // What the paper mixes in for a result of 128 bits, and of 64.
+    private static final int WIDE = 0xee;
+    private static final int NARROW = 0xff;
+
     private final long k0;
     private final long k1;
     private final int compressions;
@@ -37,17 +41,22 @@ final class SipHash {
 
     /** Returns the first 64 bits of the hash. */
     long low(byte[] key) {
-        return hash(key, false);
+        return hash(key, WIDE, false);
     }
 
     /** Returns the last 64 bits of the hash. */
     long high(byte[] key) {
-        return hash(key, true);
+        return hash(key, WIDE, true);
     }
 
-    private long hash(byte[] key, boolean high) {
+    /** Returns the 64-bit SipHash of {@code words} longs in the mapping, used as a MAC. */
+    long code(MappedMemory mappedMemory, long offset, int words) {
+        return hash(mappedMemory.copyOut(offset, words * Long.BYTES), NARROW, false);
+    }
+
+    private long hash(byte[] key, int variant, boolean high) {
         long v0 = k0 ^ 0x736f6d6570736575L;
-        long v1 = k1 ^ 0x646f72616e646f6dL ^ 0xee;
+        long v1 = k1 ^ 0x646f72616e646f6dL ^ (variant == WIDE ? WIDE : 0);
         long v2 = k0 ^ 0x6c7967656e657261L;
         long v3 = k1 ^ 0x7465646279746573L;
         int whole = key.length & ~7;
@@ -67,7 +76,7 @@ final class SipHash {
             }
             v0 ^= m;
         }
-        v2 ^= 0xee;
+        v2 ^= variant;
         int rounds = high ? 2 * finalizations : finalizations;
         for (int round = 0; round < rounds; round++) {
             if (round == finalizations) {
@@ -92,40 +101,5 @@ final class SipHash {
             m |= (key[i] & 0xffL) << (8 * (i - from));
         }
         return m;
-    }
-
-    /** Returns the 64-bit SipHash of {@code words} longs in the mapping, used as a MAC. */
-    long code(MappedMemory mappedMemory, long offset, int words) {
-        long v0 = k0 ^ 0x736f6d6570736575L;
-        long v1 = k1 ^ 0x646f72616e646f6dL;
-        long v2 = k0 ^ 0x6c7967656e657261L;
-        long v3 = k1 ^ 0x7465646279746573L;
-        for (int i = 0; i <= words + finalizations; i++) {
-            boolean finalizing = i > words;
-            long m = 0;
-            if (i < words) {
-                m = mappedMemory.getLong(offset + 8L * i);
-            } else if (!finalizing) {
-                m = (8L * words) << 56;
-            }
-            v3 ^= m;
-            if (i == words + 1) {
-                v2 ^= 0xff;
-            }
-            int rounds = finalizing ? 1 : compressions;
-            for (int round = 0; round < rounds; round++) {
-                v0 += v1;
-                v2 += v3;
-                v1 = Long.rotateLeft(v1, 13) ^ v0;
-                v3 = Long.rotateLeft(v3, 16) ^ v2;
-                v0 = Long.rotateLeft(v0, 32) + v3;
-                v2 += v1;
-                v1 = Long.rotateLeft(v1, 17) ^ v2;
-                v3 = Long.rotateLeft(v3, 21) ^ v0;
-                v2 = Long.rotateLeft(v2, 32);
-            }
-            v0 ^= m;
-        }
-        return v0 ^ v1 ^ v2 ^ v3;
     }
 }

@@ -716,7 +716,7 @@ public final class Slab implements AutoCloseable {
     }
 
     /**
-     * Syncs everything to disk, marks the file as closed properly and unmaps it.
+     * Syncs everything to disk and unmaps it.
      *
      * <p>The slab must no longer be in use. Java code that still uses it gets an {@link
      * IllegalStateException}; native code that still reads a {@link #buffer} would crash.

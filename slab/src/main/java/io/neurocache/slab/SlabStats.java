@@ -9,9 +9,7 @@ package io.neurocache.slab;
  * @param usedBytes the size of all used slots, including descriptors
  * @param freeBytes the data bytes outside used slots
  * @param unassignedBytes the free bytes in pages without a size class, which every class can use
- * @param payloadBytes the size of the keys, meta bytes and bodies in the index
  * @param objects the number of objects in the index
- * @param indexCapacity the number of objects at which the index counts as full
  */
 public record SlabStats(
         long slabBytes,
@@ -19,11 +17,9 @@ public record SlabStats(
         long usedBytes,
         long freeBytes,
         long unassignedBytes,
-        long payloadBytes,
-        long objects,
-        long indexCapacity) {
+        long objects) {
 
-    static final SlabStats EMPTY = new SlabStats(0, 0, 0, 0, 0, 0, 0, 0);
+    static final SlabStats EMPTY = new SlabStats(0, 0, 0, 0, 0, 0);
 
     /** Adds the page table of a volume. */
     SlabStats plus(Volume volume) {
@@ -44,9 +40,7 @@ public record SlabStats(
                 usedBytes + used,
                 freeBytes + geometry.dataBytes() - used,
                 unassignedBytes + unassigned,
-                payloadBytes + store.payloadBytes(),
-                objects + store.index.size(),
-                indexCapacity + store.index.capacity());
+                objects + store.index.size());
     }
 
     /**

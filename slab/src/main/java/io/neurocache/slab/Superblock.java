@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   40 the size in MiB for which pages and size classes were chosen
  *   44 CRC-32C of bytes 0 to 44
  *  128 epoch          the number of times the file was opened; the upper bits of sequence numbers
- *  136 clean          1 while closed properly
- *  144 code over epoch and clean
+ *  136 its complement
  *  512 marks          16 bytes each: a value and its complement
  * </pre>
  *
@@ -41,9 +40,7 @@ final class Superblock {
     private static final int UNFINISHED_BYTES = 1 << 20;
 
     private static final long EPOCH = 128;
-    private static final long CLEAN = 136;
-    private static final long STATE_CODE = 144;
-    private static final int STATE_WORDS = 2;
+
     private static final long MARKS = 512;
 
     /** The result of reading the superblock. */
@@ -146,13 +143,11 @@ final class Superblock {
     }
 
     static long mark(MappedMemory mappedMemory, int number) {
-        long value = mappedMemory.getLong(markOffset(number));
-        return value == ~mappedMemory.getLong(markOffset(number) + Long.BYTES) ? value : 0;
+        return readPair(mappedMemory, markOffset(number));
     }
 
     static void setMark(MappedMemory mappedMemory, int number, long value) {
-        mappedMemory.putLong(markOffset(number), value);
-        mappedMemory.putLong(markOffset(number) + Long.BYTES, ~value);
+        writePair(mappedMemory, markOffset(number), value);
     }
 
     private static long markOffset(int number) {
@@ -160,26 +155,23 @@ final class Superblock {
         return MARKS + 2L * Long.BYTES * number;
     }
 
-    /** Returns whether the slab was closed properly. */
-    static boolean wasClean(MappedMemory mappedMemory, SipHash hash) {
-        return isStateIntact(mappedMemory, hash) && mappedMemory.getLong(CLEAN) == 1;
-    }
-
     /**
-     * Returns the epoch of this opening: one more than the last one and than any in the objects.
+     * Records the epoch of this opening: one more than the last one and than any in the objects.
      */
-    static long nextEpoch(MappedMemory mappedMemory, SipHash hash, long epochOfObjects) {
-        long stored = isStateIntact(mappedMemory, hash) ? mappedMemory.getLong(EPOCH) : 0;
-        return Math.max(stored, epochOfObjects) + 1;
+    static long startEpoch(MappedMemory mappedMemory, long epochOfObjects) {
+        long epoch = Math.max(readPair(mappedMemory, EPOCH), epochOfObjects) + 1;
+        writePair(mappedMemory, EPOCH, epoch);
+        return epoch;
     }
 
-    static void writeState(MappedMemory mappedMemory, SipHash hash, long epoch, boolean clean) {
-        mappedMemory.putLong(EPOCH, epoch);
-        mappedMemory.putLong(CLEAN, clean ? 1 : 0);
-        mappedMemory.putLong(STATE_CODE, hash.code(mappedMemory, EPOCH, STATE_WORDS));
+    /** Reads a value that its complement follows; 0 if they do not match. */
+    private static long readPair(MappedMemory mappedMemory, long offset) {
+        long value = mappedMemory.getLong(offset);
+        return value == ~mappedMemory.getLong(offset + Long.BYTES) ? value : 0;
     }
 
-    private static boolean isStateIntact(MappedMemory mappedMemory, SipHash hash) {
-        return mappedMemory.getLong(STATE_CODE) == hash.code(mappedMemory, EPOCH, STATE_WORDS);
+    private static void writePair(MappedMemory mappedMemory, long offset, long value) {
+        mappedMemory.putLong(offset, value);
+        mappedMemory.putLong(offset + Long.BYTES, ~value);
     }
 }

@@ -34,7 +34,7 @@ public final class Volume {
     final IntPredicate loadHead = this::loadHead;
 
     private final SlabFile file;
-    private final long epoch;
+
     private final AtomicLongArray marks = new AtomicLongArray(MARKS);
 
     /** Recovers the objects of a mapped file. */
@@ -44,18 +44,17 @@ public final class Volume {
         this.disk = store.disk;
         this.space = new EvictingAllocator(slab, store, reclaimer);
         this.replacement = new Replacement(store, space);
-        boolean clean = Superblock.wasClean(store.mappedMemory, store.stateHash);
+
         Recovery found = new Recovery(store);
-        RecoveryReport report = found.run(clean);
+        RecoveryReport report = found.run();
         boolean kept = open.report().outcome() == RecoveryReport.Outcome.RECOVERED;
         this.recovery = kept ? report : open.report();
         long epochOfObjects = found.highestSequence() >>> EPOCH_SHIFT;
-        this.epoch = Superblock.nextEpoch(store.mappedMemory, store.stateHash, epochOfObjects);
-        store.startSequence(epoch << EPOCH_SHIFT);
+        store.startSequence(
+                Superblock.startEpoch(store.mappedMemory, epochOfObjects) << EPOCH_SHIFT);
         for (int i = 0; i < MARKS; i++) {
             marks.set(i, Superblock.mark(store.mappedMemory, i));
         }
-        Superblock.writeState(store.mappedMemory, store.stateHash, epoch, false);
     }
 
     /** Returns its rank for a key, by weighted rendezvous hashing. The highest has the key. */
@@ -179,25 +178,10 @@ public final class Volume {
 
     /** See {@link Slab#close}. */
     void close() throws IOException {
-        if (!file.channel().isOpen()) {
-            return;
-        }
-
-        check();
-        force();
-        writeState(true);
-        force();
-        try {
-            abandon();
-        } catch (IllegalStateException e) {
-            writeState(false);
-            throw e;
-        }
-    }
-
-    private void writeState(boolean isClean) {
-        if (!disk.isFailed()) {
-            Superblock.writeState(store.mappedMemory, store.stateHash, epoch, isClean);
+        if (file.channel().isOpen()) {
+            check();
+            force();
+            file.close();
         }
     }
 

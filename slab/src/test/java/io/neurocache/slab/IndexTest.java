@@ -65,7 +65,7 @@ class IndexTest {
     /** 8 MiB have 16384 entries, of which 80 % are used. */
     @Test
     void fullIndexEvictsOrRejects() {
-        int capacity = (int) store.index.capacity();
+        int capacity = (int) store.index.capacity;
         for (int i = 0; i < capacity; i++) {
             assertTrue(put(i));
         }
@@ -87,7 +87,7 @@ class IndexTest {
      */
     @Test
     void churnLeavesNoProbeCountsInTheIndex() {
-        int capacity = (int) store.index.capacity();
+        int capacity = (int) store.index.capacity;
         for (int i = 0; i < 4 * capacity; i++) {
             assertTrue(put(i), "insert " + i);
         }
@@ -112,7 +112,7 @@ class IndexTest {
 
     @Test
     void everyKeyOfAFullIndexIsFoundAfterARestart() throws IOException {
-        int capacity = (int) store.index.capacity();
+        int capacity = (int) store.index.capacity;
         for (int i = 0; i < capacity; i++) {
             assertTrue(put(i));
         }

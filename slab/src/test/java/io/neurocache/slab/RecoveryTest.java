@@ -49,7 +49,6 @@ class RecoveryTest {
     @Test
     void cleanlyClosedSlabKeepsItsObjects() throws IOException {
         try (Slab slab = TestSlab.open(file)) {
-            assertTrue(slab.recovery().cleanShutdown());
             assertEquals(LENGTHS.length, slab.recovery().objects());
             assertEquals(LENGTHS.length, slab.stats().objects());
             long handle = slab.acquire(bytes("k10"));
@@ -75,7 +74,6 @@ class RecoveryTest {
             TestSlab.copyOf(file, crashed);
         }
         try (Slab slab = TestSlab.open(crashed)) {
-            assertFalse(slab.recovery().cleanShutdown());
             assertAllThere(slab);
             assertEquals(Slab.NONE, slab.acquire(bytes("late")));
             TestSlab.put(slab, "late", body(2, 100));

@@ -57,7 +57,7 @@ class SlabChurnTest {
                 written += size;
                 stored++;
                 if (written > SLAB_BYTES && stored % 100 == 0) {
-                    filled += (double) slab.stats().payloadBytes() / slab.stats().dataBytes();
+                    filled += (double) payloadBytes(slab) / slab.stats().dataBytes();
                     samples++;
                 }
             }
@@ -97,6 +97,16 @@ class SlabChurnTest {
     /** Reports success, as a policy that evicts other sizes would. */
     private static boolean evictNothingThatFits(Slab slab, long bytesNeeded) {
         return true;
+    }
+
+    private static long payloadBytes(Slab slab) {
+        long[] bytes = {0};
+        slab.forEach(handle ->
+                bytes[0] +=
+                        slab.key(handle).length
+                                + slab.meta(handle).byteSize()
+                                + slab.bodyLength(handle));
+        return bytes[0];
     }
 
     private static boolean insert(Slab slab, byte[] key, byte[] body, int size) {

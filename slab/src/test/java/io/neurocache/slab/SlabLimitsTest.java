@@ -178,7 +178,6 @@ class SlabLimitsTest {
         slab.release(handle);
         slab.close();
         try (Slab next = TestSlab.open(file())) {
-            assertTrue(next.recovery().cleanShutdown());
             assertArrayEquals(body, TestSlab.get(next, bytes("k")).orElseThrow());
         }
     }
