@@ -9,24 +9,22 @@ import java.util.List;
  * The options of an {@code OriginPool}.
  *
  * @param pooling limits on connections
- * @param limits limits on responses
  * @param health when to avoid an address
  * @param authorities PEM files of certificate authorities to trust in addition to those of the JDK;
  *     read when the first origin with TLS is used
  */
-public record OriginOptions(Pooling pooling, Limits limits, Health health, List<Path> authorities) {
+public record OriginOptions(Pooling pooling, Health health, List<Path> authorities) {
     public OriginOptions {
         authorities = List.copyOf(authorities);
     }
 
     public static OriginOptions defaults() {
-        return new OriginOptions(
-                Pooling.defaults(), Limits.defaults(), Health.defaults(), List.of());
+        return new OriginOptions(Pooling.defaults(), Health.defaults(), List.of());
     }
 
     /** Returns a copy with other files of authorities. */
     public OriginOptions withAuthorities(List<Path> others) {
-        return new OriginOptions(pooling, limits, health, others);
+        return new OriginOptions(pooling, health, others);
     }
 
     /**
@@ -72,26 +70,6 @@ public record OriginOptions(Pooling pooling, Limits limits, Health health, List<
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(4),
                     Duration.ofSeconds(25));
-        }
-    }
-
-    /**
-     * Limits on responses. If one is exceeded, the call fails as {@code MALFORMED}.
-     *
-     * @param maxHeadBytes size of the field lines in a head or in trailers
-     * @param maxFields number of field lines in a head or in trailers
-     * @param maxInterim number of interim responses
-     */
-    public record Limits(int maxHeadBytes, int maxFields, int maxInterim) {
-        public Limits {
-            Check.argument(maxHeadBytes >= 256, "maxHeadBytes must be at least 256");
-            Check.argument(maxFields >= 1, "maxFields must be at least 1");
-            Check.argument(maxInterim >= 0, "maxInterim must not be negative");
-        }
-
-        /** Returns the defaults: 64 KiB, 256 lines, 16 interim responses. */
-        public static Limits defaults() {
-            return new Limits(256 * 1024, 256, 16);
         }
     }
 

@@ -3,7 +3,9 @@ package io.neurocache.edge.http;
 import io.neurocache.base.Check;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -36,6 +38,17 @@ public final class Fields {
     public static Fields of(String... namesAndValues) {
         Check.argument(namesAndValues.length % 2 == 0, "each name needs a value");
         return new Fields(namesAndValues.clone(), namesAndValues.length / 2);
+    }
+
+    /** Copies the lines of another library's type. */
+    public static Fields copyOf(Iterator<Map.Entry<CharSequence, CharSequence>> lines) {
+        if (!lines.hasNext()) {
+            return EMPTY;
+        }
+        Builder copy = builder();
+        lines.forEachRemaining(
+                line -> copy.add(line.getKey().toString(), line.getValue().toString()));
+        return copy.build();
     }
 
     public static Builder builder() {

@@ -5,6 +5,15 @@ import org.jspecify.annotations.Nullable;
 /** Validates responses of origins and peers. Never throws on input. */
 public final class ResponseCheck {
 
+    /** The maximum size of the field lines in a head or in trailers. */
+    public static final int MAX_HEAD_BYTES = 256 << 10;
+
+    /** The maximum number of those lines. */
+    public static final int MAX_FIELD_LINES = 256;
+
+    /** The maximum number of interim responses to one request. */
+    public static final int MAX_INTERIM = 16;
+
     private static final int SWITCHING_PROTOCOLS = 101;
     private static final int NO_CONTENT = 204;
 
@@ -46,6 +55,9 @@ public final class ResponseCheck {
     }
 
     private static @Nullable String wrong(HttpVersion httpVersion, int status, Fields fields) {
+        if (fields.count() > MAX_FIELD_LINES) {
+            return "more than " + MAX_FIELD_LINES + " field lines";
+        }
         if (status < 100 || status > 999) {
             return "the status must have three digits";
         }

@@ -188,10 +188,10 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
             rejectBody(400, "the body is malformed");
             return;
         }
-        boolean last = content instanceof LastHttpContent;
+        
         current.body.data(content.content());
-        if (last) {
-            current.body.end(trailers(((LastHttpContent) content).trailingHeaders()));
+        if (content instanceof LastHttpContent last) {
+            current.body.end(Fields.copyOf(last.trailingHeaders().iteratorCharSequence()));
             nextIfEnded();
         } else if (current.body.tooMuchToDrop()) {
             closeGracefully();
@@ -218,16 +218,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         }
     }
 
-    private static Fields trailers(HttpHeaders headers) {
-        if (headers.isEmpty()) {
-            return Fields.EMPTY;
-        }
-        Fields.Builder fields = Fields.builder();
-        for (Map.Entry<String, String> field : headers) {
-            fields.add(field.getKey(), field.getValue());
-        }
-        return fields.build();
-    }
+    
 
     /** Called by the exchange when it has sent a 101 response: HTTP ends here. */
     void startTunnel() {

@@ -8,11 +8,11 @@ public final class ClientOptions {
     private ClientOptions() {}
 
     public static OriginOptions with(OriginOptions base, OriginOptions.Pooling pooling) {
-        return new OriginOptions(pooling, base.limits(), base.health(), base.authorities());
+        return new OriginOptions(pooling, base.health(), base.authorities());
     }
 
     public static OriginOptions with(OriginOptions base, OriginOptions.Health health) {
-        return new OriginOptions(base.pooling(), base.limits(), health, base.authorities());
+        return new OriginOptions(base.pooling(), health, base.authorities());
     }
 
     public static PeerOptions with(PeerOptions base, PeerOptions.Limits limits) {

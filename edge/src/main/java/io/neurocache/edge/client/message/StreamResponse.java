@@ -2,7 +2,6 @@ package io.neurocache.edge.client.message;
 
 import io.netty.buffer.ByteBuf;
 import io.neurocache.edge.client.OriginFailure.Kind;
-import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.ResponseCheck;
@@ -47,7 +46,7 @@ public final class StreamResponse {
 
     private final HttpVersion protocol;
     private final String method;
-    private final OriginOptions.Limits limits;
+
     private final Receiver receiver;
 
     private Phase phase = Phase.HEAD;
@@ -61,11 +60,10 @@ public final class StreamResponse {
      *
      * @param method that of the request
      */
-    public StreamResponse(
-            HttpVersion protocol, String method, OriginOptions.Limits limits, Receiver receiver) {
+    public StreamResponse(HttpVersion protocol, String method, Receiver receiver) {
         this.protocol = protocol;
         this.method = method;
-        this.limits = limits;
+
         this.receiver = receiver;
     }
 
@@ -95,21 +93,17 @@ public final class StreamResponse {
         boolean isHead = phase == Phase.HEAD;
         int status = isHead ? 0 : 200;
         Fields.Builder lines = Fields.builder();
-        int count = 0;
+
         for (Map.Entry<CharSequence, CharSequence> each : section) {
             String name = each.getKey().toString();
             if (!name.startsWith(":")) {
-                count++;
+
                 lines.add(name, each.getValue().toString());
             } else if (isHead && name.equals(":status")) {
                 status = (int) Tokens.digits(each.getValue().toString(), 1000);
             }
         }
-        if (count > limits.maxFields()) {
-            String kind = isHead ? " field lines" : " trailer lines";
-            invalid(Kind.MALFORMED, "more than " + limits.maxFields() + kind);
-            return;
-        }
+
         switch (ResponseCheck.check(protocol, status, lines.build())) {
             case ResponseCheck.Rejected(String reason) -> invalid(Kind.MALFORMED, reason);
             case ResponseCheck.Accepted(ResponseHead head) -> {
@@ -127,8 +121,10 @@ public final class StreamResponse {
 
     private void interim(ResponseHead head) {
         interims++;
-        if (interims > limits.maxInterim()) {
-            invalid(Kind.MALFORMED, "more than " + limits.maxInterim() + " interim responses");
+        if (interims > ResponseCheck.MAX_INTERIM) {
+            invalid(
+                    Kind.MALFORMED,
+                    "more than " + ResponseCheck.MAX_INTERIM + " interim responses");
         } else {
             receiver.interim(head);
         }
@@ -136,20 +132,11 @@ public final class StreamResponse {
 
     private void finalHead(ResponseHead head, boolean end) {
         phase = Phase.BODY;
-        bodyLength = bodyLength(head);
+        bodyLength = ResponseFraming.bodyLength(method, head);
         if (end && bodyLength < 0) {
             bodyLength = 0;
         }
         receiver.head(head, bodyLength);
-    }
-
-    /** Returns the expected length of the body, or -1 if any length is valid (RFC 9110 §8.6). */
-    private long bodyLength(ResponseHead head) {
-        if (method.equals("HEAD") || head.status() == 204 || head.status() == 304) {
-            return 0;
-        }
-        String length = head.fields().first("content-length");
-        return length == null ? -1 : Tokens.digits(length, Long.MAX_VALUE);
     }
 
     /** Handles part of the body; takes ownership. */

@@ -111,9 +111,7 @@ final class ConnectionPool {
         return pools.names;
     }
 
-    OriginOptions.Limits limits() {
-        return pools.limits;
-    }
+    
 
     PoolCounters counters() {
         return pools.counters;

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  */
 final class ConnectionPools {
     final OriginOptions.Pooling pooling;
-    final OriginOptions.Limits limits;
+    
 
     /** How long a shared connection with requests may be silent until it is probed. */
     final Duration pingAfter;
@@ -39,10 +39,10 @@ final class ConnectionPools {
     ConnectionPools(
             EventLoopGroup group,
             OriginOptions.Pooling pooling,
-            OriginOptions.Limits limits,
+            
             Duration pingAfter) {
         this.pooling = pooling;
-        this.limits = limits;
+        
         this.pingAfter = pingAfter;
         for (EventExecutor each : group) {
             if (each instanceof EventLoop loop) {

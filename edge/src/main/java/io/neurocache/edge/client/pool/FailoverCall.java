@@ -358,17 +358,10 @@ final class FailoverCall extends PooledCall {
 
     @Override
     long maxSilenceNanos(ResponseFraming framing, boolean isOpen) {
-        if (isOpen) {
-            return MAX_STREAM_SILENCE.toNanos();
-        }
-        return switch (framing) {
-            case ResponseFraming.None _
-                    when waitsForClient() && (!mayTryNext() || isOriginAlive()) ->
-                    Math.max(group.rules().headTimeout().toNanos(), silenceNanos());
-            case ResponseFraming.Chunked _, ResponseFraming.UntilClose _ when waitsForClient() ->
-                    MAX_STREAM_SILENCE.toNanos();
-            default -> silenceNanos();
-        };
+        boolean isOpenEnded = framing == ResponseFraming.CHUNKED || framing == ResponseFraming.UNTIL_CLOSE;
+if (isOpen || (isOpenEnded && waitsForClient())) { return MAX_STREAM_SILENCE.toNanos(); }
+return framing == ResponseFraming.NONE && waitsForClient() && (!mayTryNext() || isOriginAlive())
+? Math.max(group.rules().headTimeout().toNanos(), silenceNanos()) : silenceNanos();
     }
 
     /** Returns whether the address responds to others, so that it is this request that is slow. */

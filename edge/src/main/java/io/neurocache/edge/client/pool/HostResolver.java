@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -72,9 +71,9 @@ public final class HostResolver implements AutoCloseable {
      * Passes the addresses of a host to a callback on the event loop; at once if they are cached.
      */
     public void resolve(String host, EventLoop loop, Consumer<Result> callback) {
-        byte[] literal = NetUtil.createByteArrayFromIpAddressString(host);
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
         if (literal != null) {
-            callback.accept(literal(literal));
+            callback.accept(new Known(List.of(literal)));
             return;
         }
         Cached known = cache.get(host);
@@ -144,13 +143,5 @@ public final class HostResolver implements AutoCloseable {
     private static boolean isFresh(Cached known) {
         long limit = known.result instanceof Known ? KNOWN_NANOS : UNKNOWN_NANOS;
         return System.nanoTime() - known.sinceNanos < limit;
-    }
-
-    private static Result literal(byte[] bytes) {
-        try {
-            return new Known(List.of(InetAddress.getByAddress(bytes)));
-        } catch (UnknownHostException impossible) {
-            throw new CompletionException("an address must have 4 or 16 bytes", impossible);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import io.neurocache.edge.http.ResponseCheck;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -99,7 +100,7 @@ final class Http2OriginConnection extends SharedConnection {
                         .initialSettings(
                                 new Http2Settings()
                                         .pushEnabled(false)
-                                        .maxHeaderListSize(owner.limits().maxHeadBytes())
+                                        .maxHeaderListSize(ResponseCheck.MAX_HEAD_BYTES)
                                         .initialWindowSize(MIN_WINDOW_BYTES))
                         .flushPreface(false)
                         .build();

@@ -99,7 +99,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     private long idleSinceNanos;
 
     private RequestBodyWriter body;
-    private ResponseFraming framing = new ResponseFraming.None();
+    private ResponseFraming framing = ResponseFraming.NONE;
     private boolean keepAlive;
     private long idleNanos;
     private long surelyOpenNanos;
@@ -118,7 +118,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         this.owner = owner;
         this.channel = channel;
         this.tls = tls;
-        this.decoder = new ResponseDecoder(this, owner.limits().maxHeadBytes());
+        this.decoder = new ResponseDecoder(this);
         this.body = new RequestBodyWriter(channel, 0);
         this.madeNanos = channel.eventLoop().ticker().nanoTime();
         this.silence = new SilenceTimer(channel.eventLoop(), this::silent);
@@ -138,7 +138,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         responseStarted = false;
         interims = 0;
         idleNanos = 0;
-        framing = new ResponseFraming.None();
+        framing = ResponseFraming.NONE;
         decoder.expect(head.method());
         body = new RequestBodyWriter(channel, next.bodyLength());
         silence.start(next.silenceNanos());
@@ -203,7 +203,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     @Override
     public void close() {
         silence.stop();
-        if (call != null && framing instanceof ResponseFraming.Tunnel && channel.isOpen()) {
+        if (call != null && framing == ResponseFraming.TUNNEL && channel.isOpen()) {
             // A regular close would look as if the client had sent everything.
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
         }
@@ -247,7 +247,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     @Override
     public void endBody(Fields trailers) {
         ChannelFuture ended = body.end(trailers).addListener(this::bodyWritten);
-        if (framing instanceof ResponseFraming.Tunnel) {
+        if (framing == ResponseFraming.TUNNEL) {
             ended.addListener(_ -> shutdownOutput());
         }
     }
@@ -330,7 +330,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
             onHead(call, response);
         } else if (message instanceof HttpContent content) {
             onContent(call, content);
-        } else if (message instanceof ByteBuf bytes && framing instanceof ResponseFraming.Tunnel) {
+        } else if (message instanceof ByteBuf bytes && framing == ResponseFraming.TUNNEL) {
             call.data(bytes);
         } else {
             ReferenceCountUtil.release(message);
@@ -343,11 +343,8 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
             malformed(response.decoderResult());
             return;
         }
-        Fields fields = ResponseDecoder.fields(response.headers());
-        if (fields.count() > owner.limits().maxFields()) {
-            fail(Kind.MALFORMED, "more than " + owner.limits().maxFields() + " field lines");
-            return;
-        }
+        Fields fields = Fields.copyOf(response.headers().iteratorCharSequence());
+        
         boolean http10 = response.protocolVersion().text().equals("HTTP/1.0");
         HttpVersion httpVersion = http10 ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1;
         int status = response.status().code();
@@ -372,8 +369,8 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
 
     private void onInterim(PooledCall current, ResponseHead head) {
         interims++;
-        if (interims > owner.limits().maxInterim()) {
-            fail(Kind.MALFORMED, "more than " + owner.limits().maxInterim() + " interim responses");
+        if (interims > ResponseCheck.MAX_INTERIM) {
+            fail(Kind.MALFORMED, "more than " + ResponseCheck.MAX_INTERIM + " interim responses");
         } else {
             skipsInterimEnd = true;
             silence.progressed();
@@ -390,7 +387,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         // With TLS, the end of the origin's direction ends both.
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, !tls);
         skipsInterimEnd = true;
-        framing = new ResponseFraming.Tunnel();
+        framing = ResponseFraming.TUNNEL;
         body = new RequestBodyWriter(channel, Long.MAX_VALUE);
         phase = Phase.BODY;
         silence.progressed();
@@ -399,11 +396,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     }
 
     private void onFinal(PooledCall current, ResponseHead head, boolean http10) {
-        framing = ResponseFraming.of(current.head().method(), head, http10);
-        if (framing instanceof ResponseFraming.Rejected rejected) {
-            fail(Kind.MALFORMED, rejected.reason());
-            return;
-        }
+        framing = ResponseFraming.of(current.head().method(), head);
         if (head.status() == 408 && used && current.mayRepeatNow()) {
             // Some servers send this when they close an idle connection (RFC 9110 §15.5.9).
             responseStarted = false;
@@ -416,7 +409,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         keepAlive =
                 keepAlive
                         && !mayHaveUnreadBody
-                        && ResponseFraming.keepsConnection(framing, head, http10);
+                        && framing.keepsConnection(head, http10);
         idleNanos = ResponseFraming.idleNanos(head.fields(), owner.usualIdleNanos());
         surelyOpenNanos = ResponseFraming.idleNanos(head.fields(), SURELY_OPEN_NANOS);
         phase = Phase.BODY;
@@ -424,7 +417,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         if (ResponseFraming.isEventStream(head)) {
             startStream();
         }
-        current.responseHead(head, ResponseFraming.bodyLength(framing));
+        current.responseHead(head, ResponseFraming.bodyLength(current.head().method(), head));
     }
 
     private void onContent(PooledCall current, HttpContent content) {
@@ -449,12 +442,12 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     }
 
     private void onLast(PooledCall current, LastHttpContent last) {
-        Fields trailers = ResponseDecoder.fields(last.trailingHeaders());
-        if (trailers.count() > owner.limits().maxFields()) {
-            fail(Kind.MALFORMED, "more than " + owner.limits().maxFields() + " trailer lines");
+        Fields trailers = Fields.copyOf(last.trailingHeaders().iteratorCharSequence());
+        if (trailers.count() > ResponseCheck.MAX_FIELD_LINES) {
+            fail(Kind.MALFORMED, "more than " + ResponseCheck.MAX_FIELD_LINES + " trailer lines");
             return;
         }
-        if (ResponseFraming.endsWithConnection(framing) && !endedCleanly()) {
+        if (framing.endsWithConnection() && !endedCleanly()) {
             fail(Kind.TRUNCATED, "the connection failed before the end of the body");
             return;
         }
@@ -484,7 +477,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
      * omit close_notify for a tunnel, whose protocol has its own end.
      */
     private boolean endedCleanly() {
-        return !readBroken && (!tls || closeNotified || framing instanceof ResponseFraming.Tunnel);
+        return !readBroken && (!tls || closeNotified || framing == ResponseFraming.TUNNEL);
     }
 
     /**
@@ -527,7 +520,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         if (phase == Phase.HEAD) {
             fail(Kind.CLOSED, "the connection closed before a response");
         } else if (phase == Phase.BODY
-                && framing instanceof ResponseFraming.Tunnel
+                && framing == ResponseFraming.TUNNEL
                 && call != null) {
             onLast(call, LastHttpContent.EMPTY_LAST_CONTENT);
         } else if (phase == Phase.BODY) {
@@ -578,7 +571,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
             close();
             return;
         }
-        boolean isTunnel = framing instanceof ResponseFraming.Tunnel;
+        boolean isTunnel = framing == ResponseFraming.TUNNEL;
         boolean waitsForCaller = headFlushed && !writeBroken && body.waitsForCaller();
         if (current.isPaused() || (waitsForCaller && !isTunnel)) {
             silence.progressed();

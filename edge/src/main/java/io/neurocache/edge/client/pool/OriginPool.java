@@ -74,7 +74,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
             OriginOptions options) {
         this.rules = options.health();
         this.connections =
-                new ConnectionPools(group, options.pooling(), options.limits(), rules.pingAfter());
+                new ConnectionPools(group, options.pooling(),  rules.pingAfter());
         this.sockets = sockets;
         this.tls = new OriginTls(options.authorities());
         this.ticker = group.ticker();

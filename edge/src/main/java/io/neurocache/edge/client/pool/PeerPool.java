@@ -79,7 +79,7 @@ public final class PeerPool implements PeerClient, AutoCloseable {
                 new ConnectionPools(
                         group,
                         pooling,
-                        OriginOptions.Limits.defaults(),
+                        
                         times.silence().dividedBy(2));
         this.options = options;
         this.sockets = sockets;

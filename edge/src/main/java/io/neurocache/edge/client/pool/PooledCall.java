@@ -138,7 +138,7 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
     /**
      * Returns how long the server may be silent.
      *
-     * @param framing that of the response; {@code None} before its head
+     * @param framing that of the response; {@code NONE} before its head
      * @param isOpen whether the client may still send, so that the server may wait for it
      */
     abstract long maxSilenceNanos(ResponseFraming framing, boolean isOpen);

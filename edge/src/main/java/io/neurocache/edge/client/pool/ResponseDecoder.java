@@ -3,15 +3,13 @@ package io.neurocache.edge.client.pool;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseDecoder;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
-import io.neurocache.edge.http.Fields;
-import java.util.Iterator;
-import java.util.Map;
+import io.neurocache.edge.http.ResponseCheck;
+import io.neurocache.edge.http.Tokens;
 
 /**
  * A response decoder that rejects what Netty would repair, and shows its connection all bytes
@@ -27,11 +25,11 @@ final class ResponseDecoder extends HttpResponseDecoder {
     private final OriginConnection originConnection;
     private boolean answersHead;
 
-    ResponseDecoder(OriginConnection originConnection, int maxHeadBytes) {
+    ResponseDecoder(OriginConnection originConnection) {
         super(
                 new HttpDecoderConfig()
                         .setMaxInitialLineLength(MAX_LINE_BYTES)
-                        .setMaxHeaderSize(maxHeadBytes)
+                        .setMaxHeaderSize(ResponseCheck.MAX_HEAD_BYTES)
                         .setMaxChunkSize(MAX_CONTENT_BYTES)
                         .setAllowDuplicateContentLengths(false)
                         .setStrictLineParsing(true)
@@ -50,20 +48,6 @@ final class ResponseDecoder extends HttpResponseDecoder {
     /** Returns whether there are bytes that belong to no response. */
     boolean hasLeftover() {
         return actualReadableBytes() > 0;
-    }
-
-    /** Converts field lines from Netty's type. */
-    static Fields fields(HttpHeaders headers) {
-        if (headers.isEmpty()) {
-            return Fields.EMPTY;
-        }
-        Fields.Builder lines = Fields.builder();
-        Iterator<Map.Entry<CharSequence, CharSequence>> each = headers.iteratorCharSequence();
-        while (each.hasNext()) {
-            Map.Entry<CharSequence, CharSequence> line = each.next();
-            lines.add(line.getKey().toString(), line.getValue().toString());
-        }
-        return lines.build();
     }
 
     @Override
@@ -106,14 +90,6 @@ final class ResponseDecoder extends HttpResponseDecoder {
     }
 
     private static boolean isStatus(String word) {
-        return word.length() == 3
-                && word.charAt(0) >= '1'
-                && word.charAt(0) <= '9'
-                && isDigit(word.charAt(1))
-                && isDigit(word.charAt(2));
-    }
-
-    private static boolean isDigit(char c) {
-        return c >= '0' && c <= '9';
+        return word.length() == 3 && Tokens.digits(word, Long.MAX_VALUE) >= 100;
     }
 }

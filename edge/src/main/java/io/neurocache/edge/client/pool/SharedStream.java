@@ -31,8 +31,8 @@ abstract class SharedStream extends ChannelInboundHandlerAdapter
     @Nullable Channel channel;
     private final SharedConnection connection;
 
-    /** That of the response; {@code None} before its head. */
-    private ResponseFraming framing = new ResponseFraming.None();
+    /** That of the response; {@code NONE} before its head. */
+    private ResponseFraming framing = ResponseFraming.NONE;
 
     boolean headFlushed;
     boolean responseStarted;
@@ -46,7 +46,7 @@ abstract class SharedStream extends ChannelInboundHandlerAdapter
         this.connection = connection;
         this.call = call;
         this.response =
-                new StreamResponse(protocol, call.head().method(), connection.owner.limits(), this);
+                new StreamResponse(protocol, call.head().method(),  this);
         this.silence = new SilenceTimer(connection.owner.loop(), this::silent);
     }
 
@@ -137,8 +137,8 @@ abstract class SharedStream extends ChannelInboundHandlerAdapter
     public void head(ResponseHead head, long bodyLength) {
         framing =
                 bodyLength < 0
-                        ? new ResponseFraming.Chunked()
-                        : new ResponseFraming.Length(bodyLength);
+                        ? ResponseFraming.CHUNKED
+                        : ResponseFraming.LENGTH;
         silence.progressed();
         if (ResponseFraming.isEventStream(head)) {
             startStream();

@@ -11,8 +11,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Date;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -99,27 +99,16 @@ public final class PeerTls {
                             + shown
                             + " is not in the Raft log; expected while a node is replaced");
         }
-        try {
-            leaf.checkValidity(Date.from(clock.instant()));
-        } catch (CertificateExpiredException e) {
-            throw sameKind(
-                    new CertificateExpiredException(
-                            "its certificate expired at " + leaf.getNotAfter().toInstant()),
-                    e);
-        } catch (CertificateNotYetValidException e) {
-            throw sameKind(
-                    new CertificateNotYetValidException(
-                            "its certificate is not valid before "
-                                    + leaf.getNotBefore().toInstant()),
-                    e);
+        // The library derives the TLS alert from the type of the exception.
+        Instant start = leaf.getNotBefore().toInstant();
+        Instant end = leaf.getNotAfter().toInstant();
+        if (clock.instant().isAfter(end)) {
+            throw new CertificateExpiredException("its certificate expired at " + end);
         }
-    }
-
-    /** Keeps the type of the exception, from which the library derives the TLS alert. */
-    private static CertificateException sameKind(
-            CertificateException worded, CertificateException cause) {
-        worded.initCause(cause);
-        return worded;
+        if (clock.instant().isBefore(start)) {
+            throw new CertificateNotYetValidException(
+                    "its certificate is not valid before " + start);
+        }
     }
 
     /** Checks the key of the leaf certificate, without certificate authorities. */

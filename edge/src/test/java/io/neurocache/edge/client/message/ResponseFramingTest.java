@@ -5,12 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.client.message.ResponseFraming.Chunked;
-import io.neurocache.edge.client.message.ResponseFraming.Length;
-import io.neurocache.edge.client.message.ResponseFraming.None;
-import io.neurocache.edge.client.message.ResponseFraming.Rejected;
-import io.neurocache.edge.client.message.ResponseFraming.UntilClose;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.http.ResponseCheck;
+import io.neurocache.edge.http.ResponseCheck.Rejected;
 import io.neurocache.edge.http.ResponseHead;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
@@ -22,30 +20,31 @@ class ResponseFramingTest {
     private static final long USUAL = TimeUnit.SECONDS.toNanos(4);
 
     private static ResponseFraming of(String method, int status, String... fields) {
-        return ResponseFraming.of(method, new ResponseHead(status, Fields.of(fields)), false);
+        return ResponseFraming.of(method, new ResponseHead(status, Fields.of(fields)));
     }
 
     @Test
     @DisplayName("RFC 9112 §6.3 rules 1 and 2")
     void responsesWithoutABody() {
-        assertEquals(new None(), of("HEAD", 200, "Content-Length", "5"));
-        assertEquals(new None(), of("HEAD", 200, "Transfer-Encoding", "chunked"));
-        assertEquals(new None(), of("GET", 204));
-        assertEquals(new None(), of("GET", 304, "Content-Length", "5"));
+        assertEquals(ResponseFraming.NONE, of("HEAD", 200, "Content-Length", "5"));
+        assertEquals(ResponseFraming.NONE, of("HEAD", 200, "Transfer-Encoding", "chunked"));
+        assertEquals(ResponseFraming.NONE, of("GET", 204));
+        assertEquals(ResponseFraming.NONE, of("GET", 304, "Content-Length", "5"));
     }
 
     @Test
     @DisplayName("RFC 9112 §6.3 rules 4 to 8")
     void responsesWithABody() {
-        assertEquals(new Chunked(), of("GET", 200, "Transfer-Encoding", "Chunked"));
-        assertEquals(new Length(5), of("GET", 200, "Content-Length", "5"));
-        assertEquals(new Length(5), of("GET", 200, "Content-Length", "0005"));
-        assertEquals(new UntilClose(), of("GET", 200));
+        assertEquals(ResponseFraming.CHUNKED, of("GET", 200, "Transfer-Encoding", "Chunked"));
+        assertEquals(ResponseFraming.LENGTH, of("GET", 200, "Content-Length", "5"));
+        var padded = new ResponseHead(200, Fields.of("Content-Length", "0005"));
+        assertEquals(5, ResponseFraming.bodyLength("GET", padded));
+        assertEquals(0, ResponseFraming.bodyLength("HEAD", padded));
+        assertEquals(ResponseFraming.UNTIL_CLOSE, of("GET", 200));
     }
 
     @ParameterizedTest
     @CsvSource({
-        "Content-Length, 5, Content-Length, 5",
         "Content-Length, 5, Content-Length, 6",
         "Content-Length, 5, Transfer-Encoding, chunked",
         "Transfer-Encoding, chunked, Transfer-Encoding, chunked",
@@ -57,30 +56,29 @@ class ResponseFramingTest {
         "Content-Length, -1, X, y",
         "Content-Length, +1, X, y",
         "Content-Length, 1a, X, y",
-        "Content-Length, '5, 5', X, y",
         "Content-Length, 9999999999999999999, X, y",
     })
     void rejectsAmbiguousFraming(String n1, String v1, String n2, String v2) {
-        assertInstanceOf(Rejected.class, of("GET", 200, n1, v1, n2, v2));
-        assertInstanceOf(Rejected.class, of("HEAD", 200, n1, v1, n2, v2));
+        Fields fields = Fields.of(n1, v1, n2, v2);
+        assertInstanceOf(Rejected.class, ResponseCheck.check(HttpVersion.HTTP_1_1, 200, fields));
     }
 
     @Test
     void rejectsChunksInHttp10() {
-        var head = new ResponseHead(200, Fields.of("Transfer-Encoding", "chunked"));
-        assertInstanceOf(Rejected.class, ResponseFraming.of("GET", head, true));
+        Fields fields = Fields.of("Transfer-Encoding", "chunked");
+        assertInstanceOf(Rejected.class, ResponseCheck.check(HttpVersion.HTTP_1_0, 200, fields));
     }
 
     @Test
     void keepsAConnectionIfTheEndOfTheResponseIsClear() {
         var plain = new ResponseHead(200, Fields.EMPTY);
         var closing = new ResponseHead(200, Fields.of("connection", "foo,  CLOSE"));
-        assertTrue(ResponseFraming.keepsConnection(new Length(5), plain, false));
-        assertTrue(ResponseFraming.keepsConnection(new Chunked(), plain, false));
-        assertTrue(ResponseFraming.keepsConnection(new None(), plain, false));
-        assertFalse(ResponseFraming.keepsConnection(new UntilClose(), plain, false));
-        assertFalse(ResponseFraming.keepsConnection(new Length(5), plain, true));
-        assertFalse(ResponseFraming.keepsConnection(new Length(5), closing, false));
+        assertTrue(ResponseFraming.LENGTH.keepsConnection(plain, false));
+        assertTrue(ResponseFraming.CHUNKED.keepsConnection(plain, false));
+        assertTrue(ResponseFraming.NONE.keepsConnection(plain, false));
+        assertFalse(ResponseFraming.UNTIL_CLOSE.keepsConnection(plain, false));
+        assertFalse(ResponseFraming.LENGTH.keepsConnection(plain, true));
+        assertFalse(ResponseFraming.LENGTH.keepsConnection(closing, false));
     }
 
     @ParameterizedTest

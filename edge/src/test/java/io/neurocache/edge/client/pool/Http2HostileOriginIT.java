@@ -10,6 +10,7 @@ import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginRules.Http2;
 import io.neurocache.edge.config.OriginSite;
+import io.neurocache.edge.http.ResponseCheck;
 import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http2Frames;
@@ -150,7 +151,7 @@ class Http2HostileOriginIT {
                         (client, stream) -> {
                             byte[] part = Http2Frames.block("x", "y".repeat(16_000));
                             client.send(Http2Frames.HEADERS, 0, stream, Http2Frames.block(OK));
-                            int last = OriginOptions.defaults().limits().maxHeadBytes() / 16_000;
+                            int last = ResponseCheck.MAX_HEAD_BYTES / 16_000;
                             for (int i = 0; i <= last; i++) {
                                 client.send(
                                         Http2Frames.CONTINUATION, i == last ? 4 : 0, stream, part);
