@@ -37,8 +37,8 @@ abstract class ConnectAttempt {
         this.owner = owner;
         this.call = call;
         this.timeoutNanos = timeoutNanos;
-        this.address = owner.connector().address();
-        this.deadlineNanos = owner.loop().ticker().nanoTime() + timeoutNanos;
+        this.address = owner.connector.address();
+        this.deadlineNanos = owner.loop.ticker().nanoTime() + timeoutNanos;
     }
 
     /**
@@ -55,18 +55,15 @@ abstract class ConnectAttempt {
         if (!over) {
             String late = "no connection within " + timeoutNanos / 1_000_000 + " ms";
             timer =
-                    owner.loop()
-                            .schedule(
-                                    () -> fail(Kind.UNREACHABLE, late),
-                                    timeoutNanos,
-                                    TimeUnit.NANOSECONDS);
+                    owner.loop.schedule(
+                            () -> fail(Kind.UNREACHABLE, late), timeoutNanos, TimeUnit.NANOSECONDS);
             resolve(this::resolved);
         }
     }
 
     /** Finds the IP addresses to try. */
     void resolve(Consumer<HostResolver.Result> callback) {
-        owner.names().resolve(address.host(), owner.loop(), callback);
+        owner.names().resolve(address.host(), owner.loop, callback);
     }
 
     private void resolved(HostResolver.Result result) {
@@ -83,7 +80,7 @@ abstract class ConnectAttempt {
     }
 
     private void connect() {
-        long leftNanos = Math.max(0, deadlineNanos - owner.loop().ticker().nanoTime());
+        long leftNanos = Math.max(0, deadlineNanos - owner.loop.ticker().nanoTime());
         long shareNanos = Math.max(MIN_SHARE_NANOS, leftNanos / (candidates.size() - tried));
         InetAddress target = candidates.get(tried++);
         ChannelFuture opening = open(new InetSocketAddress(target, address.port()), shareNanos);

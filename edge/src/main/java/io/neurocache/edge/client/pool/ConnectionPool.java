@@ -67,8 +67,8 @@ final class ConnectionPool {
     private record Waiter(Budget.Account place, Future<?> deadline) {}
 
     private final ConnectionPools pools;
-    private final EventLoop loop;
-    private final Connector connector;
+    final EventLoop loop;
+    final Connector connector;
 
     /** Most recently used first, so that the others reach their idle timeout. */
     private final Deque<OriginConnection> idle = new ArrayDeque<>();
@@ -99,19 +99,9 @@ final class ConnectionPool {
         this.queuePlaces = new Budget(pools.pooling.maxWaiting());
     }
 
-    EventLoop loop() {
-        return loop;
-    }
-
-    Connector connector() {
-        return connector;
-    }
-
     HostResolver names() {
         return pools.names;
     }
-
-    
 
     PoolCounters counters() {
         return pools.counters;

@@ -23,7 +23,6 @@ import java.util.function.Predicate;
  */
 final class ConnectionPools {
     final OriginOptions.Pooling pooling;
-    
 
     /** How long a shared connection with requests may be silent until it is probed. */
     final Duration pingAfter;
@@ -36,13 +35,10 @@ final class ConnectionPools {
 
     private volatile boolean isClosed;
 
-    ConnectionPools(
-            EventLoopGroup group,
-            OriginOptions.Pooling pooling,
-            
-            Duration pingAfter) {
+    ConnectionPools(EventLoopGroup group, OriginOptions.Pooling pooling, Duration pingAfter) {
+
         this.pooling = pooling;
-        
+
         this.pingAfter = pingAfter;
         for (EventExecutor each : group) {
             if (each instanceof EventLoop loop) {
@@ -83,12 +79,11 @@ final class ConnectionPools {
     /** Removes a pool if it is unused. Runs later, because the caller may be about to use it. */
     void removeIfUnused(ConnectionPool pool) {
         if (pool.isUnused()) {
-            pool.loop()
-                    .execute(() -> {
-                        if (pool.isUnused()) {
-                            of(pool.loop()).remove(pool.connector(), pool);
-                        }
-                    });
+            pool.loop.execute(() -> {
+                if (pool.isUnused()) {
+                    of(pool.loop).remove(pool.connector, pool);
+                }
+            });
         }
     }
 
@@ -101,8 +96,8 @@ final class ConnectionPools {
     void close(Predicate<Connector> isObsolete) {
         onEachLoop(loop -> {
             for (ConnectionPool pool : on(loop)) {
-                if (isObsolete.test(pool.connector())) {
-                    of(loop).remove(pool.connector());
+                if (isObsolete.test(pool.connector)) {
+                    of(loop).remove(pool.connector);
                     pool.close();
                 }
             }

@@ -90,7 +90,7 @@ final class FailoverCall extends PooledCall {
                 && !isProbe()
                 && !server.origin.equals(awaited)) {
             awaited = server.origin;
-            var _ = awaited.firstLookup.thenRunAsync(this::resolved, loop());
+            var _ = awaited.firstLookup.thenRunAsync(this::resolved, loop);
             return;
         }
         if (load == null) {
@@ -112,13 +112,13 @@ final class FailoverCall extends PooledCall {
         serverName = serverName(group.rules().s3() == null ? head().authority() : "");
         var connector =
                 new TcpConnector(pool, address, server.ips, group.site().tls(), usesHttp2());
-        enter(pool.connections().at(loop(), connector), fresh);
+        enter(pool.connections.at(loop, connector), fresh);
     }
 
     /** Continues with the servers that the name has turned out to have. */
     private void resolved() {
         if (!isOver()) {
-            servers.addAll(0, LoadBalancer.order(server.origin, group.rules(), head(), caller()));
+            servers.addAll(0, LoadBalancer.order(server.origin, group.rules(), head(), caller));
             next();
             acquire(false);
         }
@@ -146,14 +146,11 @@ final class FailoverCall extends PooledCall {
     @Override
     void connected(OriginExchange found) {
         stopWatching();
-        if (mayTryNext() && !caller().isPrefetch()) {
+        if (mayTryNext() && !caller.isPrefetch()) {
             long period = silenceNanos();
             watch =
-                    loop().scheduleAtFixedRate(
-                                    this::checkIfQuiet,
-                                    period * 2 / 3,
-                                    period,
-                                    TimeUnit.NANOSECONDS);
+                    loop.scheduleAtFixedRate(
+                            this::checkIfQuiet, period * 2 / 3, period, TimeUnit.NANOSECONDS);
         }
         super.connected(found);
     }
@@ -163,10 +160,7 @@ final class FailoverCall extends PooledCall {
             stopWatching();
         } else if (!server.hasRespondedSince(nanoTime() - silenceNanos() / 12)) {
             pool.check(
-                    loop(),
-                    server,
-                    group.healthPath().isEmpty() ? server.root : server.path,
-                    group);
+                    loop, server, group.healthPath().isEmpty() ? server.root : server.path, group);
         }
     }
 
@@ -203,7 +197,7 @@ final class FailoverCall extends PooledCall {
 
     /** Checks the whole group, so that an error that all servers have takes out none of them. */
     private void suspect() {
-        group.addresses().forEach(each -> pool.origin(group, each).suspect(group, loop()));
+        group.addresses().forEach(each -> pool.origin(group, each).suspect(group, loop));
     }
 
     @Override
@@ -222,7 +216,7 @@ final class FailoverCall extends PooledCall {
     }
 
     private ResponseHead toPublic(ResponseHead response) {
-        UrlMap urls = caller().urls();
+        UrlMap urls = caller.urls();
         return urls == null
                 ? response
                 : response.withFields(urls.toPublic(response.fields(), address, head()));
@@ -235,7 +229,7 @@ final class FailoverCall extends PooledCall {
 
     @Override
     boolean failOver(FailedAttempt failedAttempt) {
-        boolean isSentPrefetch = caller().isPrefetch() && failedAttempt.requestSent();
+        boolean isSentPrefetch = caller.isPrefetch() && failedAttempt.requestSent();
         // A filter against bots may close the connection, and still serve visitors.
         boolean mayBeFiltered = isSentPrefetch && failedAttempt.kind() == Kind.CLOSED;
         if (failedAttempt.blamesAddress()
@@ -307,12 +301,12 @@ final class FailoverCall extends PooledCall {
      * A prefetch without a limit must not use up the one that another route has for the address.
      */
     private boolean isCounted() {
-        return maxRequests() > 0 || !caller().isPrefetch();
+        return maxRequests() > 0 || !caller.isPrefetch();
     }
 
     @Override
     void log(OriginFailure failure) {
-        pool.failureLog().failed(failure);
+        pool.failureLog.failed(failure);
     }
 
     @Override
@@ -333,7 +327,7 @@ final class FailoverCall extends PooledCall {
         S3Access s3 = group.rules().s3();
         boolean isOwn = s3 != null || head().authority().isEmpty();
         String host = isOwn ? address.authority() : head().authority();
-        UrlMap urls = caller().urls();
+        UrlMap urls = caller.urls();
         RequestHead addressed =
                 new RequestHead(
                         head().method(),
@@ -358,10 +352,16 @@ final class FailoverCall extends PooledCall {
 
     @Override
     long maxSilenceNanos(ResponseFraming framing, boolean isOpen) {
-        boolean isOpenEnded = framing == ResponseFraming.CHUNKED || framing == ResponseFraming.UNTIL_CLOSE;
-if (isOpen || (isOpenEnded && waitsForClient())) { return MAX_STREAM_SILENCE.toNanos(); }
-return framing == ResponseFraming.NONE && waitsForClient() && (!mayTryNext() || isOriginAlive())
-? Math.max(group.rules().headTimeout().toNanos(), silenceNanos()) : silenceNanos();
+        boolean isOpenEnded =
+                framing == ResponseFraming.CHUNKED || framing == ResponseFraming.UNTIL_CLOSE;
+        if (isOpen || (isOpenEnded && waitsForClient())) {
+            return MAX_STREAM_SILENCE.toNanos();
+        }
+        return framing == ResponseFraming.NONE
+                        && waitsForClient()
+                        && (!mayTryNext() || isOriginAlive())
+                ? Math.max(group.rules().headTimeout().toNanos(), silenceNanos())
+                : silenceNanos();
     }
 
     /** Returns whether the address responds to others, so that it is this request that is slow. */
@@ -375,7 +375,7 @@ return framing == ResponseFraming.NONE && waitsForClient() && (!mayTryNext() || 
      */
     private boolean usesHttp2() {
         return !RequestWriter.isUpgrade(head())
-                && caller().login() == null
+                && caller.login() == null
                 && !Caller.authenticatesConnection(head())
                 && switch (group.rules().http2()) {
                     case AUTO -> address.tls() || head().isGrpc();

@@ -1,6 +1,5 @@
 package io.neurocache.edge.client.pool;
 
-import io.neurocache.edge.http.ResponseCheck;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -31,6 +30,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import io.neurocache.edge.client.BufferBudget;
 import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.http.ResponseCheck;
 import java.util.concurrent.TimeUnit;
 
 /** An HTTP/2 connection to an origin. */
@@ -157,7 +157,7 @@ final class Http2OriginConnection extends SharedConnection {
     void flushLater() {
         if (!isFlushPlanned) {
             isFlushPlanned = true;
-            owner.loop().execute(this::flush);
+            owner.loop.execute(this::flush);
         }
     }
 

@@ -119,7 +119,7 @@ final class Http3PeerConnection extends SharedConnection {
             owner.serveWaiting();
         } else if (event instanceof QuicConnectionCloseEvent) {
             // QUIC keeps a closed connection for a while. Pending data is read in this iteration.
-            owner.loop().execute(() -> close(CLOSED_BY_PEER));
+            owner.loop.execute(() -> close(CLOSED_BY_PEER));
         }
         ctx.fireUserEventTriggered(event);
     }

@@ -344,7 +344,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
             return;
         }
         Fields fields = Fields.copyOf(response.headers().iteratorCharSequence());
-        
+
         boolean http10 = response.protocolVersion().text().equals("HTTP/1.0");
         HttpVersion httpVersion = http10 ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1;
         int status = response.status().code();
@@ -406,10 +406,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         // An origin that responds early, redirects or rejects may not have read the body.
         boolean mayHaveUnreadBody =
                 isReservedFor(PooledCall.WITH_BODY) && (!body.isComplete() || head.status() >= 300);
-        keepAlive =
-                keepAlive
-                        && !mayHaveUnreadBody
-                        && framing.keepsConnection(head, http10);
+        keepAlive = keepAlive && !mayHaveUnreadBody && framing.keepsConnection(head, http10);
         idleNanos = ResponseFraming.idleNanos(head.fields(), owner.usualIdleNanos());
         surelyOpenNanos = ResponseFraming.idleNanos(head.fields(), SURELY_OPEN_NANOS);
         phase = Phase.BODY;
@@ -519,9 +516,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         }
         if (phase == Phase.HEAD) {
             fail(Kind.CLOSED, "the connection closed before a response");
-        } else if (phase == Phase.BODY
-                && framing == ResponseFraming.TUNNEL
-                && call != null) {
+        } else if (phase == Phase.BODY && framing == ResponseFraming.TUNNEL && call != null) {
             onLast(call, LastHttpContent.EMPTY_LAST_CONTENT);
         } else if (phase == Phase.BODY) {
             fail(Kind.TRUNCATED, "the connection closed before the end of the body");
@@ -538,7 +533,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
                     Kind.MALFORMED,
                     "the response is not valid HTTP/1.1: " + OriginFailure.reason(cause));
         } else if (!transport) {
-            LOG.error("cannot handle a response from {}", owner.connector().address(), cause);
+            LOG.error("cannot handle a response from {}", owner.connector.address(), cause);
             fail(phase == Phase.BODY ? Kind.TRUNCATED : Kind.CLOSED, "internal error");
         }
         var _ = channel.close();

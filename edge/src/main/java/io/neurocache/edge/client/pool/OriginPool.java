@@ -44,14 +44,14 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     private static final long MAX_READ_AHEAD_BYTES = 16L << 20;
 
     private final Ticker ticker;
-    private final ConnectionPools connections;
-    private final ChannelFactory<? extends Channel> sockets;
-    private final OriginTls tls;
+    final ConnectionPools connections;
+    final ChannelFactory<? extends Channel> sockets;
+    final OriginTls tls;
     private final OriginOptions.Health rules;
     private final Map<Use, Origin> origins = new ConcurrentHashMap<>();
     private final LoadBalancer balancer = new LoadBalancer();
-    private final FailureLog failureLog = new FailureLog();
-    private final BufferBudget readAhead = new BufferBudget(MAX_READ_AHEAD_BYTES);
+    final FailureLog failureLog = new FailureLog();
+    final BufferBudget readAhead = new BufferBudget(MAX_READ_AHEAD_BYTES);
     private final Future<?> timer;
 
     /** What identifies an {@link Origin}. Clients have no influence on it. */
@@ -73,8 +73,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
             ChannelFactory<? extends Channel> sockets,
             OriginOptions options) {
         this.rules = options.health();
-        this.connections =
-                new ConnectionPools(group, options.pooling(),  rules.pingAfter());
+        this.connections = new ConnectionPools(group, options.pooling(), rules.pingAfter());
         this.sockets = sockets;
         this.tls = new OriginTls(options.authorities());
         this.ticker = group.ticker();
@@ -156,26 +155,6 @@ public final class OriginPool implements OriginClient, AutoCloseable {
 
     long nanoTime() {
         return ticker.nanoTime();
-    }
-
-    ConnectionPools connections() {
-        return connections;
-    }
-
-    ChannelFactory<? extends Channel> sockets() {
-        return sockets;
-    }
-
-    OriginTls tls() {
-        return tls;
-    }
-
-    FailureLog failureLog() {
-        return failureLog;
-    }
-
-    BufferBudget readAhead() {
-        return readAhead;
     }
 
     /** Returns the resolver of this pool. */

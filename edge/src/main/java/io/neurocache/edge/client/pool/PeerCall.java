@@ -33,23 +33,23 @@ final class PeerCall extends PooledCall {
         super(loop, head, 0, Caller.EDGE, listener);
         this.pool = pool;
         this.peer = peer;
-        this.times = pool.options().times();
+        this.times = pool.options.times();
     }
 
     @Override
     void acquire(boolean fresh) {
-        ConnectionPool connections = pool.connections().at(loop(), new QuicConnector(pool, peer));
+        ConnectionPool connections = pool.connections.at(loop, new QuicConnector(pool, peer));
         if (fresh) {
             connections.counters().repeats.increment();
         }
         SharedConnection connection = connections.accepting();
         boolean isServed = connection != null || pool.connect(connections, peer);
-        if (connection == null && pool.tracker().isSuspect(peer)) {
-            long millis = TimeUnit.NANOSECONDS.toMillis(pool.tracker().leftNanos(peer));
+        if (connection == null && pool.tracker.isSuspect(peer)) {
+            long millis = TimeUnit.NANOSECONDS.toMillis(pool.tracker.leftNanos(peer));
             String next = millis > 0 ? "next attempt in " + millis + " ms" : "reconnecting";
             reject(Kind.UNREACHABLE, "it failed recently, " + next);
         } else if (!isServed) {
-            int max = pool.options().limits().maxConnections();
+            int max = pool.options.limits().maxConnections();
             reject(Kind.OVERLOADED, "all " + max + " peer connections are in use");
         } else if (connection != null && isBlocked(connection)) {
             reject(Kind.OVERLOADED, "slow clients or long responses block this peer's connection");
@@ -100,7 +100,7 @@ final class PeerCall extends PooledCall {
 
     @Override
     ResponseHead responded(ResponseHead response) {
-        pool.tracker().responded(peer, connectedForNanos());
+        pool.tracker.responded(peer, connectedForNanos());
         return response;
     }
 
@@ -114,7 +114,7 @@ final class PeerCall extends PooledCall {
     boolean failOver(FailedAttempt failedAttempt) {
         if (failedAttempt.kind() == Kind.TIMEOUT && !hasResponse()) {
             // It is slow, but not down.
-            pool.tracker().responded(peer, connectedForNanos());
+            pool.tracker.responded(peer, connectedForNanos());
         }
         return false;
     }

@@ -41,11 +41,11 @@ public final class PeerPool implements PeerClient, AutoCloseable {
     /** A connection to a peer is not replaced for its age. */
     private static final Duration MAX_AGE = Duration.ofDays(36_500);
 
-    private final ConnectionPools connections;
-    private final PeerOptions options;
-    private final ChannelFactory<? extends DatagramChannel> sockets;
-    private final @Nullable PeerTls trust;
-    private final PeerTracker tracker;
+    final ConnectionPools connections;
+    final PeerOptions options;
+    final ChannelFactory<? extends DatagramChannel> sockets;
+    final @Nullable PeerTls trust;
+    final PeerTracker tracker;
 
     /**
      * Creates a pool for the event loops of a group, which the caller must close. If the native
@@ -75,12 +75,8 @@ public final class PeerPool implements PeerClient, AutoCloseable {
                         times.waiting(),
                         times.idle(),
                         MAX_AGE);
-        this.connections =
-                new ConnectionPools(
-                        group,
-                        pooling,
-                        
-                        times.silence().dividedBy(2));
+        this.connections = new ConnectionPools(group, pooling, times.silence().dividedBy(2));
+
         this.options = options;
         this.sockets = sockets;
         this.trust = Quic.isAvailable() ? new PeerTls(clock) : null;
@@ -131,7 +127,7 @@ public final class PeerPool implements PeerClient, AutoCloseable {
         if (pool.isServed()) {
             return true;
         }
-        List<ConnectionPool> all = connections.on(pool.loop());
+        List<ConnectionPool> all = connections.on(pool.loop);
         int open = all.stream().mapToInt(ConnectionPool::connections).sum();
         if (isBackingOff(peer)
                 || (open >= options.limits().maxConnections()
@@ -150,26 +146,6 @@ public final class PeerPool implements PeerClient, AutoCloseable {
         } else {
             LOG.debug("peer {}: {}, {} times in a row", peer, failure.detail(), failures);
         }
-    }
-
-    ConnectionPools connections() {
-        return connections;
-    }
-
-    PeerOptions options() {
-        return options;
-    }
-
-    ChannelFactory<? extends DatagramChannel> sockets() {
-        return sockets;
-    }
-
-    @Nullable PeerTls trust() {
-        return trust;
-    }
-
-    PeerTracker tracker() {
-        return tracker;
     }
 
     public PoolCounters counters() {

@@ -51,9 +51,9 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
 
     private static final byte[] NOTHING = {};
 
-    private final EventLoop loop;
+    final EventLoop loop;
 
-    private final Caller caller;
+    final Caller caller;
     private RequestHead head;
     private long bodyLength;
 
@@ -188,17 +188,9 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         return this;
     }
 
-    EventLoop loop() {
-        return loop;
-    }
-
     /** Returns the time of the loop's timers. It is the same on all loops, and not negative. */
     long nanoTime() {
         return loop.ticker().nanoTime();
-    }
-
-    Caller caller() {
-        return caller;
     }
 
     boolean isOver() {

@@ -61,7 +61,7 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
     }
 
     private QuicClientCodecBuilder codec(PeerTls trust, PeerTls.Handshake begun) {
-        PeerOptions.Times times = pool.options().times();
+        PeerOptions.Times times = pool.options.times();
         long idleMillis = Math.max(times.idle().toMillis(), times.stall().toMillis());
         return Http3.newQuicClientCodecBuilder()
                 .sslEngineProvider(channel -> trust.begin(channel.alloc(), begun))
@@ -89,7 +89,7 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
 
         @Override
         void start() {
-            if (pool.trust() == null) {
+            if (pool.trust == null) {
                 fail(Kind.UNREACHABLE, "cannot load the native QUIC library");
             }
             super.start();
@@ -97,14 +97,14 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
 
         @Override
         ChannelFuture open(InetSocketAddress target, long shareNanos) {
-            PeerTls trust = Objects.requireNonNull(pool.trust());
+            PeerTls trust = Objects.requireNonNull(pool.trust);
             PeerTls.Handshake begun = new PeerTls.Handshake(peer.accepted());
             PeerSocketMonitor datagrams = new PeerSocketMonitor();
             handshake = begun;
             monitor = datagrams;
             return new Bootstrap()
-                    .group(owner.loop())
-                    .channelFactory(pool.sockets())
+                    .group(owner.loop)
+                    .channelFactory(pool.sockets)
                     .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
                     .handler(
                             new ChannelInitializer<Channel>() {
@@ -134,7 +134,7 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
                                 @Override
                                 protected void initChannel(QuicChannel channel) {
                                     Http3PeerConnection.addTo(
-                                            channel, owner, pool.options().limits().maxStreams());
+                                            channel, owner, pool.options.limits().maxStreams());
                                 }
                             })
                     // The attempt has its own timeout.
@@ -144,7 +144,7 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
         }
 
         private void shaken(Channel socket, PeerTls.Handshake begun, Future<QuicChannel> done) {
-            Objects.requireNonNull(pool.trust()).over(begun);
+            Objects.requireNonNull(pool.trust).over(begun);
             if (!isCurrent(socket)) {
                 return;
             }

@@ -48,8 +48,8 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
     SharedConnection(ConnectionPool owner, int maxResets) {
         this.owner = owner;
         this.resetsLeft = maxResets;
-        this.madeNanos = owner.loop().ticker().nanoTime();
-        this.silence = new SilenceTimer(owner.loop(), this::silent);
+        this.madeNanos = owner.loop.ticker().nanoTime();
+        this.silence = new SilenceTimer(owner.loop, this::silent);
     }
 
     /** Returns whether the server and the transport allow another stream now. */
@@ -82,7 +82,7 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
     boolean hasRoom(PooledCall call, long maxAgeNanos) {
         return !isDraining
                 && serverName.equals(call.serverName())
-                && owner.loop().ticker().nanoTime() - madeNanos < maxAgeNanos
+                && owner.loop.ticker().nanoTime() - madeNanos < maxAgeNanos
                 && mayOpenStream();
     }
 
@@ -142,7 +142,7 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
     /** Closes the connection, whose requests fail with this reason. */
     void close(String reason) {
         if (closeReason == null) {
-            LOG.debug("closing the connection to {}: {}", owner.connector().address(), reason);
+            LOG.debug("closing the connection to {}: {}", owner.connector.address(), reason);
             closeReason = reason;
             isDraining = true;
             silence.stop();

@@ -45,9 +45,8 @@ abstract class SharedStream extends ChannelInboundHandlerAdapter
     SharedStream(SharedConnection connection, HttpVersion protocol, PooledCall call) {
         this.connection = connection;
         this.call = call;
-        this.response =
-                new StreamResponse(protocol, call.head().method(),  this);
-        this.silence = new SilenceTimer(connection.owner.loop(), this::silent);
+        this.response = new StreamResponse(protocol, call.head().method(), this);
+        this.silence = new SilenceTimer(connection.owner.loop, this::silent);
     }
 
     /** Opens the channel, with this stream as its handler. */
@@ -135,10 +134,7 @@ abstract class SharedStream extends ChannelInboundHandlerAdapter
 
     @Override
     public void head(ResponseHead head, long bodyLength) {
-        framing =
-                bodyLength < 0
-                        ? ResponseFraming.CHUNKED
-                        : ResponseFraming.LENGTH;
+        framing = bodyLength < 0 ? ResponseFraming.CHUNKED : ResponseFraming.LENGTH;
         silence.progressed();
         if (ResponseFraming.isEventStream(head)) {
             startStream();

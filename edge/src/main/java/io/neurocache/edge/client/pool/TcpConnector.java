@@ -93,7 +93,7 @@ record TcpConnector(
             current = new Pipeline();
             Bootstrap bootstrap =
                     new Bootstrap()
-                            .group(owner.loop())
+                            .group(owner.loop)
                             .disableResolver()
                             // The response may have arrived although a write failed.
                             .option(ChannelOption.AUTO_CLOSE, false)
@@ -103,11 +103,11 @@ record TcpConnector(
                             .handler(current);
             if (!origin.isSocket()) {
                 return bootstrap
-                        .channelFactory(pool.sockets())
+                        .channelFactory(pool.sockets)
                         .option(ChannelOption.TCP_NODELAY, true)
                         .connect(target);
             }
-            return owner.loop() instanceof IoEventLoop io && io.isCompatible(EpollIoHandle.class)
+            return owner.loop instanceof IoEventLoop io && io.isCompatible(EpollIoHandle.class)
                     ? bootstrap
                             .channel(EpollDomainSocketChannel.class)
                             .connect(new DomainSocketAddress(origin.socket()))
@@ -154,7 +154,7 @@ record TcpConnector(
             protected void initChannel(Channel made) throws SSLException {
                 if (origin.tls()) {
                     var server = new HostPort(first.serverName(), origin.port());
-                    tls = pool.tls().handler(made.alloc(), server, settings, http2);
+                    tls = pool.tls.handler(made.alloc(), server, settings, http2);
                     tls.setHandshakeTimeout(timeoutNanos, TimeUnit.NANOSECONDS);
                     made.pipeline().addLast(tls, new Negotiation(this));
                 } else {
@@ -166,7 +166,7 @@ record TcpConnector(
                 if (isHttp2) {
                     http2Connection =
                             Http2OriginConnection.addTo(
-                                    connected, owner, origin.tls(), pool.readAhead());
+                                    connected, owner, origin.tls(), pool.readAhead);
                 } else {
                     originConnection = new OriginConnection(owner, connected, origin.tls());
                     connected.pipeline().addLast(originConnection.decoder(), originConnection);
@@ -190,7 +190,7 @@ record TcpConnector(
                 }
                 try {
                     SSLSession session = Objects.requireNonNull(pipeline.tls).engine().getSession();
-                    pool.tls().verify(session, origin, first.site(), first.serverName());
+                    pool.tls.verify(session, origin, first.site(), first.serverName());
                 } catch (SSLException | CertificateParsingException e) {
                     fail(Kind.UNREACHABLE, TLS_ERROR + reason(e));
                     return;
