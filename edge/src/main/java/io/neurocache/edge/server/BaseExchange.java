@@ -2,6 +2,7 @@ package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Budget;
 import io.neurocache.base.Check;
@@ -187,6 +188,19 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     @Override
     public final HttpVersion protocol() {
         return protocol;
+    }
+
+    @Override
+    public final boolean secure() {
+        return isEncrypted;
+    }
+
+    @Override
+    public abstract Channel connection();
+
+    @Override
+    public final boolean isFromOwnUser() {
+        return SocketOwner.isOwnUser(connection(), remoteAddress(), protocol == HttpVersion.HTTP_3);
     }
 
     @Override

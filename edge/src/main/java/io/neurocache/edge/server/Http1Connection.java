@@ -11,7 +11,6 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
@@ -27,7 +26,6 @@ import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.RejectReason;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,7 +56,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
 
     final Share share;
     private final ServerContext serverContext;
-    private final boolean secure;
+
     private final FlushConsolidator flush;
     private final Http1Decoder decoder;
     private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::checkDeadlines);
@@ -76,16 +74,12 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         this.share = TcpGuard.of(channel.pipeline()).share;
         this.flush = new FlushConsolidator(channel, share);
         this.serverContext = serverContext;
-        this.secure = secure;
+
         this.decoder = new Http1Decoder(this, serverContext.limits, secure);
     }
 
     Http1Decoder decoder() {
         return decoder;
-    }
-
-    boolean secure() {
-        return secure;
     }
 
     /** A client that does not read its responses gets no more of them. */
@@ -188,7 +182,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
             rejectBody(400, "the body is malformed");
             return;
         }
-        
+
         current.body.data(content.content());
         if (content instanceof LastHttpContent last) {
             current.body.end(Fields.copyOf(last.trailingHeaders().iteratorCharSequence()));
@@ -217,8 +211,6 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
             sendError(status, reason);
         }
     }
-
-    
 
     /** Called by the exchange when it has sent a 101 response: HTTP ends here. */
     void startTunnel() {
@@ -302,8 +294,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     private void sendError(int status, String reason) {
         Http1Exchange failed = exchange;
         state = State.CLOSING;
-        Futures.ignored(
-                context().write(Http1Head.errorResponse(context().alloc(), status, reason)));
+        var _ = context().write(Http1Head.errorResponse(context().alloc(), status, reason));
         if (failed != null) {
             failed.rejected(status, reason);
         } else {
@@ -318,7 +309,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     }
 
     void write(Object message) {
-        Futures.ignored(context().write(message, context().voidPromise()));
+        var _ = context().write(message, context().voidPromise());
         flush.schedule();
     }
 
@@ -363,7 +354,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
 
     void closeNow() {
         state = State.CLOSING;
-        Futures.ignored(context().close());
+        var _ = context().close();
     }
 
     private void checkDeadlines(long nowNanos) {
@@ -429,9 +420,9 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         }
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls != null) {
-            Futures.ignored(tls.closeOutbound());
+            var _ = tls.closeOutbound();
         } else if (channel instanceof DuplexChannel duplex) {
-            Futures.ignored(duplex.shutdownOutput());
+            var _ = duplex.shutdownOutput();
         }
     }
 }

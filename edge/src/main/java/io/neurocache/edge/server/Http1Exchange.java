@@ -3,7 +3,7 @@ package io.neurocache.edge.server;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.util.AttributeMap;
+import io.netty.channel.Channel;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.ResponseHead;
@@ -85,23 +85,13 @@ final class Http1Exchange extends BaseExchange {
     }
 
     @Override
-    public boolean secure() {
-        return connection.secure();
-    }
-
-    @Override
     public InetSocketAddress remoteAddress() {
         return ProxyProtocol.clientAddress(connection.context().channel());
     }
 
     @Override
-    public AttributeMap connection() {
+    public Channel connection() {
         return connection.context().channel();
-    }
-
-    @Override
-    public boolean isFromOwnUser() {
-        return SocketOwner.isOwnUser(connection.context().channel(), remoteAddress(), false);
     }
 
     @Override

@@ -142,7 +142,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         if (codec.connection().remote().lastStreamCreated() > 0
                 && !codec.connection().goAwaySent()) {
             var goAway = new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR);
-            Futures.ignored(channel.writeAndFlush(goAway.setExtraStreamIds(Integer.MAX_VALUE)));
+            var _ = channel.writeAndFlush(goAway.setExtraStreamIds(Integer.MAX_VALUE));
         }
     }
 
@@ -251,10 +251,10 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         serverContext.sweeper(channel.eventLoop()).add(deadlineCheck);
-        Futures.ignored(
+        var _ =
                 ctx.write(
                         new DefaultHttp2WindowUpdateFrame(
-                                CONNECTION_WINDOW_BYTES - DEFAULT_WINDOW_BYTES)));
+                                CONNECTION_WINDOW_BYTES - DEFAULT_WINDOW_BYTES));
     }
 
     @Override
@@ -279,8 +279,8 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
             announceDrain();
         } else if (event == ServerContext.Drain.EVENT) {
             // This GOAWAY names the last stream. The codec waits for open streams to finish.
-            Futures.ignored(ctx.write(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR)));
-            Futures.ignored(ctx.close());
+            var _ = ctx.write(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR));
+            var _ = ctx.close();
         }
         ctx.fireUserEventTriggered(event);
     }
@@ -292,25 +292,25 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
             countRejection(serverContext, channel, 400);
         } else {
             LOG.debug("closed an HTTP/2 connection after an error", cause);
-            Futures.ignored(ctx.close());
+            var _ = ctx.close();
         }
     }
 
     /** Ends the connection without waiting for a client that may not be reading. */
     private void endExcess() {
         serverContext.counters.countRejection(RejectReason.MALFORMED);
-        Futures.ignored(
+        var _ =
                 channel.writeAndFlush(
                         new DefaultHttp2GoAwayFrame(
-                                Http2Error.ENHANCE_YOUR_CALM, Unpooled.EMPTY_BUFFER)));
-        Futures.ignored(channel.pipeline().context(codec).close());
+                                Http2Error.ENHANCE_YOUR_CALM, Unpooled.EMPTY_BUFFER));
+        var _ = channel.pipeline().context(codec).close();
     }
 
     private void checkIdle(long nowNanos) {
         if (codec.connection().numActiveStreams() > 0) {
             lastBusyNanos = nowNanos;
         } else if (nowNanos - lastBusyNanos > serverContext.timeouts.idle().toNanos()) {
-            Futures.ignored(channel.close());
+            var _ = channel.close();
         }
     }
 }

@@ -107,7 +107,7 @@ final class Http2RequestStream extends ChannelInboundHandlerAdapter implements S
     /** Also doubles the window whenever all of it has been used, while memory is plentiful. */
     @Override
     public void consumed(int bytes) {
-        Futures.ignored(channel.write(new DefaultHttp2WindowUpdateFrame(bytes)));
+        var _ = channel.write(new DefaultHttp2WindowUpdateFrame(bytes));
         consumedBytes += bytes;
         if (consumedBytes >= windowBytes
                 && windowBytes < MAX_WINDOW_BYTES
@@ -129,12 +129,11 @@ final class Http2RequestStream extends ChannelInboundHandlerAdapter implements S
                         case CANCELLED -> Http2Error.CANCEL;
                     };
             Http2FrameStream stream = channel.stream();
-            Futures.ignored(
-                    channel.writeAndFlush(new DefaultHttp2ResetFrame(error).stream(stream)));
+            var _ = channel.writeAndFlush(new DefaultHttp2ResetFrame(error).stream(stream));
             if (why == End.CANCELLED) {
                 connection.dropFrames(channel);
             }
-            Futures.ignored(channel.close());
+            var _ = channel.close();
         }
     }
 
@@ -177,7 +176,7 @@ final class Http2RequestStream extends ChannelInboundHandlerAdapter implements S
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof Http2ResetFrame) {
             input.cancelled();
-            Futures.ignored(ctx.close());
+            var _ = ctx.close();
         }
         ReferenceCountUtil.release(event);
     }
@@ -194,7 +193,9 @@ final class Http2RequestStream extends ChannelInboundHandlerAdapter implements S
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         switch (cause) {
             case Http2Exception _ -> input.rejected();
-            case IOException _ -> Futures.ignored(ctx.close());
+            case IOException _ -> {
+                var _ = ctx.close();
+            }
             default -> input.failed(cause);
         }
     }

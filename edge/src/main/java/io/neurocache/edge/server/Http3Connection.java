@@ -120,7 +120,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         QuicStreamChannel control = Http3.getLocalControlStream(channel);
         if (control != null) {
             hasSentGoAway = true;
-            Futures.ignored(control.writeAndFlush(new DefaultHttp3GoAwayFrame(firstRejected)));
+            var _ = control.writeAndFlush(new DefaultHttp3GoAwayFrame(firstRejected));
         }
     }
 
@@ -134,7 +134,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void end(Http3ErrorCode error) {
-        Futures.ignored(channel.close(true, error.code(), Unpooled.EMPTY_BUFFER));
+        var _ = channel.close(true, error.code(), Unpooled.EMPTY_BUFFER);
     }
 
     /** Receives the client's control stream. */
@@ -197,7 +197,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         } else if (event instanceof SslHandshakeCompletionEvent done && !done.isSuccess()) {
             // Netty would keep the channel open until the idle timeout.
             serverContext.counters.countRejection(RejectReason.TLS);
-            Futures.ignored(channel.close());
+            var _ = channel.close();
         }
         ctx.fireUserEventTriggered(event);
     }
@@ -205,7 +205,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private void startDraining() {
         draining = true;
         if (!channel.isActive()) {
-            Futures.ignored(channel.close());
+            var _ = channel.close();
             return;
         }
         goAway(nextStreamId);
@@ -220,7 +220,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         LOG.debug("QUIC connection failed", cause);
-        Futures.ignored(ctx.close());
+        var _ = ctx.close();
     }
 
     private void sweep(long nowNanos) {
@@ -234,7 +234,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         if (!channel.isActive()) {
             if (waited > serverContext.timeouts.header().toNanos()) {
                 serverContext.counters.countRejection(RejectReason.TOO_SLOW);
-                Futures.ignored(channel.close());
+                var _ = channel.close();
             }
         } else if (activeStreams > 0) {
             lastBusyNanos = nowNanos;

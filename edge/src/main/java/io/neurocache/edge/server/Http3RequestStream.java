@@ -132,10 +132,10 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
                     case ABORTED -> Http3ErrorCode.H3_INTERNAL_ERROR;
                     case CANCELLED -> Http3ErrorCode.H3_REQUEST_CANCELLED;
                 };
-        Futures.ignored(channel.shutdownInput(error.code()));
+        var _ = channel.shutdownInput(error.code());
         if (why != End.UNWANTED) {
-            Futures.ignored(channel.shutdownOutput(error.code()));
-            Futures.ignored(channel.close());
+            var _ = channel.shutdownOutput(error.code());
+            var _ = channel.close();
         }
     }
 
@@ -177,7 +177,7 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
                     takenBytes = 0;
                 }
             });
-            Futures.ignored(ctx.write(message, taken));
+            var _ = ctx.write(message, taken);
         }
 
         private static int bytes(Object message) {
@@ -233,7 +233,7 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
     @Override
     protected void handleQuicException(ChannelHandlerContext ctx, QuicException exception) {
         input.cancelled();
-        Futures.ignored(ctx.close());
+        var _ = ctx.close();
     }
 
     @Override
@@ -249,7 +249,7 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
             input.malformed();
         } else if (cause instanceof IOException) {
             input.cancelled();
-            Futures.ignored(ctx.close());
+            var _ = ctx.close();
         } else {
             input.failed(cause);
         }

@@ -178,7 +178,7 @@ public final class HttpServer implements AutoCloseable {
     private void accept(Channel channel) {
         if (!serverContext.admits(channel, tcpConnections)
                 || !(channel.remoteAddress() instanceof InetSocketAddress remote)) {
-            Futures.ignored(channel.close());
+            var _ = channel.close();
             return;
         }
         ChannelPipeline pipeline = channel.pipeline();
@@ -186,7 +186,7 @@ public final class HttpServer implements AutoCloseable {
         List<AddressRange> proxies = options.listener().proxies();
         if (!proxies.isEmpty() && !ProxyProtocol.addTo(pipeline, proxies)) {
             serverContext.counters.countRejection(RejectReason.NOT_A_PROXY);
-            Futures.ignored(channel.close());
+            var _ = channel.close();
             return;
         }
         pipeline.addLast(new PortUnification(serverContext, channel));
@@ -287,6 +287,6 @@ public final class HttpServer implements AutoCloseable {
     /** Closes from the first handler, so that neither GOAWAY nor close_notify delays it. */
     private static void closeNow(Channel channel) {
         ChannelHandlerContext first = channel.pipeline().firstContext();
-        Futures.ignored(first == null ? channel.close() : first.close());
+        var _ = first == null ? channel.close() : first.close();
     }
 }

@@ -62,7 +62,7 @@ final class PortUnification extends ByteToMessageDecoder {
             if (!addTls(pipeline)) {
                 serverContext.counters.countRejection(RejectReason.TLS);
                 in.skipBytes(in.readableBytes());
-                Futures.ignored(ctx.close());
+                var _ = ctx.close();
                 return;
             }
         } else if (matchesPreface(in)) {
@@ -79,7 +79,7 @@ final class PortUnification extends ByteToMessageDecoder {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
         if (event == ServerContext.Drain.EVENT) {
-            Futures.ignored(ctx.close());
+            var _ = ctx.close();
         }
         super.userEventTriggered(ctx, event);
     }
@@ -87,7 +87,7 @@ final class PortUnification extends ByteToMessageDecoder {
     /** Closes a connection that fails before its first bytes show a protocol. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        Futures.ignored(ctx.close());
+        var _ = ctx.close();
     }
 
     private static boolean matchesPreface(ByteBuf in) {
@@ -103,7 +103,7 @@ final class PortUnification extends ByteToMessageDecoder {
     private void checkDeadline(long nowNanos) {
         if (nowNanos - startNanos > serverContext.timeouts.header().toNanos()) {
             serverContext.counters.countRejection(RejectReason.TOO_SLOW);
-            Futures.ignored(channel.close());
+            var _ = channel.close();
         }
     }
 
@@ -158,7 +158,7 @@ final class PortUnification extends ByteToMessageDecoder {
                 Http2Connection.addTo(ctx.pipeline(), serverContext, true);
             } else if (protocol.equals(ServerNameHandler.ACME_TLS)) {
                 // The certificate was the response to the challenge (RFC 8737 §3).
-                Futures.ignored(ctx.close());
+                var _ = ctx.close();
             } else {
                 addHttp1(ctx.pipeline(), true);
             }
@@ -167,13 +167,13 @@ final class PortUnification extends ByteToMessageDecoder {
         @Override
         protected void handshakeFailure(ChannelHandlerContext ctx, Throwable cause) {
             serverContext.counters.countRejection(RejectReason.TLS);
-            Futures.ignored(ctx.close());
+            var _ = ctx.close();
         }
 
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
             if (event == ServerContext.Drain.EVENT) {
-                Futures.ignored(ctx.close());
+                var _ = ctx.close();
             }
             super.userEventTriggered(ctx, event);
         }
@@ -181,7 +181,7 @@ final class PortUnification extends ByteToMessageDecoder {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             serverContext.counters.countRejection(RejectReason.TLS);
-            Futures.ignored(ctx.close());
+            var _ = ctx.close();
         }
     }
 }

@@ -116,7 +116,7 @@ final class QuicListener {
 
     private void accept(QuicChannel channel) {
         if (!serverContext.admits(channel, connections)) {
-            Futures.ignored(channel.close());
+            var _ = channel.close();
             return;
         }
         Http3Connection.addTo(channel, serverContext);

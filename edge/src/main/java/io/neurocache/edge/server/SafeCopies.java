@@ -28,12 +28,12 @@ final class SafeCopies extends ChannelOutboundHandlerAdapter {
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         if (!(message instanceof ByteBuf bytes) || bytes.isDirect()) {
-            Futures.ignored(ctx.write(message, promise));
+            var _ = ctx.write(message, promise);
             return;
         }
         ByteBuf copy = ctx.alloc().directBuffer(bytes.readableBytes());
         if (MappedCopy.move(bytes, copy)) {
-            Futures.ignored(ctx.write(copy, promise));
+            var _ = ctx.write(copy, promise);
         } else {
             LOG.warn("a response is aborted, because a disk has lost its bytes");
             reset.run();

@@ -139,9 +139,9 @@ final class ServerNameHandler extends SniHandler {
             return;
         }
         serverContext.counters.countRejection(RejectReason.TLS);
-        Futures.ignored(
+        var _ =
                 ctx.writeAndFlush(Unpooled.wrappedBuffer(UNRECOGNIZED_NAME))
-                        .addListener(ChannelFutureListener.CLOSE));
+                        .addListener(ChannelFutureListener.CLOSE);
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
-import io.netty.util.AttributeMap;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -38,7 +37,7 @@ final class StreamExchange extends BaseExchange {
     private final StreamOutput output;
     private final Channel channel;
     private final InetSocketAddress remoteAddress;
-    private final boolean secure;
+
     private boolean endSent;
 
     /** Whether the head announced trailers, so that the last byte does not end the stream. */
@@ -69,14 +68,9 @@ final class StreamExchange extends BaseExchange {
         this.output = output;
         this.channel = output.channel();
         this.remoteAddress = connection.remoteAddress();
-        this.secure = connection.isSecure();
+
         this.continuePending = bodyLength != 0 && request.fields().contains("expect");
         demandChanged();
-    }
-
-    @Override
-    public boolean secure() {
-        return secure;
     }
 
     @Override
@@ -85,14 +79,8 @@ final class StreamExchange extends BaseExchange {
     }
 
     @Override
-    public AttributeMap connection() {
+    public Channel connection() {
         return channel.parent();
-    }
-
-    @Override
-    public boolean isFromOwnUser() {
-        boolean isUdp = protocol() == HttpVersion.HTTP_3;
-        return SocketOwner.isOwnUser(channel.parent(), remoteAddress, isUdp);
     }
 
     @Override
@@ -147,11 +135,11 @@ final class StreamExchange extends BaseExchange {
                 && (!channel.isWritable() || request().fields().contains(PeerRequestInfo.NAME))) {
             pendingBytes++;
             progressNanos = nowNanos;
-            Futures.ignored(
+            var _ =
                     channel.writeAndFlush(
                                     new DefaultHttp3UnknownFrame(
                                             RESERVED_TYPE, Unpooled.EMPTY_BUFFER))
-                            .addListener(new WriteCompletion(1, 0)));
+                            .addListener(new WriteCompletion(1, 0));
         }
     }
 
@@ -180,7 +168,7 @@ final class StreamExchange extends BaseExchange {
 
     @Override
     void sendInterim(ResponseHead head) {
-        Futures.ignored(output.head(head.status(), head.fields(), Unpooled.EMPTY_BUFFER, false));
+        var _ = output.head(head.status(), head.fields(), Unpooled.EMPTY_BUFFER, false);
         output.flushLater();
     }
 
@@ -189,7 +177,7 @@ final class StreamExchange extends BaseExchange {
         hasTrailers = head.fields().contains("Trailer");
         Fields fields = head.fields();
         String altSvc =
-                protocol() == HttpVersion.HTTP_2 && secure
+                protocol() == HttpVersion.HTTP_2 && secure()
                         ? serverContext.altSvc(channel.parent())
                         : null;
         if (altSvc != null) {
@@ -199,7 +187,7 @@ final class StreamExchange extends BaseExchange {
             fields = fields.toBuilder().addAll(EMPTY_BODY).build();
         }
         endSent = kind == BodyKind.EMPTY || kind == BodyKind.NONE || hasEmptyBody();
-        Futures.ignored(output.head(head.status(), fields, storedFields, endSent));
+        var _ = output.head(head.status(), fields, storedFields, endSent);
         storedFields.release();
         output.flushLater();
     }
@@ -226,7 +214,7 @@ final class StreamExchange extends BaseExchange {
         // A stream that loses is reset soon. Until then it must not have gaps.
         share.charge(memory);
         ChannelFuture future = output.data(data, last);
-        Futures.ignored(future.addListener(new WriteCompletion(bytes, memory)));
+        var _ = future.addListener(new WriteCompletion(bytes, memory));
     }
 
     /** Subtracts a written buffer from the pending bytes. */
@@ -246,7 +234,7 @@ final class StreamExchange extends BaseExchange {
             progressNanos = System.nanoTime();
             if (!future.isSuccess() && !ended()) {
                 // The client has closed this stream: nothing more will arrive.
-                Futures.ignored(channel.close());
+                var _ = channel.close();
             } else if (isBodyUnwanted() && !body.inputEnded()) {
                 output.reset(StreamOutput.End.UNWANTED);
             }
@@ -257,7 +245,7 @@ final class StreamExchange extends BaseExchange {
     void sendEnd(Fields trailers) {
         if (!endSent) {
             endSent = true;
-            Futures.ignored(output.end(trailers));
+            var _ = output.end(trailers);
             output.flushLater();
         }
     }

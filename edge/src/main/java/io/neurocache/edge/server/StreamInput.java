@@ -327,12 +327,12 @@ final class StreamInput extends DeadlineCheck {
                         "date", Http1Head.date(),
                         "content-type", "text/plain",
                         "content-length", Integer.toString(text.length));
-        Futures.ignored(output.head(status, fields, Unpooled.EMPTY_BUFFER, false));
+        var _ = output.head(status, fields, Unpooled.EMPTY_BUFFER, false);
         ChannelFuture written = output.data(Unpooled.wrappedBuffer(text), true);
         output.channel().flush();
         closeExchange(status, reason);
         if (!inputEnded) {
-            Futures.ignored(written.addListener(_ -> output.reset(StreamOutput.End.UNWANTED)));
+            var _ = written.addListener(_ -> output.reset(StreamOutput.End.UNWANTED));
         }
     }
 
@@ -341,7 +341,7 @@ final class StreamInput extends DeadlineCheck {
         StreamExchange current = exchange;
         if (output.isClosed()) {
             // Netty does not close a channel with unread frames when its stream is closed.
-            Futures.ignored(output.channel().close());
+            var _ = output.channel().close();
         } else if (current == null) {
             if (nowNanos - startNanos > serverContext.timeouts.header().toNanos()) {
                 serverContext.counters.countRejection(RejectReason.TOO_SLOW);

@@ -199,7 +199,7 @@ final class TcpGuard extends ChannelDuplexHandler {
     void reset() {
         if (channel.isOpen()) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
-            Futures.ignored(channel.pipeline().context(this).close());
+            var _ = channel.pipeline().context(this).close();
         }
     }
 }
