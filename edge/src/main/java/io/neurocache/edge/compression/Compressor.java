@@ -103,6 +103,10 @@ public final class Compressor implements AutoCloseable {
         ObjectWriter writer = store.headlessWriter(slabKey, length + (long) (length * USUAL_RATIO));
         try {
             List<Copy> copies = write(handle, key, head, writer);
+            if (copies.isEmpty()) {
+                leaveUncompressed(handle, key, head);
+                return;
+            }
             if (!store.verify(handle)) {
                 // Again, because damage since the first time would get the writer's new checksum.
                 return;
@@ -114,7 +118,7 @@ public final class Compressor implements AutoCloseable {
             } else {
                 leaveUncompressed(handle, key, head);
             }
-        } catch (NotWorthwhileException e) {
+        } catch (IOException noSpace) {
             leaveUncompressed(handle, key, head);
         } finally {
             writer.abort();
@@ -127,51 +131,41 @@ public final class Compressor implements AutoCloseable {
         variants.replace(handle, key, cluster.activePurges(), () -> slab.replaceMeta(handle, meta));
     }
 
-    /** Writes a body and its copies. */
+    /** Writes a body and its copies. Returns none if they are not worth their space. */
     private List<Copy> write(long handle, String key, StoredHead head, ObjectWriter writer)
-            throws NotWorthwhileException {
+            throws IOException {
         SlabOutput output = new SlabOutput(writer);
-        try {
-            store.copyBody(handle, output::write);
-            List<Copy> copies = new ArrayList<>();
-            for (ContentCoding coding : Encoders.available()) {
-                long before = writer.written();
-                try (OutputStream encoder = Encoders.open(coding, output)) {
-                    store.copyBody(handle, encoder::write);
-                }
-                long length = writer.written() - before;
-                if (length > slab.bodyLength(handle) * MAX_RATIO) {
-                    throw new NotWorthwhileException();
-                }
-                copies.add(new Copy(coding, (int) length, DictionaryRules.NONE));
+        store.copyBody(handle, output::write);
+        List<Copy> copies = new ArrayList<>();
+        for (ContentCoding coding : Encoders.available()) {
+            long before = writer.written();
+            try (OutputStream encoder = Encoders.open(coding, output)) {
+                store.copyBody(handle, encoder::write);
             }
-            if (copies.getFirst().coding() == ContentCoding.BROTLI) {
-                int maxBytes = copies.getFirst().length() / 2;
-                for (Delta delta :
-                        dictionaries.deltas(handle, key, head, cluster.activePurges(), maxBytes)) {
-                    output.write(delta.bytes());
-                    copies.add(
-                            new Copy(
-                                    ContentCoding.DICTIONARY,
-                                    delta.bytes().length,
-                                    delta.dictionary()));
-                }
+            long length = writer.written() - before;
+            if (length > slab.bodyLength(handle) * MAX_RATIO) {
+                return List.of();
             }
-            return copies;
-        } catch (IOException e) {
-            // There is no space for the copies.
-            throw new NotWorthwhileException();
+            copies.add(new Copy(coding, (int) length, DictionaryRules.NONE));
         }
+        if (copies.getFirst().coding() == ContentCoding.BROTLI) {
+            int maxBytes = copies.getFirst().length() / 2;
+            for (Delta delta :
+                    dictionaries.deltas(handle, key, head, cluster.activePurges(), maxBytes)) {
+                output.write(delta.bytes());
+                copies.add(
+                        new Copy(
+                                ContentCoding.DICTIONARY,
+                                delta.bytes().length,
+                                delta.dictionary()));
+            }
+        }
+        return copies;
     }
 
     @Override
     public void close() {
         worker.close();
-    }
-
-    /** A response is better left as it is. */
-    private static final class NotWorthwhileException extends Exception {
-        private static final long serialVersionUID = 1;
     }
 
     /** Appends to an object. Fails when the slab is full; closing it has no effect. */

@@ -7,6 +7,8 @@ import java.time.Month;
 import java.time.Year;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Parses and formats HTTP dates (RFC 9110 §5.6.7): the preferred format, and the two obsolete ones
@@ -26,8 +28,17 @@ public final class HttpDate {
 
     private static final String MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
     private static final int IMF_LENGTH = 29;
-    private static final int ASCTIME_LENGTH = 24;
+
     private static final long SECONDS_PER_DAY = 86_400;
+
+    /** {@code Sunday, 06-Nov-94 08:49:37 GMT}. */
+    private static final Pattern RFC_850 =
+            Pattern.compile(
+                    "(?i)(?:" + String.join("|", DAYS) + "), (\\d\\d)-(...)-(\\d\\d) (.{8}) GMT");
+
+    /** {@code Sun Nov 6 08:49:37 1994}, with two spaces before a day of one digit. */
+    private static final Pattern ASCTIME =
+            Pattern.compile("(...) (...) ([ \\d]\\d) (.{8}) (\\d{4})");
 
     private HttpDate() {}
 
@@ -40,10 +51,10 @@ public final class HttpDate {
         if (text.length() == IMF_LENGTH && text.charAt(3) == ',') {
             return parseImfFixdate(text);
         }
-        if (text.length() == ASCTIME_LENGTH) {
-            return parseAsctime(text);
-        }
-        return parseRfc850(text, nowMillis);
+        Matcher asctime = ASCTIME.matcher(text);
+        return asctime.matches()
+                ? parseImfFixdate(asctime.replaceFirst("$1, $3 $2 $5 $4 GMT").replace(",  ", ", 0"))
+                : parseRfc850(text, nowMillis);
     }
 
     /**
@@ -74,41 +85,15 @@ public final class HttpDate {
                 number(text, 12, 16), month(text, 8), number(text, 5, 7), timeOfDay(text, 17));
     }
 
-    /** {@code Sun Nov 6 08:49:37 1994}. */
-    private static long parseAsctime(String text) {
-        boolean framed =
-                isShortDay(text)
-                        && text.charAt(3) == ' '
-                        && text.charAt(7) == ' '
-                        && text.charAt(10) == ' '
-                        && text.charAt(19) == ' ';
-        if (!framed) {
-            return INVALID;
-        }
-        int day = text.charAt(8) == ' ' ? number(text, 9, 10) : number(text, 8, 10);
-        return instant(number(text, 20, 24), month(text, 4), day, timeOfDay(text, 11));
-    }
-
-    /** {@code Sunday, 06-Nov-94 08:49:37 GMT}. */
     private static long parseRfc850(String text, long nowMillis) {
-        int comma = text.indexOf(',');
-        if (comma < 0 || text.length() != comma + 24 || !isLongDay(text, comma)) {
+        Matcher date = RFC_850.matcher(text);
+        if (!date.matches()) {
             return INVALID;
         }
-        int at = comma + 1;
-        boolean framed =
-                text.charAt(at) == ' '
-                        && text.charAt(at + 3) == '-'
-                        && text.charAt(at + 7) == '-'
-                        && text.charAt(at + 10) == ' '
-                        && text.regionMatches(true, at + 19, " GMT", 0, 4);
-        int twoDigits = framed ? number(text, at + 8, at + 10) : -1;
-        if (twoDigits < 0) {
-            return INVALID;
-        }
-        int month = month(text, at + 4);
-        int day = number(text, at + 1, at + 3);
-        int timeOfDay = timeOfDay(text, at + 11);
+        int day = Integer.parseInt(date.group(1));
+        int month = month(date.group(2), 0);
+        int twoDigits = Integer.parseInt(date.group(3));
+        int timeOfDay = timeOfDay(date.group(4), 0);
         int latestYear = utc(nowMillis).getYear() + 50;
         int year = latestYear - Math.floorMod(latestYear - twoDigits, 100);
         // A date more than 50 years ahead is in the most recent past year with these digits.
@@ -123,15 +108,6 @@ public final class HttpDate {
     private static boolean isShortDay(String text) {
         for (String day : DAYS) {
             if (text.regionMatches(true, 0, day, 0, 3)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean isLongDay(String text, int length) {
-        for (String day : DAYS) {
-            if (day.length() == length && text.regionMatches(true, 0, day, 0, length)) {
                 return true;
             }
         }

@@ -6,6 +6,8 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * responses of another.
  */
 public final class Invalidation {
+
+    /** The scheme, authority, and path with query of a reference (RFC 3986 Appendix B). */
+    private static final Pattern REFERENCE =
+            Pattern.compile("(?:([-!$%&'*+.^`|~\\w]++):)?+(?://([^/?#]*+))?+([^#]*+)");
 
     private Invalidation() {}
 
@@ -46,48 +52,21 @@ public final class Invalidation {
      * origin or is ambiguous.
      */
     static @Nullable String sameOriginTarget(RequestHead request, String reference) {
-        if (!request.target().startsWith("/")) {
+        Matcher url = REFERENCE.matcher(Tokens.trim(reference));
+        if (!request.target().startsWith("/") || !url.lookingAt()) {
             return null;
         }
-        String text = Tokens.trim(reference);
-        int fragment = text.indexOf('#');
-        text = fragment < 0 ? text : text.substring(0, fragment);
-        int colon = schemeEnd(text);
-        if (colon >= 0) {
-            if (!text.substring(0, colon).equalsIgnoreCase(request.scheme())) {
-                return null;
-            }
-            text = text.substring(colon + 1);
-            return text.startsWith("//") ? ofAuthority(request, text) : null;
+        String scheme = url.group(1);
+        String rest = url.group(3);
+        if (url.group(2) == null) {
+            return scheme == null ? relative(request, rest) : null;
         }
-        return text.startsWith("//") ? ofAuthority(request, text) : relative(request, text);
-    }
-
-    /** Returns the index of the colon after a scheme, or -1 if the reference is relative. */
-    private static int schemeEnd(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == ':') {
-                return i > 0 ? i : -1;
-            }
-            if (c == '/' || c == '?' || !Tokens.isTokenChar(c)) {
-                return -1;
-            }
-        }
-        return -1;
-    }
-
-    private static @Nullable String ofAuthority(RequestHead request, String text) {
-        int end = 2;
-        while (end < text.length() && text.charAt(end) != '/' && text.charAt(end) != '?') {
-            end++;
-        }
-        String authority = withoutDefaultPort(text.substring(2, end), request.scheme());
+        String authority = withoutDefaultPort(url.group(2), request.scheme());
         String own = withoutDefaultPort(request.authority(), request.scheme());
-        if (!authority.equalsIgnoreCase(own)) {
+        if (!authority.equalsIgnoreCase(own)
+                || (scheme != null && !scheme.equalsIgnoreCase(request.scheme()))) {
             return null;
         }
-        String rest = text.substring(end);
         return rest.startsWith("/") ? UrlPath.withoutDotSegments(rest) : "/" + rest;
     }
 

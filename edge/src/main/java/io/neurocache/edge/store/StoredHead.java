@@ -187,34 +187,21 @@ public final class StoredHead {
 
     /** Encodes the same head with another freshness and log index. */
     public byte[] withIndex(Freshness other, long asOfIndex) {
-        return encode(
-                provenance, routeIdentity(), status, other, asOfIndex, fields(), copies(), tags());
+        return with(other, asOfIndex, fields(), copies());
     }
 
     public byte[] withCopies(CompressedCopies other) {
-        return encode(
-                provenance,
-                routeIdentity(),
-                status,
-                freshness,
-                asOfIndex(),
-                fields(),
-                other,
-                tags());
+        return with(freshness, asOfIndex(), fields(), other);
     }
 
     /** Encodes the head of a sliced response as clients get it. */
     public byte[] withoutSlices() {
         Fields shown = fields().toBuilder().remove(Slices.FIELD).build();
-        return encode(
-                provenance,
-                routeIdentity(),
-                status,
-                freshness,
-                asOfIndex(),
-                shown,
-                copies(),
-                tags());
+        return with(freshness, asOfIndex(), shown, copies());
+    }
+
+    private byte[] with(Freshness fresh, long index, Fields lines, CompressedCopies copies) {
+        return encode(provenance, routeIdentity(), status, fresh, index, lines, copies, tags());
     }
 
     /** Decodes a head. Returns null if the bytes are invalid, as after a change of layout. */

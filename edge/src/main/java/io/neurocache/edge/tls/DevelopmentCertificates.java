@@ -190,8 +190,7 @@ public final class DevelopmentCertificates {
         return new ServerCertificate(keys.getPrivate(), chain);
     }
 
-    private void store(Location files, ServerCertificate issued)
-            throws IOException, GeneralSecurityException {
+    private void store(Location files, ServerCertificate issued) throws IOException {
         // Not at every renewal: a new signature would change the digests of all other certificates.
         if (!isAuthorityWritten()) {
             write(authorityFile, authority.certificates());
@@ -228,12 +227,7 @@ public final class DevelopmentCertificates {
         return new CertificateIssuer(new SecureRandom()).newKeys();
     }
 
-    private static void write(Path file, List<X509Certificate> certificates)
-            throws IOException, GeneralSecurityException {
-        StringBuilder text = new StringBuilder();
-        for (X509Certificate each : certificates) {
-            text.append(Pem.encode("CERTIFICATE", each.getEncoded()));
-        }
-        AtomicFiles.writePublic(file, text.toString().getBytes(US_ASCII));
+    private static void write(Path file, List<X509Certificate> certificates) throws IOException {
+        AtomicFiles.writePublic(file, PemFiles.encode(certificates).getBytes(US_ASCII));
     }
 }

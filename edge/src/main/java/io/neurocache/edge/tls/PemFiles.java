@@ -68,10 +68,14 @@ public final class PemFiles {
 
     /** Encodes a certificate with its key and issuers, for a single file. */
     public static String encode(ServerCertificate certificate) {
-        StringBuilder text =
-                new StringBuilder(Pem.encode("PRIVATE KEY", certificate.key().getEncoded()));
+        return Pem.encode("PRIVATE KEY", certificate.key().getEncoded())
+                + encode(certificate.chain());
+    }
+
+    static String encode(List<X509Certificate> certificates) {
+        StringBuilder text = new StringBuilder();
         try {
-            for (X509Certificate each : certificate.chain()) {
+            for (X509Certificate each : certificates) {
                 text.append(Pem.encode("CERTIFICATE", each.getEncoded()));
             }
         } catch (CertificateEncodingException e) {
