@@ -95,7 +95,11 @@ final class SimulatedUpstreams implements OriginClient, PeerClient {
 
     @Override
     public OriginCall fetch(
-            EventLoop loop, PeerAddress peer, RequestHead request, OriginListener listener) {
+            EventLoop loop,
+            PeerAddress peer,
+            RequestHead request,
+            Object client,
+            OriginListener listener) {
         return new Call(request, listener, true);
     }
 

@@ -13,12 +13,17 @@ public interface PeerClient {
      * gets has no connection-specific fields.
      *
      * @param request its authority is that of the site, or if empty the address of the peer
+     * @param client as in {@link Caller}; clients share the streams to a peer fairly
      * @throws IllegalArgumentException when the method is another one, the request contains a
      *     character that could split a line or the request line, or {@code loop} does not belong to
      *     the client or is not the current thread
      */
     OriginCall fetch(
-            EventLoop loop, PeerAddress peer, RequestHead request, OriginListener listener);
+            EventLoop loop,
+            PeerAddress peer,
+            RequestHead request,
+            Object client,
+            OriginListener listener);
 
     /**
      * Returns peers in the order to try them: lowest recent latency first, those backing off after

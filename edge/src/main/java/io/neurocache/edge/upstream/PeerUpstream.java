@@ -70,7 +70,9 @@ final class PeerUpstream implements Upstream {
         call.selector.counters.peerCalls.increment();
         RequestHead part = UpstreamRequestBuilder.withRange(peerRequest, request.fields());
         Attempt attempt = new Attempt(listener);
-        attempt.forwardTo(call.selector.peers.fetch(call.loop, peer.address(), part, attempt));
+        Object client = call.request.caller().client();
+        attempt.forwardTo(
+                call.selector.peers.fetch(call.loop, peer.address(), part, client, attempt));
         OriginGroup origins = call.request.origins();
         if (mayFetch
                 && origins != null

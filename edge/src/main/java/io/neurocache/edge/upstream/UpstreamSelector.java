@@ -2,6 +2,7 @@ package io.neurocache.edge.upstream;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.client.BufferBudget;
+import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginListener;
@@ -231,7 +232,8 @@ public final class UpstreamSelector {
     /** Sends a step of an upload to a peer. Calls back like {@link #fetch}. */
     public OriginCall ask(
             EventLoop loop, Peer peer, String key, UploadStep step, OriginListener listener) {
-        return peers.fetch(loop, peer.address(), request(key, step), listener);
+        return peers.fetch(
+                loop, peer.address(), request(key, step), Caller.EDGE.client(), listener);
     }
 
     private RequestHead request(String key, UploadStep step) {

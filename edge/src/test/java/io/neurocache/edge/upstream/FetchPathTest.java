@@ -199,7 +199,11 @@ class FetchPathTest {
 
         @Override
         public OriginCall fetch(
-                EventLoop loop, PeerAddress peer, RequestHead request, OriginListener listener) {
+                EventLoop loop,
+                PeerAddress peer,
+                RequestHead request,
+                Object client,
+                OriginListener listener) {
             return new BodylessCall() {
                 @Override
                 public void waitForClient() {

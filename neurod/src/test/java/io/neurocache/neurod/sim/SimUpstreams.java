@@ -100,7 +100,11 @@ final class SimUpstreams implements OriginClient, PeerClient {
 
     @Override
     public OriginCall fetch(
-            EventLoop loop, PeerAddress address, RequestHead request, OriginListener listener) {
+            EventLoop loop,
+            PeerAddress address,
+            RequestHead request,
+            Object client,
+            OriginListener listener) {
         int peer = member(address);
         life.zones().askedPeer(id, peer, request);
         Call call = new Call(loop, address.hostAndPort(), listener);

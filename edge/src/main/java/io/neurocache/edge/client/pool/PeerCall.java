@@ -29,8 +29,9 @@ final class PeerCall extends PooledCall {
             EventLoop loop,
             PeerAddress peer,
             RequestHead head,
+            Object client,
             OriginListener listener) {
-        super(loop, head, 0, Caller.EDGE, listener);
+        super(loop, head, 0, new Caller(client, null), listener);
         this.pool = pool;
         this.peer = peer;
         this.times = pool.options.times();

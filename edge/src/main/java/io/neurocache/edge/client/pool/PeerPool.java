@@ -85,10 +85,14 @@ public final class PeerPool implements PeerClient, AutoCloseable {
 
     @Override
     public OriginCall fetch(
-            EventLoop loop, PeerAddress peer, RequestHead request, OriginListener listener) {
+            EventLoop loop,
+            PeerAddress peer,
+            RequestHead request,
+            Object client,
+            OriginListener listener) {
         connections.check(loop);
         Check.argument(request.isRead(), "only GET and HEAD can be sent to a peer");
-        return new PeerCall(this, loop, peer, request, listener).start();
+        return new PeerCall(this, loop, peer, request, client, listener).start();
     }
 
     @Override

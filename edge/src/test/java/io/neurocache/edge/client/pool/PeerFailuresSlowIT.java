@@ -365,6 +365,24 @@ class PeerFailuresSlowIT {
     }
 
     @Test
+    void oneClientDoesNotKeepAllStreams() {
+        PeerOptions narrow =
+                ClientOptions.with(PeerRig.patient(), new PeerOptions.Limits(2, 10, 1));
+        try (TestPeer peer = new TestPeer();
+                PeerRig rig = PeerRig.with(narrow)) {
+            List<PeerFetch> held =
+                    List.of(
+                            rig.fetch(peer.address()).get("/held"),
+                            rig.fetch(peer.address()).get("/held"));
+            PeerRig.await("the requests", () -> peer.site.heldCount() == 2);
+            PeerFetch other = rig.fetch(peer.address()).by("other").get("/bytes/1").await();
+            assertEquals(200, other.status(), other::toString);
+            assertEquals(1, held.stream().filter(PeerFetch::isOver).count());
+            held.forEach(each -> each.with(OriginCall::cancel));
+        }
+    }
+
+    @Test
     void rejectsCallsAboveTheQueueLimit() {
         PeerOptions narrow = ClientOptions.with(PeerRig.patient(), new PeerOptions.Limits(1, 1, 1));
         try (TestPeer peer = new TestPeer();

@@ -43,6 +43,7 @@ final class PeerFetch implements OriginListener {
     private volatile long startNanos;
     private volatile long headNanos;
     private volatile boolean sending;
+    private volatile Object client = "visitor";
 
     PeerFetch(PeerRig rig, PeerAddress from) {
         this.rig = rig;
@@ -55,12 +56,17 @@ final class PeerFetch implements OriginListener {
         return this;
     }
 
+    PeerFetch by(Object other) {
+        client = other;
+        return this;
+    }
+
     PeerFetch get(String target, String... fields) {
         return send(PeerRig.get(target, fields));
     }
 
     PeerFetch send(RequestHead request) {
-        return make(() -> rig.pool().fetch(rig.loop(), from, request, this));
+        return make(() -> rig.pool().fetch(rig.loop(), from, request, client, this));
     }
 
     /** Tries several peers, one after the other. */
@@ -78,7 +84,7 @@ final class PeerFetch implements OriginListener {
 
             @Override
             public OriginCall start(RequestHead request, OriginListener listener) {
-                return rig.pool().fetch(rig.loop(), peer, request, listener);
+                return rig.pool().fetch(rig.loop(), peer, request, client, listener);
             }
 
             @Override
