@@ -43,6 +43,7 @@ class NodeIT {
                     "event journal",
                     "access log",
                     "edge",
+                    "shields",
                     "raft",
                     "cluster version",
                     "lease",
@@ -140,10 +141,10 @@ class NodeIT {
         DAMAGED_EVENT_JOURNAL(0, "cannot open the event journal: "),
         UNUSABLE_ACCESS_LOG(1, "cannot open the access log: "),
         DAMAGED_SLAB(2, "cannot open the slab: "),
-        DAMAGED_RAFT_DATA(3, "cannot open the Raft data: "),
-        RAFT_PORT_IN_USE(3, "cannot listen on 127.0.0.1:"),
+        DAMAGED_RAFT_DATA(4, "cannot open the Raft data: "),
+        RAFT_PORT_IN_USE(4, "cannot listen on 127.0.0.1:"),
 
-        EDGE_PORT_IN_USE(10, "cannot listen on 127.0.0.1:");
+        EDGE_PORT_IN_USE(11, "cannot listen on 127.0.0.1:");
 
         private final int opened;
         private final String message;
