@@ -127,16 +127,16 @@ final class Http2OriginStream extends SharedStream {
         connection.progressed();
         switch (frame) {
             case Http2HeadersFrame headers -> {
-                response.headers(headers.headers(), headers.isEndStream());
+                onHeaders(headers.headers(), headers.isEndStream());
                 if (headers.isEndStream()) {
-                    response.end();
+                    onEnd();
                 }
             }
             case Http2DataFrame data -> {
                 boolean last = data.isEndStream();
-                response.data(data.content());
+                onData(data.content());
                 if (last) {
-                    response.end();
+                    onEnd();
                 }
             }
             default -> ReferenceCountUtil.release(frame);
@@ -183,13 +183,13 @@ final class Http2OriginStream extends SharedStream {
     }
 
     @Override
-    public void data(ByteBuf data) {
+    void pass(ByteBuf data) {
         readBytes += data.readableBytes();
         if (readBytes >= windowBytes && channel instanceof Http2StreamChannel stream) {
             readBytes = 0;
             windowBytes += connection.widen(stream.stream(), windowBytes);
         }
-        super.data(data);
+        super.pass(data);
     }
 
     @Override

@@ -88,8 +88,8 @@ final class Http3PeerStream extends SharedStream {
     public void channelRead(ChannelHandlerContext ctx, Object frame) {
         responseStarted = true;
         switch (frame) {
-            case Http3HeadersFrame headers -> response.headers(headers.headers(), false);
-            case Http3DataFrame data -> response.data(data.content());
+            case Http3HeadersFrame headers -> onHeaders(headers.headers(), false);
+            case Http3DataFrame data -> onData(data.content());
             default -> ReferenceCountUtil.release(frame);
         }
     }
@@ -97,7 +97,7 @@ final class Http3PeerStream extends SharedStream {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            response.end();
+            onEnd();
         }
         ctx.fireUserEventTriggered(event);
     }

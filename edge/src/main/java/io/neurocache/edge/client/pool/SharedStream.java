@@ -8,31 +8,44 @@ import io.netty.util.concurrent.Future;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.message.ResponseFraming;
-import io.neurocache.edge.client.message.StreamResponse;
 import io.neurocache.edge.client.transport.SilenceTimer;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseCheck;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A request on a stream of a {@link SharedConnection}, as the handler of the stream's channel.
  *
- * <p>{@link StreamResponse} has the state of the response. The stream is over for its call when the
- * response is complete, whether or not the request is. The rest of the request is then not sent.
+ * <p>It checks the order of the response's frames (RFC 9113 §8.1, RFC 9114 §4.1). The stream is
+ * over for its call when the response is complete, whether or not the request is. The rest of the
+ * request is then not sent.
  */
-abstract class SharedStream extends ChannelInboundHandlerAdapter
-        implements OriginExchange, StreamResponse.Receiver {
+abstract class SharedStream extends ChannelInboundHandlerAdapter implements OriginExchange {
     final PooledCall call;
-    final StreamResponse response;
+
     final SilenceTimer silence;
     @Nullable Channel channel;
     private final SharedConnection connection;
+    private final HttpVersion protocol;
 
     /** That of the response; {@code NONE} before its head. */
     private ResponseFraming framing = ResponseFraming.NONE;
+
+    /** What the head has announced; -1 if any length is valid. */
+    private long bodyLength;
+
+    private long received;
+    private int interims;
+
+    /** Null until a field section has followed the body. */
+    private @Nullable Fields trailers;
 
     boolean headFlushed;
     boolean responseStarted;
@@ -45,7 +58,7 @@ abstract class SharedStream extends ChannelInboundHandlerAdapter
     SharedStream(SharedConnection connection, HttpVersion protocol, PooledCall call) {
         this.connection = connection;
         this.call = call;
-        this.response = new StreamResponse(protocol, call.head().method(), this);
+        this.protocol = protocol;
         this.silence = new SilenceTimer(connection.owner.loop, this::silent);
     }
 
@@ -126,14 +139,59 @@ abstract class SharedStream extends ChannelInboundHandlerAdapter
 
     // ---- The response.
 
-    @Override
-    public void interim(ResponseHead head) {
-        silence.progressed();
-        call.interim(head);
+    private boolean awaitsHead() {
+        return framing == ResponseFraming.NONE;
     }
 
-    @Override
-    public void head(ResponseHead head, long bodyLength) {
+    /**
+     * Handles a field section.
+     *
+     * @param end whether the stream is known to end here. {@link #onEnd} must follow
+     */
+    void onHeaders(Iterable<Map.Entry<CharSequence, CharSequence>> section, boolean end) {
+        if (over) {
+            return;
+        }
+        if (trailers != null) {
+            fail(Kind.MALFORMED, "more than one trailer section");
+            return;
+        }
+        int status = awaitsHead() ? 0 : 200;
+        Fields.Builder lines = Fields.builder();
+        for (Map.Entry<CharSequence, CharSequence> each : section) {
+            String name = each.getKey().toString();
+            if (!name.startsWith(":")) {
+                lines.add(name, each.getValue().toString());
+            } else if (awaitsHead() && name.equals(":status")) {
+                status = (int) Tokens.digits(each.getValue().toString(), 1000);
+            }
+        }
+        switch (ResponseCheck.check(protocol, status, lines.build())) {
+            case ResponseCheck.Rejected(String reason) -> fail(Kind.MALFORMED, reason);
+            case ResponseCheck.Accepted(ResponseHead head) -> {
+                if (!awaitsHead()) {
+                    trailers = head.fields();
+                } else if (head.status() < 200) {
+                    onInterim(head);
+                } else {
+                    onFinal(head, end);
+                }
+            }
+        }
+    }
+
+    private void onInterim(ResponseHead head) {
+        if (++interims > ResponseCheck.MAX_INTERIM) {
+            fail(Kind.MALFORMED, "more than " + ResponseCheck.MAX_INTERIM + " interim responses");
+        } else {
+            silence.progressed();
+            call.interim(head);
+        }
+    }
+
+    private void onFinal(ResponseHead head, boolean end) {
+        long announced = ResponseFraming.bodyLength(call.head().method(), head);
+        bodyLength = end && announced < 0 ? 0 : announced;
         framing = bodyLength < 0 ? ResponseFraming.CHUNKED : ResponseFraming.LENGTH;
         silence.progressed();
         if (ResponseFraming.isEventStream(head)) {
@@ -142,28 +200,47 @@ abstract class SharedStream extends ChannelInboundHandlerAdapter
         call.responseHead(head, bodyLength);
     }
 
-    @Override
-    public void data(ByteBuf data) {
+    /** Handles part of the body; takes ownership. */
+    void onData(ByteBuf data) {
+        received += data.readableBytes();
+        if (over || !data.isReadable()) {
+            data.release();
+        } else if (awaitsHead() || trailers != null) {
+            data.release();
+            fail(Kind.MALFORMED, "unexpected body");
+        } else if (bodyLength >= 0 && received > bodyLength) {
+            data.release();
+            fail(Kind.MALFORMED, "more than the announced " + bodyLength + " bytes");
+        } else {
+            pass(data);
+        }
+    }
+
+    /** Passes on a valid part of the body; takes ownership. */
+    void pass(ByteBuf data) {
         silence.progressed();
         call.data(data);
     }
 
-    @Override
-    public void complete(Fields trailers) {
-        finish(!isRequestComplete());
-        call.ended(trailers);
-    }
-
-    @Override
-    public void invalid(Kind kind, String reason) {
-        fail(kind, reason);
+    /** Handles the end of the server's direction. */
+    void onEnd() {
+        if (awaitsHead()) {
+            fail(Kind.CLOSED, "the stream ended without a response head");
+        } else if (received < bodyLength) {
+            fail(
+                    Kind.TRUNCATED,
+                    "the stream ended after " + received + " of " + bodyLength + " bytes");
+        } else if (!over) {
+            finish(!isRequestComplete());
+            call.ended(Objects.requireNonNullElse(trailers, Fields.EMPTY));
+        }
     }
 
     // ---- The end of the stream.
 
     /** Ends the request because its stream or connection failed. */
     void broken(String reason) {
-        fail(response.awaitsHead() ? Kind.CLOSED : Kind.TRUNCATED, reason);
+        fail(awaitsHead() ? Kind.CLOSED : Kind.TRUNCATED, reason);
     }
 
     /** The server has not processed the request, so that it may be sent again. */
@@ -194,7 +271,7 @@ abstract class SharedStream extends ChannelInboundHandlerAdapter
 
     private void finish(boolean reset) {
         over = true;
-        response.stop();
+
         silence.stop();
         if (channel != null) {
             release(channel, reset);
@@ -207,7 +284,7 @@ abstract class SharedStream extends ChannelInboundHandlerAdapter
         if (call.isPaused()) {
             silence.progressed();
         } else if (silentNanos >= maxNanos) {
-            String wanted = response.awaitsHead() ? "no response within " : "no data within ";
+            String wanted = awaitsHead() ? "no response within " : "no data within ";
             fail(Kind.TIMEOUT, wanted + TimeUnit.NANOSECONDS.toMillis(maxNanos) + " ms");
         } else {
             startStream();

@@ -3,6 +3,7 @@ package io.neurocache.edge.client.transport;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,21 +13,21 @@ import org.jspecify.annotations.Nullable;
  * The timer runs once per period, whatever happens in between.
  */
 public final class SilenceTimer {
-    /** Decides what a silence means. */
-    public interface Listener {
-        /** There was no progress for this time, at least one period. Repeated until stopped. */
-        void silent(long silentNanos);
-    }
 
     private final EventLoop loop;
-    private final Listener listener;
+    private final LongConsumer listener;
     private long periodNanos;
     private long progressNanos;
     private boolean isRunning;
     private long dueNanos;
     private @Nullable Future<?> timer;
 
-    public SilenceTimer(EventLoop loop, Listener listener) {
+    /**
+     * Creates a stopped timer.
+     *
+     * @param listener gets the nanoseconds without progress, at least one period, until it stops
+     */
+    public SilenceTimer(EventLoop loop, LongConsumer listener) {
         this.loop = loop;
         this.listener = listener;
     }
@@ -72,7 +73,7 @@ public final class SilenceTimer {
         timer = null;
         long silentNanos = loop.ticker().nanoTime() - progressNanos;
         if (isRunning && silentNanos >= periodNanos) {
-            listener.silent(silentNanos);
+            listener.accept(silentNanos);
         }
         if (isRunning && timer == null) {
             long leftNanos = progressNanos + periodNanos - loop.ticker().nanoTime();

@@ -4,8 +4,8 @@ import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.server.HttpServer;
 import io.neurocache.edge.server.IoThreads;
-import io.neurocache.edge.server.ServerOptions;
 import io.neurocache.edge.server.TestIdentity;
+import io.neurocache.edge.testing.TestOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Set;
@@ -21,12 +21,11 @@ final class TestPeer implements AutoCloseable {
         this(0, UnaryOperator.identity());
     }
 
-    TestPeer(int port, UnaryOperator<ServerOptions> change) {
+    TestPeer(int port, UnaryOperator<TestOptions> change) {
         HostPort any = new HostPort("127.0.0.1", port);
-        ServerOptions options =
-                ServerOptions.on(any).withIdentity(TestIdentity.shared().certificate());
+        TestOptions options = TestOptions.on(any).withIdentity(TestIdentity.shared().certificate());
         try {
-            server = HttpServer.start(change.apply(options), threads, site);
+            server = HttpServer.start(change.apply(options).build(), threads, site);
         } catch (IOException e) {
             threads.close();
             throw new UncheckedIOException(e);
