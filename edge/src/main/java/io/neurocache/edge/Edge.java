@@ -145,7 +145,9 @@ public final class Edge extends EdgeCore {
         Check.state(server == null, "the edge is already listening");
         replaceRoutes(routes);
 
-        ServerOptions options = serverOptions().withIdentity(certificate);
+        var own = new Listener(config.listen(), Listener.Scheme.HTTPS, 0, List.of(), true);
+        ServerOptions options =
+                serverOptions(own, ServerCertificates.of(certificate), ChallengeSource.NONE);
         server =
                 HttpServer.start(
                         options, sockets.threads(), serve(certificate.peerKey(), operations));
@@ -153,27 +155,15 @@ public final class Edge extends EdgeCore {
         listensAt(address().getPort());
     }
 
-    private ServerOptions serverOptions() {
-        Limits limits = config.limits();
-        ServerLimits defaults = ServerLimits.defaults();
-        ServerLimits serverLimits =
-                new ServerLimits(
-                        limits.getInt(Limit.MAX_HEADER),
-                        limits.getInt(Limit.MAX_URI),
-                        limits.getInt(Limit.MAX_CONNECTIONS) == 0
-                                ? defaults.connections()
-                                : limits.getInt(Limit.MAX_CONNECTIONS),
-                        limits.getInt(Limit.MAX_STREAMS),
-                        limits.getInt(Limit.MIN_UPLOAD_RATE),
-                        defaults.memoryBytes());
-        ServerTimeouts timeouts =
-                ServerTimeouts.defaults()
-                        .withHeader(Duration.ofMillis(limits.get(Limit.HEADER_TIMEOUT)))
-                        .withIdle(Duration.ofMillis(limits.get(Limit.IDLE_TIMEOUT)));
-        return ServerOptions.on(config.listen())
-                .withLimits(serverLimits)
-                .withTimeouts(timeouts)
-                .withResponseListener(traffic());
+    private ServerOptions serverOptions(
+            Listener listener, @Nullable ServerCertificates tls, ChallengeSource challenges) {
+        return new ServerOptions(
+                listener,
+                tls,
+                ServerLimits.of(config.limits()),
+                ServerTimeouts.of(config.limits()),
+                traffic(),
+                challenges);
     }
 
     /**
@@ -198,7 +188,8 @@ public final class Edge extends EdgeCore {
                             .sorted(Comparator.comparing(Listener::scheme).reversed())
                             .toList()) {
                 boolean isHttps = listener.scheme() == Listener.Scheme.HTTPS;
-                ServerOptions options = serverOptions().withChallenges(challenges).at(listener);
+                ServerOptions options =
+                        serverOptions(listener, isHttps ? certificates : null, challenges);
                 int httpsPort =
                         started.isEmpty() || !started.getFirst().isHttps()
                                 ? SiteHandler.HTTPS_PORT
@@ -210,14 +201,7 @@ public final class Edge extends EdgeCore {
                                 isHttps ? 0 : httpsPort,
                                 challenges,
                                 EdgeEnvironment.real().clock());
-                started.add(
-                        new SiteServer(
-                                listener,
-                                server().startAnother(
-                                                isHttps
-                                                        ? options.withCertificates(certificates)
-                                                        : options,
-                                                handler)));
+                started.add(new SiteServer(listener, server().startAnother(options, handler)));
             }
         } catch (IOException | RuntimeException failed) {
             started.forEach(each -> each.server.close());
@@ -280,7 +264,7 @@ public final class Edge extends EdgeCore {
                 each.server.replaceCertificates(certificates);
             }
         }
-        server().replaceCertificate(certificates.own());
+        server().replaceCertificates(ServerCertificates.of(certificates.own()));
         replaceKey(certificates.own().peerKey());
         this.certificates = certificates;
         activate(routes);

@@ -18,9 +18,4 @@ public record EdgeObservers(
         CacheObserver cache,
         EvictionListener evictions,
         Consumer<RequestRecord> starts,
-        ResponseListener responses) {
-    /** Ignores everything. */
-    public static final EdgeObservers NONE =
-            new EdgeObservers(
-                    CacheObserver.NONE, EvictionListener.NONE, _ -> {}, ResponseListener.NONE);
-}
+        ResponseListener responses) {}

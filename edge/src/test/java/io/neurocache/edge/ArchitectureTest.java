@@ -60,7 +60,7 @@ class ArchitectureTest {
                            upstream compression fill
                     write: environment http glob rules coherence config insight exchange store upstream \
                            client cache
-                    server.limits: http exchange
+                    server.limits: http config exchange
                     server.codec: http server.limits
                     server: http address config tls exchange server.limits server.codec
                     """);

@@ -21,8 +21,10 @@ import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.LocalCatalog;
 import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.edge.testing.LruPolicy;
+import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.tls.KeyFingerprint;
 import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.edge.upstream.PeerSet;
@@ -155,7 +157,7 @@ class FillLivesTest {
                                     environment, channel.eventLoop(), upstreams, upstreams),
                             cluster,
                             new LocalCatalog(cluster),
-                            EdgeObservers.NONE);
+                            Unobserved.EDGE);
             core.activate(
                     new Routes(
                             List.of(
@@ -167,7 +169,7 @@ class FillLivesTest {
                         new PeerAddress("peer", 443, Set.of(KeyFingerprint.ofBytes(new byte[32])));
                 PeerSet.Peer peer =
                         new PeerSet.Peer(SimulatedUpstreams.PEER, address, PeerSet.Place.DEFAULT);
-                core.replacePeers(new PeerSet(1, List.of(peer)));
+                core.replacePeers(PeerSets.of(1, List.of(peer)));
             }
             handler =
                     core.serve(

@@ -6,8 +6,6 @@ package io.neurocache.edge.exchange;
  */
 @FunctionalInterface
 public interface ResponseListener {
-    /** Ignores all responses. */
-    ResponseListener NONE = _ -> {};
 
     /** Called before the head of a handler's response is sent. Bytes and duration are not known. */
     default void responseStarted(RequestRecord response) {}

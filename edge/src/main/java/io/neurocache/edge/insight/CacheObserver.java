@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  * <p>An object is named by its {@linkplain io.neurocache.edge.rules.CacheKey key}.
  */
 public interface CacheObserver {
-    /** Ignores all events. */
-    CacheObserver NONE = (_, _, _) -> {};
 
     /** The ID of an object that has none. */
     int NO_ID = -1;

@@ -5,17 +5,6 @@ package io.neurocache.edge.insight;
  * implementations must return immediately.
  */
 public interface EvictionListener {
-    /** Ignores all evictions. */
-    EvictionListener NONE =
-            new EvictionListener() {
-                @Override
-                public boolean isWanted() {
-                    return false;
-                }
-
-                @Override
-                public void evicted(String key, long bytes) {}
-            };
 
     /** Returns whether to report the next eviction. */
     boolean isWanted();

@@ -19,7 +19,6 @@ import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerCounters;
-import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -204,15 +203,6 @@ public final class HttpServer implements AutoCloseable {
 
     public ServerCounters counters() {
         return serverContext.counters;
-    }
-
-    /**
-     * Replaces the certificate for new connections. Open ones keep theirs.
-     *
-     * @throws IOException when the certificate cannot be used; the old one stays
-     */
-    public void replaceCertificate(ServerCertificate certificate) throws IOException {
-        replaceCertificates(ServerCertificates.of(certificate));
     }
 
     /**

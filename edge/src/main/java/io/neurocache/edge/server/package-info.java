@@ -4,7 +4,7 @@
  *
  * <pre>{@code
  * try (IoThreads threads = IoThreads.start(IoThreads.Transport.BEST, 2);
- *         HttpServer server = HttpServer.start(ServerOptions.on(address), threads, handler)) {
+ *         HttpServer server = HttpServer.start(options, threads, handler)) {
  *     server.address();
  *     ...
  *     server.drain(Duration.ofSeconds(10));

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +37,8 @@ public record PeerSet(
         Place place,
         Shields shields) {
     /** A set without peers. */
-    public static final PeerSet ALONE = new PeerSet(1, List.of());
+    public static final PeerSet ALONE =
+            new PeerSet(1, List.of(), Set.of(), 0, List.of(), Place.DEFAULT, Shields.NONE);
 
     /**
      * Where an edge is, and how much it stores.
@@ -69,24 +69,6 @@ public record PeerSet(
      * @param member its id in the cluster
      */
     public record Peer(int member, PeerAddress address, Place place) {}
-
-    /** Creates a set of edges that are all in service, without a cluster ID or shields. */
-    public PeerSet(int self, List<Peer> edges) {
-        this(
-                self,
-                edges,
-                edges.stream()
-                        .flatMap(peer -> peer.address().accepted().stream())
-                        .collect(Collectors.toSet()),
-                0,
-                List.of(),
-                edges.stream()
-                        .filter(peer -> peer.member() == self)
-                        .map(Peer::place)
-                        .findAny()
-                        .orElse(Place.DEFAULT),
-                Shields.NONE);
-    }
 
     public PeerSet {
         others = others.stream().filter(peer -> peer.member() != self).toList();

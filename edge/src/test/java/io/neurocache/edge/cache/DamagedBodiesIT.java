@@ -17,6 +17,7 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.upstream.PeerSet;
 import java.io.IOException;
@@ -62,9 +63,9 @@ class DamagedBodiesIT {
                 List.of(
                         new PeerSet.Peer(1, holder.peerAddress(), PeerSet.Place.DEFAULT),
                         new PeerSet.Peer(2, other.peerAddress(), PeerSet.Place.DEFAULT));
-        PeerSet ofHolder = new PeerSet(1, peers);
+        PeerSet ofHolder = PeerSets.of(1, peers);
         holder.edge().replacePeers(ofHolder);
-        other.edge().replacePeers(new PeerSet(2, peers));
+        other.edge().replacePeers(PeerSets.of(2, peers));
         path =
                 "/cache/"
                         + IntStream.range(0, 100)

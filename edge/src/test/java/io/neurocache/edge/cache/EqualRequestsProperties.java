@@ -7,6 +7,7 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.SharedCatalog;
 import io.neurocache.edge.upstream.PeerSet;
 import java.io.IOException;
@@ -80,7 +81,7 @@ class EqualRequestsProperties {
                     new PeerSet.Peer(member, EDGES.getLast().peerAddress(), PeerSet.Place.DEFAULT));
         }
         for (int member : List.of(1, 2)) {
-            EDGES.get(member - 1).edge().replacePeers(new PeerSet(member, peers));
+            EDGES.get(member - 1).edge().replacePeers(PeerSets.of(member, peers));
         }
     }
 

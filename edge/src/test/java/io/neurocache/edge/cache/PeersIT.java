@@ -21,6 +21,7 @@ import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.FileOrigin;
+import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
@@ -120,7 +121,7 @@ class PeersIT {
     /** Returns the edge that fetches a key for the whole cluster. */
     private int fetcher(String key) {
         for (int member = 1; member <= EDGES; member++) {
-            if (new PeerSet(member, peers).ahead(key, _ -> true).isEmpty()) {
+            if (PeerSets.of(member, peers).ahead(key, _ -> true).isEmpty()) {
                 return member;
             }
         }
@@ -693,7 +694,7 @@ class PeersIT {
         return new PeerSet(
                 member,
                 peers,
-                new PeerSet(member, peers).keys(),
+                PeerSets.of(member, peers).keys(),
                 7,
                 List.of(),
                 PeerSet.Place.DEFAULT,

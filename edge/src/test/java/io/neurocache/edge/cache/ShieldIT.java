@@ -17,6 +17,7 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
@@ -93,7 +94,7 @@ class ShieldIT {
                     new PeerSet(
                             self.member(),
                             peers,
-                            new PeerSet(1, peers).keys(),
+                            PeerSets.of(1, peers).keys(),
                             7,
                             List.of(),
                             self.place(),

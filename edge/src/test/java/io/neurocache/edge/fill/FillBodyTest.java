@@ -6,12 +6,12 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.BodyReader.State;
 import io.neurocache.edge.store.ObjectWriter;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.testing.LruPolicy;
+import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.WriteResult;
 import java.io.IOException;
@@ -46,7 +46,7 @@ class FillBodyTest {
                 ResponseStore.open(
                         SlabConfig.of(folder.resolve("slab"), SlabConfig.MIN_SIZE_BYTES),
                         LruPolicy::new,
-                        EvictionListener.NONE,
+                        Unobserved.EVICTIONS,
                         new EdgeCounters())) {
             EventLoop loop = new EmbeddedChannel().eventLoop();
             ObjectWriter writer = store.writer(new byte[] {'k'}, new byte[0], length);

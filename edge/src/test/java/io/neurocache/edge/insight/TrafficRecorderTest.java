@@ -9,10 +9,10 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
-import io.neurocache.edge.exchange.ResponseListener;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.EndedResponse;
 import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.Unobserved;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TrafficRecorderTest {
     private final LongAdder bytesToPeers = new LongAdder();
     private final TrafficRecorder recorder =
-            new TrafficRecorder(_ -> {}, ResponseListener.NONE, bytesToPeers);
+            new TrafficRecorder(_ -> {}, Unobserved.RESPONSES, bytesToPeers);
 
     private static Rule route(String pattern) {
         return Rules.of(

@@ -9,6 +9,8 @@ import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.Http3Clients;
+import io.neurocache.edge.testing.TestOptions;
+import io.neurocache.edge.tls.ServerCertificates;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -34,7 +36,7 @@ final class ClientsIT {
     private static final int HTTP_3_UPLOAD_BYTES = 1024;
 
     /** Generous timeouts, because clients may be slow after packet loss on a busy machine. */
-    private static final ServerLimits PATIENT = withLongTimeouts(ServerLimits.defaults());
+    private static final ServerLimits PATIENT = withLongTimeouts(TestOptions.LIMITS);
 
     private static TestServer server;
 
@@ -241,14 +243,14 @@ final class ClientsIT {
     void aNewCertificateAppliesToNewConnectionsOnly() throws Exception {
         TestIdentity first = TestIdentity.create();
         TestIdentity second = TestIdentity.create();
-        UnaryOperator<ServerOptions> tls = options -> options.withIdentity(first.certificate());
+        UnaryOperator<TestOptions> tls = options -> options.withIdentity(first.certificate());
         try (TestServer own = new TestServer(tls);
                 HttpClient old = client(first);
                 HttpClient fresh = client(second)) {
             URI uri = own.secure("/");
             HttpRequest request = HttpRequest.newBuilder(uri).build();
             assertEquals(200, old.send(request, BodyHandlers.discarding()).statusCode());
-            own.server.replaceCertificate(second.certificate());
+            own.server.replaceCertificates(ServerCertificates.of(second.certificate()));
             assertEquals(200, old.send(request, BodyHandlers.discarding()).statusCode());
             assertEquals(200, fresh.send(request, BodyHandlers.discarding()).statusCode());
             assertEquals(2, own.server.counters().connectionsTotal.sum());

@@ -14,8 +14,7 @@ import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.http3.Http3HeadersFrame;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.neurocache.edge.server.limits.RejectReason;
-import io.neurocache.edge.server.limits.ServerLimits;
-import io.neurocache.edge.server.limits.ServerTimeouts;
+import io.neurocache.edge.testing.TestOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -44,7 +43,7 @@ final class Http3LimitsIT {
         Leaks.assertNone();
     }
 
-    private static TestServer server(UnaryOperator<ServerOptions> change) throws IOException {
+    private static TestServer server(UnaryOperator<TestOptions> change) throws IOException {
         return new TestServer(
                 options -> change.apply(options.withIdentity(TestIdentity.shared().certificate())));
     }
@@ -74,9 +73,7 @@ final class Http3LimitsIT {
             TestServer.await("the end", () -> !client.connection.isActive());
             int handled = server.handler.handled.get();
             long most =
-                    FrequencyLimitTest.allowedSince(startNanos)
-                            + ServerLimits.defaults().streams()
-                            + 1;
+                    FrequencyLimitTest.allowedSince(startNanos) + TestOptions.LIMITS.streams() + 1;
             assertTrue(handled <= most, handled + " requests reached the handler");
             assertEquals(1, server.server.counters().rejected(RejectReason.MALFORMED));
         }
@@ -86,7 +83,7 @@ final class Http3LimitsIT {
     void responsesThatAreCanceledAfterTheirEndDoNotUseUpTheStreams() throws Exception {
         try (TestServer server = server();
                 Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
-            for (int i = 0; i < 2 * ServerLimits.defaults().streams(); i++) {
+            for (int i = 0; i < 2 * TestOptions.LIMITS.streams(); i++) {
                 client.cancelAtHead("/bytes/5000", H3_REQUEST_CANCELLED);
             }
             assertTrue(client.get("/still").endsWith("/still"));
@@ -201,8 +198,7 @@ final class Http3LimitsIT {
     void stalledHandshakesTimeOut() throws Exception {
         Duration wait = Duration.ofMillis(200);
         try (TestServer server =
-                        server(options ->
-                                options.withTimeouts(ServerTimeouts.defaults().withHeader(wait)));
+                        server(options -> options.withTimeouts(TestOptions.headerWithin(wait)));
                 AutoCloseable _ = Http3RawClient.connectHalfway(server.secure("/"))) {
             TestServer.await(
                     "its end", () -> server.server.counters().rejected(RejectReason.TOO_SLOW) > 0);

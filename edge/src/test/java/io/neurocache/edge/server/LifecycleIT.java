@@ -10,6 +10,7 @@ import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.edge.testing.Http3Clients;
+import io.neurocache.edge.testing.TestOptions;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -59,7 +60,7 @@ final class LifecycleIT {
 
     @Test
     void closesTheQuietestConnectionAboveTheLimit() throws IOException {
-        UnaryOperator<ServerOptions> two =
+        UnaryOperator<TestOptions> two =
                 options ->
                         options.withLimits(
                                 new ServerLimits(32 << 10, 8 << 10, 2, 100, 500, 64 << 20));
@@ -231,11 +232,11 @@ final class LifecycleIT {
     @Test
     void throwsIoExceptionIfThePortIsInUse() throws IOException {
         try (TestServer server = TestServer.plain()) {
-            ServerOptions same =
-                    ServerOptions.on(new HostPort("127.0.0.1", server.server.address().getPort()));
+            TestOptions same =
+                    TestOptions.on(new HostPort("127.0.0.1", server.server.address().getPort()));
             assertThrows(
                     IOException.class,
-                    () -> HttpServer.start(same, server.threads, server.handler));
+                    () -> HttpServer.start(same.build(), server.threads, server.handler));
         }
     }
 }

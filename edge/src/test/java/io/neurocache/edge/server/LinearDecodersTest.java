@@ -16,7 +16,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SniHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.neurocache.edge.server.codec.Http1Decoder;
-import io.neurocache.edge.server.limits.ServerLimits;
+import io.neurocache.edge.testing.TestOptions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,7 +61,7 @@ class LinearDecodersTest {
                         return true;
                     }
                 };
-        return new Http1Decoder(always, ServerLimits.defaults(), false);
+        return new Http1Decoder(always, TestOptions.LIMITS, false);
     }
 
     /** The part between the bars is repeated. */

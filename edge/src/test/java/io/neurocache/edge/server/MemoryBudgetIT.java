@@ -8,6 +8,7 @@ import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.server.limits.ServerTimeouts;
 import io.neurocache.edge.testing.Http2Frames;
+import io.neurocache.edge.testing.TestOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -31,7 +32,7 @@ final class MemoryBudgetIT {
     @SuppressWarnings("NullAway.Init")
     private TestServer server;
 
-    private void start(UnaryOperator<ServerOptions> change) throws IOException {
+    private void start(UnaryOperator<TestOptions> change) throws IOException {
         var limits = new ServerLimits(32 << 10, 8 << 10, 1_000, 100, 0, BUDGET_BYTES);
         var timeouts = new ServerTimeouts(LONG, LONG, LONG, Duration.ofSeconds(1), LONG);
         server =

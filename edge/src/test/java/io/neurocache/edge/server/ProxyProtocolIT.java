@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.server.limits.RejectReason;
-import io.neurocache.edge.server.limits.ServerTimeouts;
+import io.neurocache.edge.testing.TestOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +42,7 @@ final class ProxyProtocolIT {
         return new TestServer(options ->
                 options.withIdentity(TestIdentity.shared().certificate())
                         .at(TestServer.tcpOnly(AddressRange.parse(proxies)))
-                        .withTimeouts(ServerTimeouts.defaults().withHeader(headerTimeout)));
+                        .withTimeouts(TestOptions.headerWithin(headerTimeout)));
     }
 
     private static String remote(TestServer server, byte[]... parts) throws IOException {

@@ -32,6 +32,7 @@ import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerTimeouts;
 import io.neurocache.edge.testing.TestCertificates;
+import io.neurocache.edge.testing.TestOptions;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.edge.tls.TestClients;
@@ -89,7 +90,7 @@ final class ServerNamesIT {
     @BeforeEach
     void start() throws IOException {
         Leaks.watch();
-        server = start(ServerTimeouts.defaults());
+        server = start(TestOptions.TIMEOUTS);
     }
 
     @AfterEach
@@ -317,7 +318,7 @@ final class ServerNamesIT {
 
     @Test
     void aClientThatStopsInItsHelloIsDisconnected() throws Exception {
-        ServerTimeouts timeouts = ServerTimeouts.defaults().withHeader(Duration.ofMillis(200));
+        ServerTimeouts timeouts = TestOptions.headerWithin(Duration.ofMillis(200));
         try (TestServer impatient = start(timeouts);
                 RawClient client = impatient.connect()) {
             client.send(new byte[] {0x16, 3, 1, 1, 0, 1, 0, 0});

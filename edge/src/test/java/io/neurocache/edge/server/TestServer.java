@@ -3,6 +3,7 @@ package io.neurocache.edge.server;
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Listener;
+import io.neurocache.edge.testing.TestOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -17,14 +18,14 @@ public final class TestServer implements AutoCloseable {
     public final HttpServer server;
 
     /** Starts a server. */
-    public TestServer(UnaryOperator<ServerOptions> change) throws IOException {
+    public TestServer(UnaryOperator<TestOptions> change) throws IOException {
         this(IoThreads.start(IoThreads.Transport.BEST, 2), change);
     }
 
-    TestServer(IoThreads threads, UnaryOperator<ServerOptions> change) throws IOException {
+    TestServer(IoThreads threads, UnaryOperator<TestOptions> change) throws IOException {
         this.threads = threads;
         HostPort any = new HostPort("127.0.0.1", 0);
-        this.server = HttpServer.start(change.apply(ServerOptions.on(any)), threads, handler);
+        this.server = HttpServer.start(change.apply(TestOptions.on(any)).build(), threads, handler);
     }
 
     /** Returns a listener without HTTP/3, for connections from these proxies if there are any. */

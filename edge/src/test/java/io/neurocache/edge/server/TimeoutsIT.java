@@ -48,7 +48,7 @@ final class TimeoutsIT {
 
     @Test
     void slowRequestHeadsGet408() throws IOException {
-        start(withLongTimeouts().withHeader(SHORT));
+        start(new ServerTimeouts(SHORT, LONG, LONG, LONG, LONG));
         String response = server.exchange("GET / HTTP/1.1\r\nHost: a\r\nX: y");
         assertTrue(response.startsWith("HTTP/1.1 408 "), response);
         assertEquals(1, server.server.counters().rejected(RejectReason.TOO_SLOW));
@@ -56,25 +56,25 @@ final class TimeoutsIT {
 
     @Test
     void closesSilentConnections() throws IOException {
-        start(withLongTimeouts().withHeader(SHORT));
+        start(new ServerTimeouts(SHORT, LONG, LONG, LONG, LONG));
         assertEquals("", server.exchange(""));
     }
 
     @Test
     void closesAConnectionWithAnIncompletePreface() throws IOException {
-        start(withLongTimeouts().withHeader(SHORT));
+        start(new ServerTimeouts(SHORT, LONG, LONG, LONG, LONG));
         assertEquals("", server.exchange("PRI * HTTP/2.0\r\n"));
     }
 
     @Test
     void closesAConnectionWithAnIncompleteTlsHandshake() throws IOException {
-        start(withLongTimeouts().withHeader(SHORT));
+        start(new ServerTimeouts(SHORT, LONG, LONG, LONG, LONG));
         assertEquals("", server.exchange("\u0016\u0003\u0001\u0001\u0000").replace("<reset>", ""));
     }
 
     @Test
     void closesIdleConnections() throws IOException {
-        start(withLongTimeouts().withIdle(SHORT));
+        start(new ServerTimeouts(LONG, SHORT, LONG, LONG, LONG));
         String response = server.exchange("GET /x HTTP/1.1\r\nHost: a\r\n\r\n");
         assertTrue(response.endsWith(" /x"), response);
     }

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.testing.LruPolicy;
+import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
@@ -45,7 +45,7 @@ class CopiesTest {
                         _ -> true);
         store =
                 ResponseStore.open(
-                        config, LruPolicy::new, EvictionListener.NONE, new EdgeCounters());
+                        config, LruPolicy::new, Unobserved.EVICTIONS, new EdgeCounters());
         store.limitCopies(key -> hasPeers && key.startsWith("copy"));
     }
 

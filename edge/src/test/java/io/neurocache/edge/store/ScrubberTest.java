@@ -11,9 +11,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.edge.testing.LruPolicy;
+import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.WriteResult;
@@ -60,7 +60,7 @@ class ScrubberTest {
                         environment.clock(),
                         MemorySegment::force,
                         MemorySegment::isLoaded);
-        store = ResponseStore.open(config, LruPolicy::new, EvictionListener.NONE, counters);
+        store = ResponseStore.open(config, LruPolicy::new, Unobserved.EVICTIONS, counters);
         slab = store.slab();
         scrubber = new Scrubber(store, environment.worker("scrub"));
     }

@@ -6,7 +6,6 @@ import io.netty.buffer.Unpooled;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeCore;
-import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.address.OriginAddress;
@@ -154,7 +153,7 @@ public final class EdgeRig implements AutoCloseable {
                         OriginOptions.defaults(),
                         cluster,
                         directoryOf.apply(cluster),
-                        EdgeObservers.NONE);
+                        Unobserved.EDGE);
         opened.set(edge);
         edge.listen(routes, CERTIFICATE, noOperations());
         return new EdgeRig(edge, cluster);

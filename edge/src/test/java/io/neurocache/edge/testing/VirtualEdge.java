@@ -19,7 +19,6 @@ import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.edge.server.MemoryServer;
-import io.neurocache.edge.server.ServerOptions;
 import io.neurocache.edge.testing.EdgeRig.PurgeExecutor;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
@@ -106,7 +105,7 @@ public final class VirtualEdge implements AutoCloseable {
                 Limits.DEFAULTS,
                 EdgeRig.SLAB_BYTES,
                 null,
-                new Hooks(policy, EdgeObservers.NONE));
+                new Hooks(policy, Unobserved.EDGE));
     }
 
     /** Starts an edge with observers, in a cluster that the test controls. */
@@ -139,14 +138,14 @@ public final class VirtualEdge implements AutoCloseable {
                 Limits.DEFAULTS,
                 EdgeRig.SLAB_BYTES,
                 edge -> new FakeCluster(edge::apply),
-                new Hooks(policy, EdgeObservers.NONE, isLoaded));
+                new Hooks(policy, Unobserved.EDGE, isLoaded));
     }
 
     private record Hooks(
             Function<ObjectWords, EvictionPolicy> policy,
             EdgeObservers observers,
             @Nullable Predicate<MemorySegment> isLoaded) {
-        static final Hooks DEFAULT = new Hooks(LruPolicy::new, EdgeObservers.NONE);
+        static final Hooks DEFAULT = new Hooks(LruPolicy::new, Unobserved.EDGE);
 
         Hooks(Function<ObjectWords, EvictionPolicy> policy, EdgeObservers observers) {
             this(policy, observers, null);
@@ -205,7 +204,9 @@ public final class VirtualEdge implements AutoCloseable {
         edge.activate(routes);
         server =
                 new MemoryServer(
-                        ServerOptions.on(config.listen()).withResponseListener(edge.traffic()),
+                        TestOptions.on(config.listen())
+                                .withResponseListener(edge.traffic())
+                                .build(),
                         time.loop(),
                         edge.serve(EdgeRig.CERTIFICATE.peerKey(), EdgeRig.noOperations()));
     }

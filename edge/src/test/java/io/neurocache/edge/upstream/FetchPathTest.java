@@ -26,13 +26,13 @@ import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
+import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.tls.KeyFingerprint;
 import io.neurocache.edge.upstream.FetchPath.Hop;
 import io.neurocache.edge.upstream.PeerSet.Peer;
@@ -73,7 +73,7 @@ class FetchPathTest {
                         cluster,
                         new SharedCatalog().of(1, cluster),
                         new EdgeCounters(),
-                        CacheObserver.NONE);
+                        Unobserved.CACHE);
         return new UpstreamSelector(context, new Unconnected(), new Unconnected());
     }
 

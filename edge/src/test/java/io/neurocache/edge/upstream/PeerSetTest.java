@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.client.PeerAddress;
+import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.tls.KeyFingerprint;
 import io.neurocache.edge.upstream.PeerSet.Peer;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ class PeerSetTest {
     private static int fetcher(String key, int... members) {
         List<Integer> first = new ArrayList<>();
         for (int member : members) {
-            if (new PeerSet(member, edges(members)).ahead(key, _ -> true).isEmpty()) {
+            if (PeerSets.of(member, edges(members)).ahead(key, _ -> true).isEmpty()) {
                 first.add(member);
             }
         }
@@ -75,7 +76,7 @@ class PeerSetTest {
         int[] percent = {10, 10, 80, 100};
 
         for (int member = 1; member <= 4; member++) {
-            PeerSet view = new PeerSet(member, edges);
+            PeerSet view = PeerSets.of(member, edges);
             long owned =
                     IntStream.range(0, KEYS)
                             .filter(i -> view.ahead("k" + i, _ -> true).isEmpty())
@@ -87,7 +88,7 @@ class PeerSetTest {
     @Test
     void skipsUnusablePeers() {
         List<Peer> edges = edges(1, 2, 3);
-        PeerSet last = new PeerSet(1, edges);
+        PeerSet last = PeerSets.of(1, edges);
         String key = "a";
         for (int i = 0; last.ahead(key, _ -> true).size() < 2; i++) {
             key = "a" + i;
@@ -101,7 +102,7 @@ class PeerSetTest {
 
     @Test
     void anEdgeIsNotItsOwnPeer() {
-        PeerSet ring = new PeerSet(2, edges(1, 2));
+        PeerSet ring = PeerSets.of(2, edges(1, 2));
         assertEquals(2, ring.self());
         assertEquals(edges(1), ring.others());
     }

@@ -14,6 +14,7 @@ import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
 import io.neurocache.edge.upstream.PeerSet;
@@ -60,7 +61,7 @@ class UploadCopiesIT {
             peers.add(new Peer(member, rig.peerAddress(), PeerSet.Place.DEFAULT));
         }
         for (int member = 1; member <= edges.size(); member++) {
-            edge(member).edge().replacePeers(new PeerSet(member, peers));
+            edge(member).edge().replacePeers(PeerSets.of(member, peers));
         }
     }
 

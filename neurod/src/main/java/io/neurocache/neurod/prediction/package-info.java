@@ -3,7 +3,7 @@
  * the fetches that result.
  *
  * <pre>{@code
- * RingObserver requests = new RingObserver(CacheObserver.NONE, System::nanoTime);
+ * RingObserver requests = new RingObserver(events, System::nanoTime);
  * var observers = new EdgeObservers(requests, evictions, requests::responseStarted, log);
  * Edge edge = Edge.open(..., observers);
  * var prediction = new PredictionService(budget, agent, edge, requests, cluster, listener);

@@ -12,7 +12,6 @@ import io.neurocache.edge.coherence.LocalCache;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.store.ResponseStore;
@@ -21,6 +20,7 @@ import io.neurocache.edge.store.StoredHead.Provenance;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.edge.testing.LruPolicy;
+import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.upstream.PeerSet;
 import io.neurocache.raft.ByteString;
 import io.neurocache.slab.Slab;
@@ -67,7 +67,7 @@ final class PurgedNode implements LocalCache, AutoCloseable {
                 new LoopEnvironment(time.eventLoop(), Instant.EPOCH, new SplittableRandom(1));
         FakeClusterAccess access = new FakeClusterAccess();
         cluster = new RaftCluster(access, environment::nanoTime);
-        store = ResponseStore.open(slab, LruPolicy::new, EvictionListener.NONE, counters);
+        store = ResponseStore.open(slab, LruPolicy::new, Unobserved.EVICTIONS, counters);
         objects = new StoredObjects(store, cluster.activePurges(), counters, 8, environment);
         updates =
                 new CacheUpdates(

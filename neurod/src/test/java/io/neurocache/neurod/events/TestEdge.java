@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
-import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.client.OriginOptions;
@@ -12,6 +11,7 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.testing.LocalCatalog;
 import io.neurocache.edge.testing.StandaloneCluster;
+import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
@@ -39,7 +39,7 @@ final class TestEdge {
                 OriginOptions.defaults(),
                 cluster,
                 new LocalCatalog(cluster),
-                EdgeObservers.NONE);
+                Unobserved.EDGE);
     }
 
     static ObjectNode metrics(String json) {

@@ -16,16 +16,14 @@ import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
-import io.neurocache.edge.exchange.ResponseListener;
 import io.neurocache.edge.glob.Glob;
-import io.neurocache.edge.insight.CacheObserver;
-import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.cluster.FakeClusterAccess;
 import io.neurocache.neurod.config.PrefetchBudget;
@@ -62,7 +60,7 @@ class EdgeWarmerTest implements PredictionListener {
     private static final Duration BATCH = Duration.ofMillis(250);
     private static final String SITE = "http://127.0.0.1:8080";
 
-    private final RingObserver requests = new RingObserver(CacheObserver.NONE, this::nanos);
+    private final RingObserver requests = new RingObserver(Unobserved.CACHE, this::nanos);
     private final List<String> counted = new ArrayList<>();
     private volatile String fields = "Cache-Control: max-age=10";
     private volatile String body = "v1";
@@ -83,9 +81,9 @@ class EdgeWarmerTest implements PredictionListener {
         var observers =
                 new EdgeObservers(
                         requests,
-                        EvictionListener.NONE,
+                        Unobserved.EVICTIONS,
                         requests::responseStarted,
-                        ResponseListener.NONE);
+                        Unobserved.RESPONSES);
         rig = VirtualEdge.startObserved(folder, routes(rule()), observers);
         warmer = new EdgeWarmer(rig.edge(), requests, new RateAgent(), this);
     }

@@ -9,16 +9,14 @@ import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
-import io.neurocache.edge.exchange.ResponseListener;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.HttpDate;
-import io.neurocache.edge.insight.CacheObserver;
-import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.predict.forecast.RateAgent;
 import io.neurocache.predict.warm.WarmedCache.Reason;
@@ -145,7 +143,7 @@ class PrefetchBudgetTest {
         private final Plan plan;
         private final double budget;
         private final SplittableRandom random;
-        private final RingObserver requests = new RingObserver(CacheObserver.NONE, this::nanos);
+        private final RingObserver requests = new RingObserver(Unobserved.CACHE, this::nanos);
         private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(this::respond));
         private final List<Call> calls = new ArrayList<>();
         private final VirtualEdge rig;
@@ -164,9 +162,9 @@ class PrefetchBudgetTest {
                             new Routes(List.of(rule), List.of(AddressRange.parse("127.0.0.1"))),
                             new EdgeObservers(
                                     requests,
-                                    EvictionListener.NONE,
+                                    Unobserved.EVICTIONS,
                                     requests::responseStarted,
-                                    ResponseListener.NONE));
+                                    Unobserved.RESPONSES));
             warmer = new EdgeWarmer(rig.edge(), requests, new RateAgent(), this);
         }
 

@@ -9,10 +9,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.edge.store.ObjectWriter;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.neurod.eviction.EvictionManager;
@@ -98,7 +98,7 @@ class FullSlabSlowIT {
                         Eviction.PPO, CacheObjective.HITS, SLAB_BYTES, data.resolve("values"));
         SlabConfig config = SlabConfig.of(data.resolve("slab/slab.dat"), SLAB_BYTES);
         try (ResponseStore store =
-                ResponseStore.open(config, eviction::open, EvictionListener.NONE, counters)) {
+                ResponseStore.open(config, eviction::open, Unobserved.EVICTIONS, counters)) {
             Slab slab = store.slab();
             long original = store.acquire("o".getBytes(US_ASCII));
             byte[] head = slab.meta(original).toArray(ValueLayout.JAVA_BYTE);

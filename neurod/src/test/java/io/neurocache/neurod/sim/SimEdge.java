@@ -6,7 +6,6 @@ import io.neurocache.cluster.sim.SimHost;
 import io.neurocache.cluster.sim.World;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeCore;
-import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.coherence.Purge;
@@ -21,6 +20,7 @@ import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.testing.LruPolicy;
+import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.edge.upstream.PeerSet;
 import io.neurocache.neurod.cluster.CacheUpdates;
@@ -129,7 +129,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                         new EdgeCore.Outside(this, loops.getFirst(), upstreams, upstreams),
                         cluster,
                         new RaftCatalog(server, id),
-                        EdgeObservers.NONE);
+                        Unobserved.EDGE);
         if (!life.isLarge()) {
             disk.opened();
         }

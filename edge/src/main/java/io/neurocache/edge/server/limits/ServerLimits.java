@@ -1,6 +1,8 @@
 package io.neurocache.edge.server.limits;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.config.Limit;
+import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.http.RequestCheck;
 
 /**
@@ -35,10 +37,16 @@ public record ServerLimits(
         return new RequestCheck.Limits(uriBytes, headerBytes);
     }
 
-    /** Returns limits for a server on the public internet, as this JVM can afford them. */
-    public static ServerLimits defaults() {
+    /** Returns the configured limits, and the others as this JVM can afford them. */
+    public static ServerLimits of(Limits limits) {
         long memory = MemoryBudget.forHeap(Runtime.getRuntime().maxMemory());
-        int connections = MemoryBudget.connectionsFor(memory);
-        return new ServerLimits(32 << 10, 8 << 10, connections, 100, 500, memory);
+        int connections = limits.getInt(Limit.MAX_CONNECTIONS);
+        return new ServerLimits(
+                limits.getInt(Limit.MAX_HEADER),
+                limits.getInt(Limit.MAX_URI),
+                connections == 0 ? MemoryBudget.connectionsFor(memory) : connections,
+                limits.getInt(Limit.MAX_STREAMS),
+                limits.getInt(Limit.MIN_UPLOAD_RATE),
+                memory);
     }
 }

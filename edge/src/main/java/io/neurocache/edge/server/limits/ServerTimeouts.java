@@ -1,6 +1,8 @@
 package io.neurocache.edge.server.limits;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.config.Limit;
+import io.neurocache.edge.config.Limits;
 import java.time.Duration;
 
 /**
@@ -27,24 +29,15 @@ public record ServerTimeouts(
         Check.argument(silence.isPositive(), "silence must be positive");
     }
 
-    /** Returns timeouts for a server on the public internet. */
-    public static ServerTimeouts defaults() {
+    /** Returns the configured timeouts, and others for a server on the public internet. */
+    public static ServerTimeouts of(Limits limits) {
         return new ServerTimeouts(
-                Duration.ofSeconds(10),
-                Duration.ofSeconds(60),
+                Duration.ofMillis(limits.get(Limit.HEADER_TIMEOUT)),
+                Duration.ofMillis(limits.get(Limit.IDLE_TIMEOUT)),
                 Duration.ofSeconds(60),
                 Duration.ofSeconds(10),
                 // Longer than any timeout for an origin, which gives the better error.
                 Duration.ofMinutes(65));
-    }
-
-    /** Returns a copy with another timeout for request heads. */
-    public ServerTimeouts withHeader(Duration timeout) {
-        return new ServerTimeouts(timeout, idle, stalledWrite, uploadGrace, silence);
-    }
-
-    public ServerTimeouts withIdle(Duration timeout) {
-        return new ServerTimeouts(header, timeout, stalledWrite, uploadGrace, silence);
     }
 
     /**

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.server.codec.HeadParser.Progress;
-import io.neurocache.edge.server.limits.ServerLimits;
+import io.neurocache.edge.testing.TestOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
@@ -45,7 +45,7 @@ final class HeadParserProperties {
     }
 
     private static Outcome scan(byte[] bytes, int... cuts) {
-        HeadParser parser = new HeadParser(ServerLimits.defaults());
+        HeadParser parser = new HeadParser(TestOptions.LIMITS);
         ByteBuf seen = Unpooled.buffer();
         Progress progress = Progress.MORE;
         int from = 0;
@@ -84,7 +84,7 @@ final class HeadParserProperties {
     @Property(tries = 500)
     void acceptedHeadsHaveNoStrayLineEnds(@ForAll("nearlyHeads") String text) {
         byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
-        HeadParser parser = new HeadParser(ServerLimits.defaults());
+        HeadParser parser = new HeadParser(TestOptions.LIMITS);
         if (parser.parse(Unpooled.wrappedBuffer(bytes)) == Progress.COMPLETE) {
             String head = text.substring(0, parser.length());
             assertEquals(-1, head.replace("\r\n", "").indexOf('\r'));

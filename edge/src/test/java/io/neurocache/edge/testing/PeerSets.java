@@ -1,0 +1,31 @@
+package io.neurocache.edge.testing;
+
+import io.neurocache.edge.upstream.PeerSet;
+import io.neurocache.edge.upstream.PeerSet.Peer;
+import io.neurocache.edge.upstream.PeerSet.Place;
+import io.neurocache.edge.upstream.PeerSet.Shields;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Sets of peers for tests. */
+public final class PeerSets {
+    private PeerSets() {}
+
+    /** Creates a set of edges that are all in service, without a cluster ID or shields. */
+    public static PeerSet of(int self, List<Peer> edges) {
+        return new PeerSet(
+                self,
+                edges,
+                edges.stream()
+                        .flatMap(peer -> peer.address().accepted().stream())
+                        .collect(Collectors.toSet()),
+                0,
+                List.of(),
+                edges.stream()
+                        .filter(peer -> peer.member() == self)
+                        .map(Peer::place)
+                        .findAny()
+                        .orElse(Place.DEFAULT),
+                Shields.NONE);
+    }
+}

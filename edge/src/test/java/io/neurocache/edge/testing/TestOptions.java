@@ -1,0 +1,84 @@
+package io.neurocache.edge.testing;
+
+import io.neurocache.edge.address.HostPort;
+import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.config.Listener;
+import io.neurocache.edge.exchange.ResponseListener;
+import io.neurocache.edge.server.ServerOptions;
+import io.neurocache.edge.server.limits.ServerLimits;
+import io.neurocache.edge.server.limits.ServerTimeouts;
+import io.neurocache.edge.tls.ChallengeSource;
+import io.neurocache.edge.tls.ServerCertificate;
+import io.neurocache.edge.tls.ServerCertificates;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the options of a server from those of a plaintext one with the default limits. */
+public final class TestOptions {
+    public static final ServerLimits LIMITS = ServerLimits.of(Limits.DEFAULTS);
+    public static final ServerTimeouts TIMEOUTS = ServerTimeouts.of(Limits.DEFAULTS);
+
+    private Listener listener;
+    private @Nullable ServerCertificates certificates;
+    private ServerLimits limits = LIMITS;
+    private ServerTimeouts timeouts = TIMEOUTS;
+    private ResponseListener responses = Unobserved.RESPONSES;
+    private ChallengeSource challenges = ChallengeSource.NONE;
+
+    private TestOptions(Listener listener) {
+        this.listener = listener;
+    }
+
+    public static TestOptions on(HostPort address) {
+        return new TestOptions(new Listener(address, Listener.Scheme.HTTPS, 0, List.of(), true));
+    }
+
+    /** Returns the default timeouts with another one for request heads. */
+    public static ServerTimeouts headerWithin(Duration header) {
+        return new ServerTimeouts(
+                header,
+                TIMEOUTS.idle(),
+                TIMEOUTS.stalledWrite(),
+                TIMEOUTS.uploadGrace(),
+                TIMEOUTS.silence());
+    }
+
+    public TestOptions withIdentity(ServerCertificate certificate) {
+        return withCertificates(ServerCertificates.of(certificate));
+    }
+
+    public TestOptions at(Listener other) {
+        listener = other;
+        return this;
+    }
+
+    public TestOptions withCertificates(ServerCertificates other) {
+        certificates = other;
+        return this;
+    }
+
+    public TestOptions withLimits(ServerLimits other) {
+        limits = other;
+        return this;
+    }
+
+    public TestOptions withTimeouts(ServerTimeouts other) {
+        timeouts = other;
+        return this;
+    }
+
+    public TestOptions withResponseListener(ResponseListener other) {
+        responses = other;
+        return this;
+    }
+
+    public TestOptions withChallenges(ChallengeSource other) {
+        challenges = other;
+        return this;
+    }
+
+    public ServerOptions build() {
+        return new ServerOptions(listener, certificates, limits, timeouts, responses, challenges);
+    }
+}

@@ -1,0 +1,26 @@
+package io.neurocache.edge.testing;
+
+import io.neurocache.edge.EdgeObservers;
+import io.neurocache.edge.exchange.ResponseListener;
+import io.neurocache.edge.insight.CacheObserver;
+import io.neurocache.edge.insight.EvictionListener;
+
+/** Observers of an edge that ignore everything. */
+public final class Unobserved {
+    public static final CacheObserver CACHE = (_, _, _) -> {};
+    public static final ResponseListener RESPONSES = _ -> {};
+    public static final EvictionListener EVICTIONS =
+            new EvictionListener() {
+                @Override
+                public boolean isWanted() {
+                    return false;
+                }
+
+                @Override
+                public void evicted(String key, long bytes) {}
+            };
+    public static final EdgeObservers EDGE =
+            new EdgeObservers(CACHE, EVICTIONS, _ -> {}, RESPONSES);
+
+    private Unobserved() {}
+}
