@@ -153,7 +153,7 @@ final class SlicedBody implements BodyReader {
         } else if (isOnlyIfCached()) {
             exchange.describe(Outcome.LOCAL, "");
             cache.responses.onlyIfCached(exchange);
-        } else if (!isOtherVersion(first.slice, first.rejected)
+        } else if (!isOtherVersion(first.slice, first.rejected, source == Outcome.MISS)
                 || lookup.attempts() >= MAX_LOOKUPS) {
             lookup.forward();
         } else {
@@ -170,19 +170,29 @@ final class SlicedBody implements BodyReader {
         return CacheControl.ofRequest(request.head().fields()).onlyIfCached();
     }
 
-    /** What the origin sends to one client alone says nothing about the shared response. */
-    private boolean isOtherVersion(Slice slice, @Nullable ResponseHead received) {
+    /**
+     * What the origin sends to one client alone says nothing about the shared response.
+     *
+     * @param isNew whether the origin has just sent the head
+     */
+    private boolean isOtherVersion(Slice slice, @Nullable ResponseHead received, boolean isNew) {
         if (received == null
                 || slice.isIn(received)
                 || !OF_OTHER_VERSIONS.contains(received.status())) {
             return false;
         }
         RequestHead sent = toOrigin.ofSlice(slice).head();
+        boolean isPlain = Credentials.find(sent.fields()) == null;
+        Fields stored = whole.head().fields();
+        String name = stored.contains("ETag") ? "ETag" : "Last-Modified";
+        String validator = received.fields().first(name);
+        if (!isPlain && !isNew && (validator == null || validator.equals(stored.first(name)))) {
+            // An unknown field may have replaced the range, as Azure's x-ms-range does.
+            return false;
+        }
         long now = cache.clock.millis();
         // A 200 may be a page for this client, such as a challenge for bots.
-        return (received.status() != 200
-                        && Storability.mayCollapse(sent)
-                        && Credentials.find(sent.fields()) == null)
+        return (received.status() != 200 && Storability.mayCollapse(sent) && isPlain)
                 || Storability.decide(
                                 sent,
                                 new ResponseHead(200, received.fields()),
@@ -227,7 +237,7 @@ final class SlicedBody implements BodyReader {
             if (!isBroken) {
                 Rest relayed = new Rest(new Slice(slices.id(), position, end - 1));
                 rest = relayed;
-                relayed.start(isOtherVersion(first.slice, first.rejected));
+                relayed.start(isOtherVersion(first.slice, first.rejected, false));
             }
         } else if (found != null && reader == null) {
             reader = found.body();
@@ -404,7 +414,7 @@ final class SlicedBody implements BodyReader {
                 return;
             }
             cancel();
-            if (!isOtherVersion(range, response)) {
+            if (!isOtherVersion(range, response, false)) {
                 abort();
             } else if (attempts < MAX_RELAY_ATTEMPTS) {
                 start(true);

@@ -379,6 +379,34 @@ class SlicesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"206 Part\r\nContent-Range: bytes 0-0/" + LENGTH, "200 OK", "416 No"})
+    void aRangeInAFieldOfTheOriginDoesNotPurgeTheObject(String start) throws Exception {
+        answer =
+                (request, with) -> {
+                    if (request.field("X-Ms-Range") == null) {
+                        file.to(request, with);
+                    } else {
+                        with.send(
+                                "HTTP/1.1 %s\r\n%sContent-Length: 1\r\n\r\nx"
+                                        .formatted(start, file.fields.formatted(1)));
+                    }
+                };
+        start();
+        assertRange(1, 0, 10);
+        get("Range", "bytes=-1", "X-Ms-Range", "bytes=0-0");
+        assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("hit"));
+    }
+
+    @Test
+    void aClientWithACookieDetectsAnotherVersion() throws Exception {
+        start();
+        assertRange(1, 0, 10);
+        file.version = 2;
+        get("Range", "bytes=-1", "Cookie", "session=1");
+        assertRange(2, 0, 10);
+    }
+
+    @ParameterizedTest
     @CsvSource({"404, public", "200, no-store"})
     void aPageForOneClientDoesNotPurgeTheObject(int status, String control) throws Exception {
         answer =
