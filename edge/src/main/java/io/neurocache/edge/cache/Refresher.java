@@ -12,6 +12,7 @@ import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.fill.FillRequest;
 import io.neurocache.edge.fill.StaleResponse;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.insight.CacheRefresher;
 import io.neurocache.edge.rules.CacheKey;
@@ -58,6 +59,10 @@ public final class Refresher implements CacheRefresher {
 
     private static final Logger LOG = LoggerFactory.getLogger(Refresher.class);
     private static final int MAX_PLAYLIST_BYTES = 1 << 20;
+
+    /** The time to resolve a URI is quadratic in its length. */
+    private static final int MAX_URI_CHARS = 1024;
+
     private static final Pattern NUMBERED =
             Pattern.compile(
                     "(?![^?]*init)([^?]*?)(\\d{1,18})([^/?\\d]*\\.(m4[sav]|mp4|cmf[av]|webm)(\\?.*)?)");
@@ -210,6 +215,7 @@ public final class Refresher implements CacheRefresher {
         String name = current.key().replaceAll("^[^?]*/|\\?.*", "");
         return text.lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .filter(line -> line.length() <= MAX_URI_CHARS)
                 .distinct()
                 .dropWhile(uri ->
                         !uri.contains(name)
@@ -231,13 +237,16 @@ public final class Refresher implements CacheRefresher {
                 .map(n -> String.format(Locale.ROOT, format, name.group(1), n, name.group(3)));
     }
 
-    /** Returns the key of a URI in a playlist, unless it has another site or other origins. */
+    /**
+     * Returns the key of a URI in a playlist, unless it has another site, origin or dot segments.
+     */
     private Stream<String> listedKey(URI playlist, String uri, CacheRequest current) {
         URI url = playlist.resolve(uri.strip());
         CacheRequest request =
                 Prefetcher.request(url.toString(), cache.routes.get(), Prefetcher.FIELDS);
         return request != null
                         && request.routeIdentity() == current.routeIdentity()
+                        && request.target().equals(UrlPath.withoutDotSegments(request.target()))
                         && url.resolve("/").equals(playlist.resolve("/"))
                 ? Stream.of(request.key())
                 : Stream.empty();

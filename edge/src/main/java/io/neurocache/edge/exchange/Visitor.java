@@ -154,12 +154,11 @@ public record Visitor(
         return NetUtil.createInetAddressFromIpAddressString(address);
     }
 
-    /** Returns the value of X-Forwarded-For; empty if no client has sent the request. */
+    /**
+     * Returns the value of X-Forwarded-For. Without one, origins take a request for a local one.
+     */
     @Override
     public String forwardedFor() {
-        if (address.equals(NO_ADDRESS) && proxies.isEmpty()) {
-            return "";
-        }
         StringBuilder text = new StringBuilder(NetUtil.toAddressString(address));
         proxies.forEach(proxy -> text.append(", ").append(NetUtil.toAddressString(proxy)));
         return text.toString();

@@ -176,11 +176,8 @@ public final class UpstreamRequestBuilder {
                         .remove("Host")
                         .remove(SessionCookie.KEY_FIELD)
                         .remove(PeerRequestInfo.NAME)
-                        .set(LOOP, (passed == null ? "" : passed + ", ") + pseudonym.get());
-        String addresses = client.visitor().forwardedFor();
-        if (!addresses.isEmpty()) {
-            fields.add("X-Forwarded-For", addresses);
-        }
+                        .set(LOOP, (passed == null ? "" : passed + ", ") + pseudonym.get())
+                        .add("X-Forwarded-For", client.visitor().forwardedFor());
         Route route = client.route();
         UrlChange rewrite = route == null ? null : route.rewrite();
         String scheme = client.visitor().scheme();

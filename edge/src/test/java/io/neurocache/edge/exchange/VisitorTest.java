@@ -65,7 +65,7 @@ class VisitorTest {
     @Test
     void aPrefetchHasNoAddressAtAPeerEither() {
         assertEquals(Visitor.none("https"), atPeer(Visitor.none("https")));
-        assertEquals("", Visitor.none("https").forwardedFor());
+        assertEquals("0.0.0.0", Visitor.none("https").forwardedFor());
     }
 
     @Test

@@ -309,6 +309,21 @@ class EdgeWarmerTest implements PredictionListener {
         assertEquals(List.of(), play("/1.ts"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/a/..;/2.ts", "/a/%2e%2e/%2e%2e/2.ts"})
+    void aPlaylistCannotSendDotSegmentsToTheOrigin(String uri) throws IOException {
+        open("/a.m3u8", "#EXTM3U\n1.ts\n" + uri + "\n3.ts\n");
+        assertEquals(List.of("/3.ts"), play("/1.ts"));
+    }
+
+    @Test
+    void aLongLineOfAPlaylistIsNotResolved() throws IOException {
+        open(
+                "/a.m3u8",
+                "#EXTM3U\n1.ts\n" + "a/".repeat(1000) + "../".repeat(1000) + "2.ts\n3.ts\n");
+        assertEquals(List.of("/3.ts"), play("/1.ts"));
+    }
+
     @Test
     void aPurgedPlaylistIsNotRead() throws IOException {
         open("/a.m3u8", "#EXTM3U\n1.ts\n2.ts\n");
@@ -448,7 +463,8 @@ class EdgeWarmerTest implements PredictionListener {
         assertEquals("gzip", refresh.field("Accept-Encoding"));
         assertEquals("Mozilla/5.0 (compatible; NeuroCache)", refresh.field("User-Agent"));
         assertEquals("*/*", refresh.field("Accept"));
-        for (String name : List.of("Cookie", "Authorization", "X-Forwarded-For")) {
+        assertEquals("0.0.0.0", refresh.field("X-Forwarded-For"));
+        for (String name : List.of("Cookie", "Authorization")) {
             assertNull(refresh.field(name), name);
         }
         assertTrue(isHit(get("/", visitor)));
