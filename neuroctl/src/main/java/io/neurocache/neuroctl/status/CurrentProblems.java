@@ -16,9 +16,18 @@ import java.util.stream.Collectors;
  * a problem for ten seconds after its end, and following its hint then could destroy data.
  */
 final class CurrentProblems {
-    /** The problems that describe the Raft state of the reporting node without naming it. */
+    /** The problems that describe the reporting node without naming it. */
     private static final Set<String> OWN =
-            Set.of("no-leader", "lease-lost", "lost-disk", "removed", "repairing", "only-member");
+            Set.of(
+                    "no-leader",
+                    "lease-lost",
+                    "lost-disk",
+                    "removed",
+                    "repairing",
+                    "only-member",
+                    "disk-failed",
+                    "disk-full",
+                    "disk-read-only");
 
     private CurrentProblems() {}
 
@@ -30,7 +39,7 @@ final class CurrentProblems {
                 if (isCurrent(problem, node, health)) {
                     Problem shown = reword(problem, node, health);
                     distinct.putIfAbsent(
-                            OWN.contains(shown.id()) ? shown.message() : shown.id(), shown);
+                            OWN.contains(kind(shown)) ? shown.message() : shown.id(), shown);
                 }
             }
         }
@@ -73,7 +82,7 @@ final class CurrentProblems {
     }
 
     private static Problem reword(Problem problem, Node reporter, Health health) {
-        if (OWN.contains(problem.id())) {
+        if (OWN.contains(kind(problem))) {
             String names =
                     health.nodes().stream()
                             .filter(node -> node.edge().problems().contains(problem))

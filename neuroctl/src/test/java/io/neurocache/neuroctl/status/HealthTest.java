@@ -200,6 +200,15 @@ public class HealthTest {
     }
 
     @Test
+    void aProblemOfADiskNamesItsNodes() {
+        Health.Node leader = reporting(1, "leader", 1, "disk-failed:/a", "disk-full:/data");
+        Health.Node other = reporting(2, "follower", 1, "disk-failed:/a", "disk-failed:/b");
+        assertEquals(
+                List.of("n1, n2: disk-failed:/a", "n1: disk-full:/data", "n2: disk-failed:/b"),
+                messages(new Health(List.of(leader, other))));
+    }
+
+    @Test
     void problemsThatTheStatusesContradictAreLeftOut() {
         Health.Node leader =
                 reporting(1, "leader", 1, "only-member", "replica-lagging:n2", "node-down:n9");

@@ -15,18 +15,24 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks what a node needs besides its cluster and its origins: disk, certificates and the access
  * log.
  */
 public final class NodeCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeCheck.class);
+
     /** With less, the Raft log gets no new segment, and writes are rejected soon. */
     private static final long MIN_FREE_BYTES = 128 << 20;
 
@@ -47,6 +53,7 @@ public final class NodeCheck {
     /** The last findings about disk and certificates, which are repeated between checks. */
     private final List<Finding> slow = new ArrayList<>();
 
+    private final Set<Path> loggedDisks = new HashSet<>();
     private long droppedLines;
     private int calls;
 
@@ -75,13 +82,18 @@ public final class NodeCheck {
         }
         findings.addAll(slow);
         edge.diskFailures()
-                .forEach((file, reason) ->
-                        findings.add(
-                                Kind.DISK_FAILED.about(
-                                        file.toString(),
-                                        "This part of the cache is not used: " + reason + ".",
-                                        "Mount, repair or replace the disk, or free space on it."
-                                                + " Then restart neurod.")));
+                .forEach((file, reason) -> {
+                    String message = file + " is not used: " + reason + ".";
+                    if (loggedDisks.add(file)) {
+                        LOG.warn("{}", message);
+                    }
+                    findings.add(
+                            Kind.DISK_FAILED.about(
+                                    file.toString(),
+                                    message,
+                                    "Mount, repair or replace the disk, or free space on it."
+                                            + " Then restart neurod."));
+                });
         accessLog(findings, droppedLogLines.getAsLong());
     }
 

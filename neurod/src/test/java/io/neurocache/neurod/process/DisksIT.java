@@ -41,6 +41,8 @@ class DisksIT {
                 assertArrayEquals(BODY, node.get("/cache/" + i).body());
             }
             awaitFailures(node, 2);
+            assertTrue(
+                    node.log().contains(truncated.resolve("slab.dat") + " is not used"), node::log);
             assertEquals(8 << 20, node.metric("slab_bytes"));
             assertEquals(0, node.stop(), node::log);
         }
