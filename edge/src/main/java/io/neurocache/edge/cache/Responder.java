@@ -104,7 +104,8 @@ final class Responder {
                 cache.upstreams.self(),
                 // A slice outlives the soft purges of its head.
                 Slice.isKey(request.key()) ? PeerResponseInfo.NOW : head.asOfIndex(),
-                status instanceof CacheStatus.Forwarded,
+                status instanceof CacheStatus.Forwarded fetch
+                        && fetch.sharing() != CacheStatus.Sharing.COLLAPSED,
                 head.provenance() == StoredHead.Provenance.UPLOAD,
                 selected.body().checksum());
     }

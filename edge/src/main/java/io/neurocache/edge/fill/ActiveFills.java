@@ -119,7 +119,11 @@ public final class ActiveFills {
             Route route = request.client().route();
             if (route != null && !request.isPrefetch()) {
                 long tookMillis = Math.max(0, clock.millis() - startMillis);
-                observer.forwarded(request.key(), route, tookMillis, isCacheable);
+                if (request.firstHop() == Hop.OWNER) {
+                    observer.forwarded(request.key(), route, tookMillis, isCacheable);
+                } else {
+                    observer.forwardedForPeer(request.key());
+                }
             }
         }
 

@@ -509,7 +509,7 @@ final class Fill implements OriginListener {
     }
 
     private void reportForwarded(boolean isCacheable) {
-        if (!isReported && call != null && peerInfo() == null) {
+        if (!isReported && outcome() == Outcome.MISS) {
             shared.reportForwarded(request, startMillis, isCacheable);
         }
         isReported = true;

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param member the id of the responding edge
  * @param asOfIndex the log index that its edge had applied when it requested the object; {@link
  *     #NOW} if this very request caused the fetch
- * @param isFetched whether the object was fetched from an origin, by this request or one that it
- *     was collapsed with
+ * @param isFetched whether this very request has caused one to the origin
  * @param isUpload whether a client uploaded the object, so that no origin has it
  * @param checksum the CRC-32C that the whole body had when it was first stored, also in a 206. If
  *     the body is still arriving, the field is repeated with it in the trailers

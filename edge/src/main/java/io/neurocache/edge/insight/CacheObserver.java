@@ -46,12 +46,15 @@ public interface CacheObserver {
     default void missed(String key, @Nullable Route route, RequestHead request, Visitor visitor) {}
 
     /**
-     * This edge has sent a request to an origin, for a visitor of any edge or to validate a
-     * response in the background. Called once for each such fill, when its response begins or it
-     * ends without one, even if no client is left. Prefetches are not reported.
+     * This edge has caused a request to an origin, also through peers, for its own visitor or to
+     * validate a response in the background. Called once for each such fill, when its response
+     * begins or it ends without one, even if no client is left. Prefetches are not reported.
      *
      * @param tookMillis the time since it was sent
      * @param isCacheable whether the response may be stored, or has validated a stored one
      */
     default void forwarded(String key, Route route, long tookMillis, boolean isCacheable) {}
+
+    /** The same for a visitor of another edge, which reports it as {@link #forwarded}. */
+    default void forwardedForPeer(String key) {}
 }

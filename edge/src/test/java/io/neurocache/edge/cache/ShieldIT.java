@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -35,6 +37,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,6 +61,7 @@ class ShieldIT {
 
     private final List<EdgeRig> rigs = new ArrayList<>();
     private final SharedCatalog catalog = new SharedCatalog();
+    private final Queue<String> reports = new ConcurrentLinkedQueue<>();
     private FakeOrigin origin;
     private EdgeRig front;
     private EdgeRig shield;
@@ -67,6 +73,34 @@ class ShieldIT {
     private volatile int age;
     private volatile Instant slowUntil = Instant.MIN;
     private volatile String validator = "ETag: \"e\"\r\n";
+
+    /** Records who reports a request for /p to the origin, which earns prefetch budget. */
+    private final class Reports implements CacheObserver {
+        private final int member;
+
+        Reports(int member) {
+            this.member = member;
+        }
+
+        @Override
+        public void stored(String key, int id, FillInfo how) {}
+
+        @Override
+        public void forwarded(String key, Route route, long tookMillis, boolean isCacheable) {
+            add(key, "n" + member);
+        }
+
+        @Override
+        public void forwardedForPeer(String key) {
+            add(key, "through n" + member);
+        }
+
+        private void add(String key, String report) {
+            if (key.endsWith("/p")) {
+                reports.add(report);
+            }
+        }
+    }
 
     private void start(UnaryOperator<Rule> keys) throws IOException {
         origin = FakeOrigin.start(FakeOrigin.each(this::respond));
@@ -84,9 +118,9 @@ class ShieldIT {
                             Files.createDirectory(folder.resolve("n" + id)),
                             routes,
                             limits,
-                            EdgeRig.SLAB_BYTES,
                             edge -> new FakeCluster(edge::apply),
-                            cluster -> catalog.of(member, cluster)));
+                            cluster -> catalog.of(member, cluster),
+                            new Reports(member)));
             peers.add(new Peer(id, rigs.getLast().peerAddress(), PLACES.get(id - 1)));
         }
         for (Peer self : peers) {
@@ -164,6 +198,36 @@ class ShieldIT {
 
     private static void assertGets(String status, String body, String response) {
         assertTrue(response.contains(status) && response.endsWith("\r\n" + body), response);
+    }
+
+    @Test
+    void theVisitorsEdgeReportsTheRequestToTheOrigin() throws Exception {
+        start(rule -> rule);
+        front.ask("GET", "a", "/p");
+        assertEquals(List.of("through n3", "through n2", "n1"), List.copyOf(reports));
+        expire();
+        reports.clear();
+        front.ask("GET", "a", "/p");
+        assertEquals(List.of("through n3", "through n2", "n1"), List.copyOf(reports));
+    }
+
+    @Test
+    void anEdgeThatJoinsTheFetchOfAnotherDoesNotReportIt() throws Exception {
+        start(rule -> rule);
+        slowUntil = Instant.MAX;
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var first = threads.submit(() -> shield.ask("GET", "a", "/p"));
+            Await.until(() -> !fetches().isEmpty(), () -> "no fetch");
+            long before = shield.edge().counters().peerRequests.sum();
+            var second = threads.submit(() -> front.ask("GET", "a", "/p"));
+            Await.until(
+                    () -> shield.edge().counters().peerRequests.sum() > before,
+                    () -> "no peer asks");
+            slowUntil = Instant.MIN;
+            assertGets("stored", "v1", first.get());
+            assertGets("detail=peer-2", "v1", second.get());
+        }
+        assertEquals(List.of("n3"), List.copyOf(reports));
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.address.OriginAddress;
@@ -22,6 +23,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.CacheInspector;
+import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.edge.tls.PeerKey;
@@ -115,7 +117,35 @@ public final class EdgeRig implements AutoCloseable {
             Function<PurgeExecutor, Cluster> clusterOf,
             Function<Cluster, ObjectCatalog> directoryOf)
             throws IOException {
-        return start(folder, routes, limits, slabBytes, clusterOf, directoryOf, LruPolicy::new);
+        return start(
+                folder,
+                routes,
+                limits,
+                slabBytes,
+                clusterOf,
+                directoryOf,
+                LruPolicy::new,
+                Unobserved.CACHE);
+    }
+
+    /** Starts an edge with an observer. */
+    public static EdgeRig start(
+            Path folder,
+            Routes routes,
+            Limits limits,
+            Function<PurgeExecutor, Cluster> clusterOf,
+            Function<Cluster, ObjectCatalog> directoryOf,
+            CacheObserver observer)
+            throws IOException {
+        return start(
+                folder,
+                routes,
+                limits,
+                SLAB_BYTES,
+                clusterOf,
+                directoryOf,
+                LruPolicy::new,
+                observer);
     }
 
     /** Starts a standalone edge with an eviction policy. */
@@ -129,7 +159,8 @@ public final class EdgeRig implements AutoCloseable {
                 SLAB_BYTES,
                 edge -> new StandaloneCluster(edge::apply, System.currentTimeMillis()),
                 LocalCatalog::new,
-                policy);
+                policy,
+                Unobserved.CACHE);
     }
 
     private static EdgeRig start(
@@ -139,7 +170,8 @@ public final class EdgeRig implements AutoCloseable {
             long slabBytes,
             Function<PurgeExecutor, Cluster> clusterOf,
             Function<Cluster, ObjectCatalog> directoryOf,
-            Function<ObjectWords, EvictionPolicy> policy)
+            Function<ObjectWords, EvictionPolicy> policy,
+            CacheObserver observer)
             throws IOException {
         EdgeConfig config = config(limits);
         SlabConfig slab = SlabConfig.of(folder.resolve("slab"), slabBytes);
@@ -153,7 +185,8 @@ public final class EdgeRig implements AutoCloseable {
                         OriginOptions.defaults(),
                         cluster,
                         directoryOf.apply(cluster),
-                        Unobserved.EDGE);
+                        new EdgeObservers(
+                                observer, Unobserved.EVICTIONS, _ -> {}, Unobserved.RESPONSES));
         opened.set(edge);
         edge.listen(routes, CERTIFICATE, noOperations());
         return new EdgeRig(edge, cluster);

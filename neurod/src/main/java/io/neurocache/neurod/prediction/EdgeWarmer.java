@@ -152,6 +152,7 @@ final class EdgeWarmer implements WarmedCache {
                             originName(Objects.requireNonNull(event.route)),
                             event.isCacheable,
                             now - event.waitedNanos / NANOS);
+            case FORWARDED_FOR_PEER -> warmer.forwardedForPeer(event.key, now);
             case FAILED -> warmer.failed(request(event));
             case REFRESHED_BY_PEER -> warmer.fetchedByPeer(event.key);
             case PURGED ->

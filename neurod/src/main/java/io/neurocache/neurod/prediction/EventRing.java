@@ -42,6 +42,8 @@ final class EventRing {
         FAILED,
         /** The edge has sent a request to the origin that was no prefetch. */
         FORWARDED,
+        /** The same for a peer's visitor; only the key is set. */
+        FORWARDED_FOR_PEER,
         /** A hit that is not in the sample; only the key is set. */
         COUNTED,
         /** A peer has refreshed an object through this edge; only the key is set. */

@@ -116,6 +116,16 @@ public final class RingObserver implements CacheObserver {
         }
     }
 
+    @Override
+    public void forwardedForPeer(String key) {
+        Event event = claim(Kind.FORWARDED_FOR_PEER, key);
+        if (event != null) {
+            publish(event, false);
+        } else if (key.length() <= Request.MAX_KEY_CHARS) {
+            hasLostCount.set(true);
+        }
+    }
+
     /** Passes on a GET on a cached route that got content, or a server error of the origin. */
     public void responseStarted(RequestRecord response) {
         Route route = response.route();

@@ -132,7 +132,7 @@ final class KnownObject {
     }
 
     /** Returns from when a request for it is forwarded. */
-    private double staleAt() {
+    double staleAt() {
         return expires - stale;
     }
 

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * got without warming, which each {@link KnownObject} finds. Their difference sets the price and
  * the hard limit.
  *
- * <p>Nodes need not coordinate. Each earns from the requests that it would have sent to the origin,
+ * <p>Nodes need not coordinate. Each earns from the origin requests that its visitors would cause,
  * and pays for those that it causes, so the sum keeps the budget. A refresh that another node
  * serves from its cache is free.
  *
@@ -347,6 +347,16 @@ public final class Warmer {
                 origin.earn(budget, now);
                 origin.spend();
             }
+        }
+    }
+
+    /** Records such a request for a visitor of another node, which earns from it. */
+    public void forwardedForPeer(String key, double time) {
+        setTime(time);
+        KnownObject object = objects.get(key);
+        if (object != null && now >= object.staleAt() - TOLERANCE_SECONDS) {
+            // Hits of the new response are no merit of an earlier refresh.
+            object.abandon(now);
         }
     }
 

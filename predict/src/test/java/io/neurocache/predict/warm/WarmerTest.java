@@ -76,6 +76,24 @@ class WarmerTest {
     }
 
     @Test
+    void aResponseFetchedForAPeerEarnsNothingAfterARefresh() {
+        earn(40);
+        visit("/", 30, 61);
+        assertTrue(site.stats().refreshes() > 0);
+        site.warmer().setBudget(0);
+        site.pass(3 * LIFETIME);
+        site.warmer().setBudget(.25);
+        long without = site.stats().without().originRequests();
+        site.warmer().forwardedForPeer("/", site.now);
+        site.warmer()
+                .served(
+                        new Request("/", "origin", 7, Request.Role.OTHER, false),
+                        new Response(Response.Source.CACHE, LIFETIME, LIFETIME, 0, 0, 0),
+                        site.now);
+        assertEquals(without, site.stats().without().originRequests());
+    }
+
+    @Test
     void oneClientCannotMakeItFetch() {
         earn(400);
         for (int i = 0; i < 100; i++) {
