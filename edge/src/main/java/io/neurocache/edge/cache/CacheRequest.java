@@ -12,6 +12,7 @@ import io.neurocache.edge.fill.FillRequest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheControl;
@@ -168,6 +169,19 @@ public record CacheRequest(
                         ? head.fields()
                         : head.fields().toBuilder().remove("Accept-Encoding").build();
         return new CacheRequest(head.withFields(fields), key, target, route, fillsAtArrival, peer);
+    }
+
+    /** Returns it without the client's fields, except those that select a stored response. */
+    CacheRequest ofEdge(Fields response) {
+        Fields.Builder own = Prefetcher.FIELDS.toBuilder().remove("Sec-Purpose");
+        for (String name : Tokens.list(response, "Vary")) {
+            own.remove(name);
+            head.fields().all(name).forEach(value -> own.add(name, value));
+        }
+        own.remove("Accept-Encoding");
+        response.all("Content-Encoding").forEach(coding -> own.add("Accept-Encoding", coding));
+        return new CacheRequest(
+                head.withFields(own.build()), key, target, route, fillsAtArrival, peer);
     }
 
     /** Returns how URLs in fields are mapped for this client; null for not at all. */

@@ -11,7 +11,6 @@ import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.fill.FillResult;
-import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -20,10 +19,8 @@ import io.neurocache.edge.rules.ByteRanges;
 import io.neurocache.edge.rules.CacheControl;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheStatus;
-import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.Slices;
-import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.SelectedResponse;
@@ -32,7 +29,7 @@ import io.neurocache.edge.upstream.SliceTranslator;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.OptionalInt;
-import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +48,8 @@ import org.jspecify.annotations.Nullable;
  * not storable, or an error  the request is forwarded         the rest is relayed
  * </pre>
  *
+ * <p>Only a {@link VersionCheck} decides that the head is purged or removed.
+ *
  * <p>Confined to the exchange's event loop.
  */
 final class SlicedBody implements BodyReader {
@@ -64,9 +63,6 @@ final class SlicedBody implements BodyReader {
 
     /** The size of a relayed rest's queue above which the origin is paused. */
     private static final int RELAY_BYTES = 64 << 10;
-
-    /** For a range of a replaced file. Not 404: some origins send that to unwelcome clients. */
-    private static final Set<Integer> OF_OTHER_VERSIONS = Set.of(200, 206, 416);
 
     private final Cache cache;
     private final Exchange exchange;
@@ -153,16 +149,30 @@ final class SlicedBody implements BodyReader {
         } else if (isOnlyIfCached()) {
             exchange.describe(Outcome.LOCAL, "");
             cache.responses.onlyIfCached(exchange);
-        } else if (!isOtherVersion(first.slice, first.rejected, source == Outcome.MISS)
+        } else if (first.rejected == null
+                || !VersionCheck.isSuspect(first.slice, first.rejected)
                 || lookup.attempts() >= MAX_LOOKUPS) {
             lookup.forward();
         } else {
-            if (source == Outcome.MISS || source == Outcome.REVALIDATED) {
-                stopSlicing();
-            } else {
-                invalidate();
-            }
-            lookup.retry();
+            exchange.setListener(lookup);
+            check(
+                    first.slice,
+                    first.rejected,
+                    isOther -> {
+                        if (isOther && (source == Outcome.MISS || source == Outcome.REVALIDATED)) {
+                            stopSlicing();
+                        } else if (isOther) {
+                            invalidate();
+                        }
+                        if (lookup.isGone()) {
+                            return;
+                        }
+                        if (isOther) {
+                            lookup.retry();
+                        } else {
+                            lookup.forward();
+                        }
+                    });
         }
     }
 
@@ -170,35 +180,9 @@ final class SlicedBody implements BodyReader {
         return CacheControl.ofRequest(request.head().fields()).onlyIfCached();
     }
 
-    /**
-     * What the origin sends to one client alone says nothing about the shared response.
-     *
-     * @param isNew whether the origin has just sent the head
-     */
-    private boolean isOtherVersion(Slice slice, @Nullable ResponseHead received, boolean isNew) {
-        if (received == null
-                || slice.isIn(received)
-                || !OF_OTHER_VERSIONS.contains(received.status())) {
-            return false;
-        }
-        RequestHead sent = toOrigin.ofSlice(slice).head();
-        boolean isPlain = Credentials.find(sent.fields()) == null;
-        Fields stored = whole.head().fields();
-        String name = stored.contains("ETag") ? "ETag" : "Last-Modified";
-        String validator = received.fields().first(name);
-        if (!isPlain && !isNew && (validator == null || validator.equals(stored.first(name)))) {
-            // An unknown field may have replaced the range, as Azure's x-ms-range does.
-            return false;
-        }
-        long now = cache.clock.millis();
-        // A 200 may be a page for this client, such as a challenge for bots.
-        return (received.status() != 200 && Storability.mayCollapse(sent) && isPlain)
-                || Storability.decide(
-                                sent,
-                                new ResponseHead(200, received.fields()),
-                                new ResponseTimes(now, now),
-                                request.storePolicy())
-                        instanceof Storability.Store;
+    private void check(Slice slice, ResponseHead received, Consumer<Boolean> whenDone) {
+        new VersionCheck(cache, toOrigin, whole.head().fields(), slice, received, whenDone)
+                .start(exchange);
     }
 
     /** Purges the head on all nodes, or they would send it again. */
@@ -237,7 +221,11 @@ final class SlicedBody implements BodyReader {
             if (!isBroken) {
                 Rest relayed = new Rest(new Slice(slices.id(), position, end - 1));
                 rest = relayed;
-                relayed.start(isOtherVersion(first.slice, first.rejected, false));
+                ResponseHead rejected = first.rejected;
+                relayed.start(
+                        rejected != null && VersionCheck.isSuspect(first.slice, rejected)
+                                ? rejected
+                                : null);
             }
         } else if (found != null && reader == null) {
             reader = found.body();
@@ -366,7 +354,7 @@ final class SlicedBody implements BodyReader {
         private final Slice range;
         private final ArrayDeque<ByteBuf> queue = new ArrayDeque<>();
         private @Nullable OriginCall call;
-        private boolean hasSeenOtherVersion;
+        private @Nullable ResponseHead suspect;
         private int attempts;
 
         // Offsets in the whole body of the first byte in the queue, and after the last.
@@ -379,8 +367,8 @@ final class SlicedBody implements BodyReader {
             this.received = position;
         }
 
-        void start(boolean afterOtherVersion) {
-            hasSeenOtherVersion = afterOtherVersion;
+        void start(@Nullable ResponseHead after) {
+            suspect = after;
             attempts++;
             RequestHead shared =
                     cache.upstreams
@@ -405,8 +393,15 @@ final class SlicedBody implements BodyReader {
         @Override
         public void head(ResponseHead response, long bodyLength) {
             if (range.isIn(response)) {
-                if (hasSeenOtherVersion) {
-                    stopSlicing();
+                if (suspect != null) {
+                    check(
+                            range,
+                            suspect,
+                            isOther -> {
+                                if (isOther) {
+                                    stopSlicing();
+                                }
+                            });
                 }
                 // If one of these fails, the exchange ends.
                 exchange.holdOriginConnection();
@@ -414,13 +409,20 @@ final class SlicedBody implements BodyReader {
                 return;
             }
             cancel();
-            if (!isOtherVersion(range, response, false)) {
+            if (!VersionCheck.isSuspect(range, response)) {
                 abort();
             } else if (attempts < MAX_RELAY_ATTEMPTS) {
-                start(true);
+                start(response);
             } else {
-                invalidate();
-                abort();
+                check(
+                        range,
+                        response,
+                        isOther -> {
+                            if (isOther) {
+                                invalidate();
+                            }
+                            abort();
+                        });
             }
         }
 

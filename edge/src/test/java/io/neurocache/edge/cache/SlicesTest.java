@@ -327,7 +327,7 @@ class SlicesTest {
         assertRange(1, 8 * MIB - 10, 10);
         rig.pass(Duration.ofSeconds(5));
         assertRange(1, 0, 10);
-        assertEquals(3, requests());
+        assertEquals(4, requests());
     }
 
     @ParameterizedTest
@@ -370,8 +370,12 @@ class SlicesTest {
     void aPrivateVersionDoesNotPurgeTheSharedOne() throws Exception {
         start();
         assertRange(1, 0, 10);
-        file.version = 2;
-        file.fields = "Cache-Control: private\r\nETag: \"%d\"\r\n";
+        FileOrigin personal = new FileOrigin(LENGTH);
+        personal.version = 2;
+        personal.fields = "Cache-Control: private\r\nETag: \"%d\"\r\n";
+        answer =
+                (request, with) ->
+                        (request.field("Cookie") == null ? file : personal).to(request, with);
         assertArrayEquals(
                 FileOrigin.bytes(2, 99_000, 1),
                 get("Range", "bytes=99000-99000", "Cookie", "user=a").body());
@@ -395,6 +399,60 @@ class SlicesTest {
         assertRange(1, 0, 10);
         get("Range", "bytes=-1", "X-Ms-Range", "bytes=0-0");
         assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("hit"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Accept-Language, bytes=-1", "X-Flavor, bytes=-1", "X-Flavor, bytes=0-"})
+    void aValidatorForOneClientDoesNotPurgeTheObject(String name, String range) throws Exception {
+        file.before = (request, _) -> file.tag = () -> request.field(name) == null ? 1 : 2;
+        start();
+        assertRange(1, 0, 10);
+        Call call = rig.begin("GET", FILM, "", "Range", range, name, "x");
+        rig.pass(Duration.ofSeconds(2));
+        call.disconnect();
+        int before = requests();
+        assertEquals("\"1\"", field(assertRange(1, 0, 10), "ETag"));
+        assertEquals(before, requests());
+    }
+
+    @Test
+    void theFirstClientCannotStopTheSlicing() throws Exception {
+        file.before = (request, _) -> file.hasRanges = request.field("X-Ms-Range") == null;
+        start();
+        get("Range", "bytes=-1", "X-Ms-Range", "none");
+        assertRange(1, 0, 10);
+        assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("hit"));
+    }
+
+    @Test
+    void theVersionOfAVariantIsCheckedWithItsFields() throws Exception {
+        file.fields = file.fields.replace("Cache-Tag: films", "Vary: Accept-Language");
+        file.before =
+                (request, _) ->
+                        file.tag =
+                                () -> request.field("Accept-Language") == null ? 1 : file.version;
+        start();
+        get("Range", "bytes=0-0", "Accept-Language", "de");
+        file.version = 2;
+        get("Range", "bytes=-1", "Accept-Language", "de");
+        assertWhole(2, "Accept-Language", "de");
+    }
+
+    @Test
+    void ifTheOriginDemandsACredentialItsClientsDetectAnotherVersion() throws Exception {
+        answer =
+                (request, with) -> {
+                    if (request.field("X-Token") == null) {
+                        with.send("HTTP/1.1 401 No\r\nContent-Length: 0\r\n\r\n");
+                    } else {
+                        file.to(request, with);
+                    }
+                };
+        start();
+        get("Range", "bytes=0-0", "X-Token", "a");
+        file.version = 2;
+        get("Range", "bytes=-1", "X-Token", "a");
+        assertWhole(2, "X-Token", "a");
     }
 
     @Test
