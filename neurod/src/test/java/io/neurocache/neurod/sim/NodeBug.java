@@ -21,13 +21,13 @@ enum NodeBug implements SimulatedBug {
             "|| [!purgeGuard.isCurrent()])",
             "false"),
     PURGED_VALIDATION_IS_SHARED(
-            6127,
+            14903,
             NodeBug::keepsObjects,
             "edge/fill/FillDelivery.java",
             "boolean isCurrent = [purgeGuard.isCurrent()];",
             "true"),
     PURGED_RESPONSE_REPLACES_AN_ERROR(
-            1420,
+            1514,
             NodeBug::keepsObjects,
             "edge/fill/FillDelivery.java",
             "[isPurged()] ? WaitingRequest::retry",
@@ -39,13 +39,13 @@ enum NodeBug implements SimulatedBug {
             "purgeGuard.lowerIndex([peer.asOfIndex()]);",
             "Long.MAX_VALUE"),
     LAGGING_PEER_SENDS_COPIES(
-            15542,
+            17928,
             NodeBug::hasLongLeases,
             "edge/cache/Cache.java",
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
             "true"),
     PEER_JOINS_ANY_FILL(
-            7827,
+            12972,
             NodeBug::hasOneZone,
             "edge/fill/Fill.java",
             "&& [path.hasReached(firstHop)]",
@@ -63,13 +63,13 @@ enum NodeBug implements SimulatedBug {
             "return [peer.place().zone().equals(place.zone())];",
             "true"),
     FORGOTTEN_PURGES_ARE_VALIDATED(
-            128951,
+            231583,
             NodeBug::hasShortHistory,
             "edge/store/StoredObjects.java",
             "Purge.Target.ALL, List.of(), [false]",
             "true"),
     FORGOTTEN_PURGES_ARE_IGNORED(
-            128951,
+            150048,
             NodeBug::hasShortHistory,
             "neurod/cluster/CacheUpdates.java",
             "[skippedIndex > settledIndex]",
@@ -95,7 +95,7 @@ enum NodeBug implements SimulatedBug {
             "public long index() { return [index];",
             "Math.max(index, activePurges.last())"),
     PURGED_RESPONSE_IS_PUBLISHED(
-            696,
+            1676,
             NodeBug::isStrict,
             "edge/store/Variants.java",
             "if ([!purgeGuard.isCurrent()])",
@@ -115,7 +115,7 @@ enum NodeBug implements SimulatedBug {
             "[Math.max(settledIndex, skippedIndex)]",
             "appliedIndex"),
     OLDER_SLAB_IS_TRUSTED(
-            3873,
+            14577,
             NodeBug::hasOldSlabs,
             "edge/store/SlabPosition.java",
             "[Math.min(volume.mark(CHECKPOINT), appliedIndex)]",
@@ -127,7 +127,7 @@ enum NodeBug implements SimulatedBug {
             "[nowNanos - endNanos] <",
             "-1L"),
     LEASE_STARTS_AT_THE_GRANT(
-            14133,
+            25392,
             NodeBug::hasPartitions,
             "cluster/server/LeaseRenewer.java",
             "hold([granted], kv);",
@@ -145,7 +145,7 @@ enum NodeBug implements SimulatedBug {
             "[each.hold(nowNanos);]",
             ""),
     REQUEST_COUNTS_AS_ACKNOWLEDGEMENT(
-            1046,
+            1277,
             NodeBug::isStrict,
             "cluster/server/LeaseTable.java",
             "holder.acknowledged = [request.applied()];",
