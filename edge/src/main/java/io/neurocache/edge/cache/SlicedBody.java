@@ -79,6 +79,7 @@ final class SlicedBody implements BodyReader {
 
     private @Nullable Rest rest;
     private Runnable onProgress = () -> {};
+    private boolean isHeadNew;
     private boolean hasRead;
     private boolean isSeeking;
     private boolean isBroken;
@@ -106,6 +107,7 @@ final class SlicedBody implements BodyReader {
      * @param source of the head
      */
     void send(Lookup lookup, CacheStatus status, Outcome source) {
+        isHeadNew = source == Outcome.MISS || source == Outcome.REVALIDATED;
         ByteRanges.Single part = Responder.firstPart(exchange, whole, cache.clock.millis());
         if (part == null) {
             Responder.send(cache, exchange, request, whole, status);
@@ -123,7 +125,7 @@ final class SlicedBody implements BodyReader {
                 Responder.send(cache, exchange, request, whole, describe(first.filled, status));
             } else if (first.isDone()) {
                 release();
-                withoutSlice(lookup, first, source);
+                withoutSlice(lookup, first);
             } else {
                 exchange.setListener(_ -> release());
             }
@@ -143,7 +145,7 @@ final class SlicedBody implements BodyReader {
                 CacheStatus.Reason.PARTIAL, CacheStatus.NO_STATUS, slice.sharing(), slice.detail());
     }
 
-    private void withoutSlice(Lookup lookup, SliceLookup first, Outcome source) {
+    private void withoutSlice(Lookup lookup, SliceLookup first) {
         if (first.failure != null) {
             lookup.fail(first.failure, false);
         } else if (isOnlyIfCached()) {
@@ -159,7 +161,7 @@ final class SlicedBody implements BodyReader {
                     first.slice,
                     first.rejected,
                     isOther -> {
-                        if (isOther && (source == Outcome.MISS || source == Outcome.REVALIDATED)) {
+                        if (isOther && isHeadNew) {
                             stopSlicing();
                         } else if (isOther) {
                             invalidate();
@@ -181,7 +183,12 @@ final class SlicedBody implements BodyReader {
     }
 
     private void check(Slice slice, ResponseHead received, Consumer<Boolean> whenDone) {
-        new VersionCheck(cache, toOrigin, whole.head().fields(), slice, received, whenDone)
+        Fields stored = whole.head().fields();
+        String name = stored.contains("ETag") ? "ETag" : "Last-Modified";
+        String validator = received.fields().first(name);
+        // An unknown field may have replaced the range, as Azure's x-ms-range does.
+        boolean counts = isHeadNew || (validator != null && !validator.equals(stored.first(name)));
+        new VersionCheck(cache, toOrigin, stored, slice, counts ? received : null, whenDone)
                 .start(exchange);
     }
 

@@ -31,12 +31,13 @@ final class VersionCheck implements OriginListener {
     /** For a range of a replaced file. Not 404: some origins send that to unwelcome clients. */
     private static final Set<Integer> OF_OTHER_VERSIONS = Set.of(200, 206, 416);
 
-    private static final Set<Integer> WITHOUT_CREDENTIAL = Set.of(302, 401, 403, 404);
+    /** These and server errors refuse nobody for long, and a client can cause them. */
+    private static final Set<Integer> BUSY = Set.of(408, 429);
 
     private final Cache cache;
     private final CacheRequest request;
     private final CacheRequest ofClient;
-    private final ResponseHead toClient;
+    private final @Nullable ResponseHead toClient;
     private final Slice slice;
     private final Consumer<Boolean> whenDone;
     private @Nullable OriginCall call;
@@ -45,7 +46,7 @@ final class VersionCheck implements OriginListener {
      * Creates a check that the caller starts.
      *
      * @param stored the fields of the head
-     * @param toClient what the origin has sent instead of the slice
+     * @param toClient what the origin has sent instead of the slice; null if it proves nothing
      * @param whenDone gets whether the origin has sent another version, or not the range
      */
     VersionCheck(
@@ -53,7 +54,7 @@ final class VersionCheck implements OriginListener {
             CacheRequest ofClient,
             Fields stored,
             Slice slice,
-            ResponseHead toClient,
+            @Nullable ResponseHead toClient,
             Consumer<Boolean> whenDone) {
         this.cache = cache;
         this.request = ofClient.ofEdge(stored);
@@ -90,13 +91,15 @@ final class VersionCheck implements OriginListener {
     public void head(ResponseHead response, long bodyLength) {
         Objects.requireNonNull(call).cancel();
         int status = response.status();
-        if (WITHOUT_CREDENTIAL.contains(status)) {
-            whenDone.accept(isStorable(ofClient, toClient));
-        } else {
-            // A 200 may be a page for this request, such as a challenge for bots.
-            whenDone.accept(
-                    isSuspect(slice, response) && (status != 200 || isStorable(request, response)));
-        }
+        // A 200 that may not be stored is a page for this request, such as a login form.
+        boolean isRefused =
+                status == 200
+                        ? !slice.isIn(response) && !isStorable(request, response)
+                        : status >= 300 && status < 500 && status != 416 && !BUSY.contains(status);
+        whenDone.accept(
+                isRefused
+                        ? toClient != null && isStorable(ofClient, toClient)
+                        : isSuspect(slice, response));
     }
 
     private boolean isStorable(CacheRequest sent, ResponseHead response) {

@@ -399,6 +399,10 @@ class SlicesTest {
         assertRange(1, 0, 10);
         get("Range", "bytes=-1", "X-Ms-Range", "bytes=0-0");
         assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("hit"));
+
+        demandToken(403);
+        get("Range", "bytes=-1", "X-Ms-Range", "bytes=0-0", "X-Token", "a");
+        assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("hit"));
     }
 
     @ParameterizedTest
@@ -438,21 +442,68 @@ class SlicesTest {
         assertWhole(2, "Accept-Language", "de");
     }
 
-    @Test
-    void ifTheOriginDemandsACredentialItsClientsDetectAnotherVersion() throws Exception {
+    /** Sends a response that may not be stored to each request without a token. */
+    private void demandToken(int status) {
+        Conversation.Answer allowed = answer;
         answer =
                 (request, with) -> {
                     if (request.field("X-Token") == null) {
-                        with.send("HTTP/1.1 401 No\r\nContent-Length: 0\r\n\r\n");
+                        with.send(
+                                "HTTP/1.1 %d No\r\nCache-Control: no-store\r\nContent-Length: 0\r\n\r\n"
+                                        .formatted(status));
                     } else {
-                        file.to(request, with);
+                        allowed.to(request, with);
                     }
                 };
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, 2", "303, 2", "307, 2", "400, 2", "401, 2", "404, 2", "429, 1", "503, 1"})
+    void ifTheOriginDemandsACredentialItsClientsDetectAnotherVersion(int status, int version)
+            throws Exception {
+        demandToken(status);
         start();
         get("Range", "bytes=0-0", "X-Token", "a");
         file.version = 2;
         get("Range", "bytes=-1", "X-Token", "a");
-        assertWhole(2, "X-Token", "a");
+        assertArrayEquals(
+                FileOrigin.bytes(version, 0, 10), get("Range", "bytes=0-9", "X-Token", "a").body());
+    }
+
+    @Test
+    void anOriginThatDemandsACredentialAndIgnoresRangesIsAskedForTheWhole() throws Exception {
+        file.hasRanges = false;
+        demandToken(401);
+        start();
+        assertWhole(1, "X-Token", "a");
+        int before = requests();
+        assertWhole(1, "X-Token", "a");
+        assertEquals(before + 1, requests());
+    }
+
+    @Test
+    void aRelayedRestThatEndsEarlyAbortsTheResponse() throws Exception {
+        start();
+        assertRange(1, 0, 10);
+        answer =
+                (request, with) -> {
+                    if (("bytes=" + SLICE + "-" + (LENGTH - 1)).equals(request.field("Range"))) {
+                        with.send(
+                                "HTTP/1.1 206 Part\r\n%sContent-Range: bytes %d-%d/%d\r\n"
+                                                .formatted(
+                                                        file.fields.formatted(1),
+                                                        SLICE,
+                                                        LENGTH - 1,
+                                                        LENGTH)
+                                        + "Transfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n");
+                    } else {
+                        with.send("HTTP/1.1 404 No\r\nContent-Length: 0\r\n\r\n");
+                    }
+                };
+        Call call = rig.begin(FILM);
+        rig.pass(Duration.ofSeconds(1));
+        assertTrue(call.isDone());
+        assertThrows(IOException.class, call::bytes);
     }
 
     @Test
