@@ -78,6 +78,11 @@ final class KnownObject {
      */
     private boolean isLost;
 
+    /**
+     * Whether this node has paid for the response. All nodes may have it, and only one may earn.
+     */
+    private boolean isPaid;
+
     private double coldExpires;
     private boolean hasReserve;
 
@@ -204,8 +209,10 @@ final class KnownObject {
     /** Takes over the times of the response that is stored now. */
     private void update(Response response, double now) {
         double until = now + response.freshSeconds();
-        if (forwardedAt > Double.NEGATIVE_INFINITY
-                && Math.abs(until - expires) > Warmer.TOLERANCE_SECONDS) {
+        boolean isNew = Math.abs(until - expires) > Warmer.TOLERANCE_SECONDS;
+        boolean isForwarded = forwardedAt > Double.NEGATIVE_INFINITY;
+        isPaid = response.source() == Source.ORIGIN || (isNew ? isForwarded : isPaid);
+        if (isForwarded && isNew) {
             if (isWarmed && forwardedAt < coldExpires) {
                 // The request may have asked for a younger response than the warmed one.
                 origin.forfeit();
@@ -256,7 +263,9 @@ final class KnownObject {
         }
         // A stale response has saved no request: its validation is forwarded.
         if (arrival >= coldExpires && response.source() != Source.STALE) {
-            origin.earn(budget, now);
+            if (isPaid) {
+                origin.earn(budget, now);
+            }
             // One stored response earns at most once, and so do requests that would share a miss.
             double seconds = Math.max(Math.max(coldLifetime, lifetime - stale), waitSeconds());
             coldExpires = Math.max(arrival + seconds, Math.max(staleAt(), now));

@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Nodes need not coordinate. Each earns from the origin requests that its visitors would cause,
  * and pays for those that it causes, so the sum keeps the budget. A refresh that another node
- * serves from its cache is free.
+ * serves from its cache is free, and earns nothing.
  *
  * <h2>Cost</h2>
  *

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 
 /**
  * Caches that hold everything, each with a warmer, and one origin, on virtual time. As in the edge,
- * a visitor's miss goes to the origin, and a refresh goes through the node that owns the key.
+ * misses and refreshes go through the node that owns the key.
  */
 final class SimulatedCluster {
     final List<Node> nodes;
@@ -34,11 +34,6 @@ final class SimulatedCluster {
     double latency;
     boolean isOriginDown;
     boolean isRouteOff;
-
-    /**
-     * Whether a visitor's miss gets the copy of another node if its own has none, as in the edge.
-     */
-    boolean sharesCopies;
 
     /**
      * The lifetimes of the variants 1, 2 and so on of each key; negative if it is not refreshed.
@@ -152,28 +147,36 @@ final class SimulatedCluster {
                 return false;
             }
             waits++;
-            double copy = nodes.stream().mapToDouble(node -> node.fresh(key)).max().orElseThrow();
-            if (sharesCopies && !expires.containsKey(key) && copy > 0) {
-                expires.put(key, now + copy);
+            Node owner = owner(key);
+            if (owner.fresh(key) > 0) {
+                expires.put(key, now + owner.fresh(key));
                 warmer.served(request, response(Source.PEER, key, variant, now), now);
                 return true;
             }
             double start = now;
-            boolean isFirst = !isFilling(key);
+            boolean isFirst = !owner.isFilling(key);
+            Source source = isFirst || owner.equals(this) ? Source.ORIGIN : Source.PEER;
             at(
-                    fill(key, variant),
+                    owner.fill(key, variant),
                     () -> {
+                        if (isFirst && !owner.equals(this)) {
+                            owner.warmer.forwardedForPeer(request.key(), now);
+                        }
                         if (isFirst) {
                             warmer.forwarded(request.key(), request.origin(), !isOriginDown, start);
                         }
                         if (!isOriginDown) {
-                            warmer.served(
-                                    request, response(Source.ORIGIN, key, variant, start), now);
+                            expires.put(key, owner.expires.get(key));
+                            warmer.served(request, response(source, key, variant, start), now);
                         } else {
                             warmer.failed(request);
                         }
                     });
             return true;
+        }
+
+        private Node owner(String key) {
+            return nodes.get(Math.floorMod(hash(key), nodes.size()));
         }
 
         private double fresh(String key) {
@@ -228,7 +231,7 @@ final class SimulatedCluster {
             String key = stored(name, variant);
             double seconds = lifetime(variant);
             fetched.add(key);
-            Node owner = nodes.get(Math.floorMod(hash(key), nodes.size()));
+            Node owner = owner(key);
             Source free = owner.equals(this) ? Source.CACHE : Source.PEER;
             if (!owner.equals(this)) {
                 at(now, () -> owner.warmer.fetchedByPeer(name));

@@ -268,6 +268,16 @@ class WarmerTest {
     }
 
     @Test
+    void aRefreshThatThreeNodesUseEarnsOnce() {
+        site = new SimulatedCluster(3, LIFETIME, .25);
+        site.latency = .1;
+        earn(300);
+        visit("/", 600, 10);
+        assertFalse(site.fetched.isEmpty());
+        assertTrue(site.stats().without().originRequests() <= site.originRequests);
+    }
+
+    @Test
     void threeNodesRefreshAnObjectOnce() {
         site = new SimulatedCluster(3, LIFETIME, .25);
         site.latency = .1;
