@@ -47,7 +47,13 @@ test("action: a purge does not wait for the estimate", {
     server.isSilent = true;
     await stopClock(page);
     await open(page, server, `/cache/key/${encodeURIComponent("shop.example/app.js")}`);
-    await page.getByRole("button", { name: "Purge…" }).click();
+    const button = page.getByRole("button", { name: "Purge…" });
+    // React shows a page whose script arrives late only after a timer.
+    await eventually("the button", async () => {
+        await page.clock.runFor(50);
+        return button.isVisible();
+    });
+    await button.click();
     await page.waitForSelector("dialog >> text=Counting the affected objects…");
     const purge = page.locator("dialog").getByRole("button", { name: "Purge", exact: true });
     assert(await purge.isEnabled(), "it is enabled immediately");
