@@ -42,7 +42,8 @@ public final class EdgeClient {
     private static final Pattern ADDRESS = Pattern.compile("(https?://)?([^/]*?)(:\\d+)?/?");
     private static final CacheName NO_PAGE = CacheName.of("");
     private static final int PROBE_MILLIS = 500;
-    private static final int HEALTH_MILLIS = 2000;
+    private static final int MIN_HEALTH_MILLIS = 2_000;
+    private static final int MAX_HEALTH_MILLIS = 15_000;
     private static final int MAX_ERROR_BYTES = 1000;
     private static final int MAX_BODY_BYTES = 64 << 20;
     private static final int BUFFER_BYTES = 1 << 20;
@@ -143,8 +144,8 @@ public final class EdgeClient {
     }
 
     private boolean hasLeader() throws IOException {
-        int millis = Math.clamp(HEALTH_MILLIS, timeoutMillis / 4, timeoutMillis);
-        String health = withTimeout(millis).get("/health").text();
+        int share = Math.clamp(timeoutMillis / 4, MIN_HEALTH_MILLIS, MAX_HEALTH_MILLIS);
+        String health = withTimeout(Math.min(timeoutMillis, share)).get("/health").text();
         return Json.parse(health).at("/checks/raft").asText().equals("ok");
     }
 
