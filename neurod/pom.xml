@@ -85,6 +85,14 @@
       </resource>
     </resources>
     <plugins>
+      <!-- A simulated cluster shares its JVM with what earlier test classes have left. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <argLine>${coverage.argLine} ${test.argLine} ${quick.jit} -Xmx1g</argLine>
+        </configuration>
+      </plugin>
       <!-- The daemon's jars, the scripts and the docs of the release. They are deleted first, so that no jar of
            an earlier version stays on the class path; a running daemon keeps the files it has open. -->
       <plugin>
