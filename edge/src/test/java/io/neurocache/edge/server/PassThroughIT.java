@@ -2,8 +2,8 @@ package io.neurocache.edge.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
@@ -482,7 +482,14 @@ class PassThroughIT {
             Http2Frames.Frame frame;
             do {
                 frame = client.await(Http2Frames.HEADERS, Http2Frames.DATA, Http2Frames.RST_STREAM);
-                assertFalse(frame.type() == Http2Frames.RST_STREAM, sent.request().start());
+                if (frame.type() == Http2Frames.RST_STREAM) {
+                    fail(
+                            "%s: error %d after %s"
+                                    .formatted(
+                                            sent.request().start(),
+                                            frame.payload().getInt(0),
+                                            sections));
+                }
                 if (frame.type() == Http2Frames.DATA) {
                     body.append(frame.text());
                 } else {
