@@ -97,7 +97,7 @@ class PurgeTortureSlowIT {
     private void killAndPause(NeurodCluster cluster, PurgeTraffic traffic, SplittableRandom random)
             throws Exception {
         long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-        while (System.nanoTime() - end < 0) {
+        while (traffic.continuesAfter(end)) {
             PurgeTraffic.pass(random.nextInt(1_500, 4_000));
             int victim = random.nextInt(NODES);
             traffic.troubleBegins();
@@ -120,7 +120,7 @@ class PurgeTortureSlowIT {
     private void cutOff(NetworkNamespaces network, PurgeTraffic traffic, SplittableRandom random)
             throws Exception {
         long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-        while (System.nanoTime() - end < 0) {
+        while (traffic.continuesAfter(end)) {
             PurgeTraffic.pass(random.nextInt(1_500, 4_000));
             int victim = random.nextInt(NODES);
             Cut cut = Cut.draw(random, victim, NODES);

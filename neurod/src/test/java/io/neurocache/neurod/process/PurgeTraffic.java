@@ -42,6 +42,8 @@ final class PurgeTraffic {
     private static final int PUBLISHERS = 4;
     private static final int READERS_PER_EDGE = 2;
     private static final int MAX_TOLD = 10;
+    private static final int MIN_READS = 1_000;
+    private static final Duration MAX_LATE = Duration.ofMinutes(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     private final VersionedOrigin origin;
@@ -127,6 +129,12 @@ final class PurgeTraffic {
     /** Returns responses older than a version acknowledged before their request. */
     List<String> stale() {
         return List.copyOf(stale);
+    }
+
+    /** Returns whether to go on. On a busy machine, enough reads take up to a minute longer. */
+    boolean continuesAfter(long endNanos) {
+        long lateNanos = System.nanoTime() - endNanos;
+        return lateNanos < 0 || (reads.get() < MIN_READS && lateNanos < MAX_LATE.toNanos());
     }
 
     /** Fails if the hit ratio is too low for a meaningful test. */
