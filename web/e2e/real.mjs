@@ -95,6 +95,8 @@ async function startOrigin() {
 
 /** Stops an origin while clients send requests. The overview must name it. */
 async function watchOrigin(page) {
+    // An open dashboard reloads itself once its host has an origin, which would cancel a navigation.
+    await page.goto("about:blank");
     const server = await startOrigin();
     const name = `127.0.0.1:${server.address().port}`;
     const clients = setInterval(() => {
