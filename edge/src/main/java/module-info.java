@@ -30,6 +30,7 @@ module io.neurocache.edge {
     requires org.apache.commons.codec;
     requires org.slf4j;
     requires spring.security.crypto;
+    requires java.xml;
     requires jdk.management;
 
     exports io.neurocache.edge;

@@ -29,13 +29,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
@@ -61,11 +59,8 @@ public final class Refresher implements CacheRefresher {
     private static final int MAX_PLAYLIST_BYTES = 1 << 20;
 
     /** The time to resolve a URI is quadratic in its length. */
-    private static final int MAX_URI_CHARS = 1024;
+    static final int MAX_URI_CHARS = 1024;
 
-    private static final Pattern NUMBERED =
-            Pattern.compile(
-                    "(?![^?]*init)([^?]*?)(\\d{1,18})([^/?\\d]*\\.(m4[sav]|mp4|cmf[av]|webm)(\\?.*)?)");
     private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0, 0);
 
     private final Cache cache;
@@ -174,11 +169,13 @@ public final class Refresher implements CacheRefresher {
                 return List.of();
             }
             URI base = URI.create(playlist);
-            Stream<String> uris =
+            Predicate<String> isCurrent =
+                    uri -> listedKey(base, uri, current).anyMatch(current.key()::equals);
+            List<String> uris =
                     text.startsWith("#EXTM3U")
-                            ? listedAfter(text, base, current)
-                            : numberedAfter(text, base.resolve(".").toString(), key);
-            return uris.limit(count).flatMap(uri -> listedKey(base, uri, current)).toList();
+                            ? listedAfter(text, key, isCurrent).limit(count).toList()
+                            : new DashSearch(key, isCurrent, count).in(base, text);
+            return uris.stream().flatMap(uri -> listedKey(base, uri, current)).toList();
         } catch (UncheckedIOException | IllegalArgumentException e) {
             LOG.debug("cannot read the playlist {}", UrlText.of(playlist));
             return List.of();
@@ -211,30 +208,15 @@ public final class Refresher implements CacheRefresher {
     }
 
     /** Returns the URIs after a segment in an HLS media playlist (RFC 8216). */
-    private Stream<String> listedAfter(String text, URI playlist, CacheRequest current) {
-        String name = current.key().replaceAll("^[^?]*/|\\?.*", "");
+    private static Stream<String> listedAfter(
+            String text, String key, Predicate<String> isCurrent) {
+        String name = key.replaceAll("^[^?]*/|\\?.*", "");
         return text.lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .filter(line -> line.length() <= MAX_URI_CHARS)
                 .distinct()
-                .dropWhile(uri ->
-                        !uri.contains(name)
-                                || listedKey(playlist, uri, current)
-                                        .noneMatch(current.key()::equals))
+                .dropWhile(uri -> !uri.contains(name) || !isCurrent.test(uri))
                 .skip(1);
-    }
-
-    /** Counts on from a DASH segment, unless an encoder may be writing the next ones. */
-    private static Stream<String> numberedAfter(String manifest, String directory, String key) {
-        Matcher name =
-                NUMBERED.matcher(
-                        key.startsWith(directory) ? key.substring(directory.length()) : "");
-        if (!manifest.contains("$Number") || manifest.contains("dynamic") || !name.matches()) {
-            return Stream.empty();
-        }
-        String format = "%s%0" + name.group(2).length() + "d%s";
-        return Stream.iterate(Long.parseLong(name.group(2)) + 1, n -> n + 1)
-                .map(n -> String.format(Locale.ROOT, format, name.group(1), n, name.group(3)));
     }
 
     /**

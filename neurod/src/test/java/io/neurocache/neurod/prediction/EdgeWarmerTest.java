@@ -342,21 +342,61 @@ class EdgeWarmerTest implements PredictionListener {
 
     @ParameterizedTest
     @CsvSource({
-        "static, $Number%05d$, /f/c0-00009.m4s, /f/c0-00010.m4s /f/c0-00011.m4s",
-        "static, $Number$, /f/1/9.mp4?v=2/3, /f/1/10.mp4?v=2/3 /f/1/11.mp4?v=2/3",
-        "static, $Number$, /f/init-stream0.m4s, ''",
-        "static, $Number$, /f/order/7, ''",
-        "static, $Number$, /f/7/film.mp4, ''",
-        "static, $Number$, /other/9.m4s, ''",
-        "static, $Time$, /f/9.m4s, ''",
-        "dynamic, $Number$, /f/9.m4s, ''"
+        "static, $RepresentationID$-$Number%05d$, '', hd-00009, hd-00010 hd-00011",
+        "static, $Bandwidth$/$Number$.mp4?v=2, '', 800/9.mp4?v=2, 800/10.mp4?v=2 800/11.mp4?v=2",
+        "static, $Number$.m4s, '', 11.m4s, 12.m4s",
+        "static, $Number$.m4s, '', init-1.m4s, ''",
+        "static, $Number$.m4s, '', other/9.m4s, ''",
+        "static, $Number$.m4s, '', 12.m4s, ''",
+        "dynamic, $Number$.m4s, '', 9.m4s, ''",
+        "dynamic, $Number$.m4s, <S d='4' r='2'/>, 2.m4s, 3.m4s",
+        "dynamic, $Time$.m4s, <S t='70' d='4' r='1'/><S d='3'/><S d='4'/>, 74.m4s, 78.m4s 81.m4s",
+        "static, $Time$.m4s, <S d='0' r='9000000000000'/>, 0.ts, ''",
+        "static, $Time$.m4s, <S d='x'/>, 0.m4s, ''",
+        "static, //other.test/$Number$, '', 1, ''"
     })
-    void numberedSegmentsOfAStaticDashManifestAreFetched(
-            String type, String media, String path, String next) throws IOException {
+    void theSegmentsThatADashManifestListsNextAreFetched(
+            String type, String media, String timeline, String name, String next)
+            throws IOException {
         open(
                 "/f/a.mpd?v=1",
-                "<MPD type='%s'><SegmentTemplate media='%s'/></MPD>".formatted(type, media));
-        assertEquals(next, String.join(" ", play(path)));
+                """
+                <?xml version="1.0"?>
+                <MPD xmlns="urn:mpeg:dash:schema:mpd:2011" type="%s"
+                     mediaPresentationDuration="P0Y0M0DT0H0M47.5S">
+                  <BaseURL>../v/</BaseURL>
+                  <Period>
+                    <AdaptationSet>
+                      <BaseURL>audio/</BaseURL>
+                      <Representation id="de">
+                        <SegmentTemplate media="$Number$.m4a" duration="1" startNumber="5"/>
+                      </Representation>
+                    </AdaptationSet>
+                    <AdaptationSet>
+                      <SegmentTemplate media="%s" timescale="10" duration="40">
+                        <SegmentTimeline>%s</SegmentTimeline>
+                      </SegmentTemplate>
+                      <Representation id="sd" bandwidth="400"/>
+                      <Representation id="hd" bandwidth="800"/>
+                    </AdaptationSet>
+                  </Period>
+                </MPD>
+                """
+                        .formatted(type, media, timeline));
+        assertEquals(next, String.join(" ", play("/v/" + name)).replace("/v/", ""));
+    }
+
+    @Test
+    void aManifestCannotDeclareEntities() throws IOException {
+        open(
+                "/a.mpd",
+                """
+                <!DOCTYPE MPD [<!ENTITY m "$Number$.m4s">]>
+                <MPD mediaPresentationDuration="PT9S"><Representation>
+                  <SegmentTemplate media="&m;" duration="1"/>
+                </Representation></MPD>
+                """);
+        assertEquals(List.of(), play("/1.m4s"));
     }
 
     @ParameterizedTest
