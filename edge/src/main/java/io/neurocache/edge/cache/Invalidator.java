@@ -7,6 +7,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Invalidation;
+import io.neurocache.edge.rules.VariantName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -77,12 +78,13 @@ final class Invalidator {
     }
 
     private void settle(String key) {
-        unsettled.computeIfPresent(key, (_, count) -> count == 1 ? null : count - 1);
+        unsettled.computeIfPresent(
+                VariantName.object(key), (_, count) -> count == 1 ? null : count - 1);
     }
 
     /** Removes an object here at once, and purges it on all nodes soon. */
     void remove(EventLoop loop, String name) {
-        unsettled.merge(name, 1, Integer::sum);
+        unsettled.merge(VariantName.object(name), 1, Integer::sum);
         boolean isFound = false;
         for (String key : CacheKey.keysCoveredBy(name)) {
             isFound |= cache.variants.remove(key);

@@ -21,6 +21,7 @@ import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.Slices;
+import io.neurocache.edge.rules.VariantName;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.SelectedResponse;
@@ -192,19 +193,24 @@ final class SlicedBody implements BodyReader {
                 .start(exchange);
     }
 
-    /** Purges the head on all nodes, or they would send it again. */
+    /** Purges the head on all nodes, or they would send it again. Other variants may be current. */
     private void invalidate() {
         if (isHeadStored()) {
-            String name = CacheKey.withoutScheme(CacheKey.unconditional(request.key()));
-            cache.invalidator.remove(exchange.eventLoop(), name);
+            cache.invalidator.remove(exchange.eventLoop(), headName());
         }
     }
 
     private void stopSlicing() {
         cache.fills.keepWhole(request.key());
         if (isHeadStored()) {
-            cache.variants.remove(request.key());
+            CacheKey.keysCoveredBy(headName()).forEach(cache.variants::remove);
         }
+    }
+
+    private String headName() {
+        String key = request.key();
+        return VariantName.of(
+                key, cache.variants.vary(key, request.routeIdentity(), request.head().fields()));
     }
 
     /** Returns false if another request has already removed or replaced the head. */

@@ -8,6 +8,7 @@ import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
+import io.neurocache.edge.rules.VariantName;
 import io.neurocache.edge.rules.VariantSet;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.slab.Slab;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongBiFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -345,18 +347,22 @@ public final class Variants {
      * Removes what any route has stored for a key as of before a purge. Newer objects stay, because
      * the last entries of the log are applied again after a restart.
      *
+     * @param name a cache key, which may select one response as a {@link VariantName} does
      * @param index of the purge; {@link Long#MAX_VALUE} to remove everything
      * @return whether anything was removed
      */
-    public boolean purge(String cacheKey, long index) {
-        boolean hadConditional = purgeOne(CacheKey.conditional(cacheKey), index);
-        return purgeOne(cacheKey, index) || hadConditional;
+    public boolean purge(String name, long index) {
+        String cacheKey = VariantName.object(name);
+        boolean hadConditional = purgeOne(CacheKey.conditional(cacheKey), name, index);
+        return purgeOne(cacheKey, name, index) || hadConditional;
     }
 
-    private boolean purgeOne(String cacheKey, long index) {
+    private boolean purgeOne(String cacheKey, String name, long index) {
         byte[] key = CacheKey.bytes(cacheKey);
+        ToLongFunction<VaryKey> before =
+                vary -> VariantName.covers(name, cacheKey, vary) ? index : Long.MIN_VALUE;
         synchronized (lock(cacheKey)) {
-            boolean isRemoved = store.slab().volumeFor(key).guard(() -> removeOlder(key, index));
+            boolean isRemoved = store.slab().volumeFor(key).guard(() -> removeOlder(key, before));
             // After the removal: a fetch that does not see this change sees that the object is
             // gone.
             changes.changed(cacheKey);
@@ -377,7 +383,7 @@ public final class Variants {
             if (isList(handle)) {
                 // No object is older than the start of the log, so only missing variants are
                 // removed.
-                removeOlder(key, read(handle), Long.MIN_VALUE);
+                removeOlder(key, read(handle), _ -> Long.MIN_VALUE);
             }
             store.slab().release(handle);
         }
@@ -437,8 +443,8 @@ public final class Variants {
         store.slab().remove(StoredKey.ofVariant(key, variant.variantId()));
     }
 
-    /** Removes what is stored under a key as of before an index. Returns whether there was any. */
-    private boolean removeOlder(byte[] key, long index) {
+    /** Removes each response under a key that is older than its index. Returns false for none. */
+    private boolean removeOlder(byte[] key, ToLongFunction<VaryKey> index) {
         long handle = store.acquire(key);
         if (handle == Slab.NONE) {
             return false;
@@ -446,7 +452,8 @@ public final class Variants {
         boolean removed =
                 isList(handle)
                         ? removeOlder(key, read(handle), index)
-                        : isOlder(handle, index) && store.slab().remove(handle);
+                        : isOlder(handle, index.applyAsLong(VaryKey.ANY))
+                                && store.slab().remove(handle);
         store.slab().release(handle);
         return removed;
     }
@@ -456,13 +463,13 @@ public final class Variants {
         return head == null || head.asOfIndex() < index;
     }
 
-    private boolean removeOlder(byte[] key, VariantSet set, long index) {
+    private boolean removeOlder(byte[] key, VariantSet set, ToLongFunction<VaryKey> index) {
         boolean removed = false;
         VariantSet kept = set;
         for (VariantSet.Variant variant : set.variants()) {
             long handle = store.acquire(StoredKey.ofVariant(key, variant.variantId()));
             boolean lives = handle != Slab.NONE;
-            if (!lives || isOlder(handle, index)) {
+            if (!lives || isOlder(handle, index.applyAsLong(variant.key()))) {
                 kept = kept.without(variant.variantId());
                 removed |= lives && store.slab().remove(handle);
             }

@@ -442,6 +442,23 @@ class SlicesTest {
         assertWhole(2, "Accept-Language", "de");
     }
 
+    @Test
+    void aVariantOfAnotherVersionIsPurgedAlone() throws Exception {
+        file.fields = file.fields.replace("Cache-Tag: films", "Vary: Accept-Language");
+        file.before = (request, _) -> file.tag = () -> request.field("X-Flavor") == null ? 1 : 2;
+        start();
+        assertRange(1, 0, 10);
+        get("Range", "bytes=0-0", "Accept-Language", "xx", "X-Flavor", "z");
+        assertEquals("\"1\"", field(get("Range", "bytes=-1", "Accept-Language", "xx"), "ETag"));
+        rig.pass(Duration.ofSeconds(2));
+        int before = requests();
+        assertRange(1, 0, 10);
+        assertEquals(before, requests());
+        // The purge reaches other nodes' copies, so it also covers the head that has replaced it.
+        get("Range", "bytes=-1", "Accept-Language", "xx");
+        assertTrue(requests() > before);
+    }
+
     /** Sends a response that may not be stored to each request without a token. */
     private void demandToken(int status) {
         Conversation.Answer allowed = answer;
