@@ -15,9 +15,9 @@ import io.neurocache.neuroctl.cache.CachePurgeCommand;
 import io.neurocache.neuroctl.cache.CachePutCommand;
 import io.neurocache.neuroctl.cache.CacheSlabsCommand;
 import io.neurocache.neuroctl.cache.CacheStatCommand;
-import io.neurocache.neuroctl.cache.CacheTopCommand;
 import io.neurocache.neuroctl.cache.CacheWarmCommand;
 import io.neurocache.neuroctl.cache.ExplainCommand;
+import io.neurocache.neuroctl.cache.TopCommand;
 import io.neurocache.neuroctl.cluster.ClusterAddCommand;
 import io.neurocache.neuroctl.cluster.ClusterDrainCommand;
 import io.neurocache.neuroctl.cluster.ClusterFenceCommand;
@@ -85,6 +85,7 @@ final class Commands {
                     new Section(
                             "Cached objects",
                             List.of(
+                                    TopCommand.class,
                                     ExplainCommand.class,
                                     CacheGetCommand.class,
                                     CachePutCommand.class,
@@ -93,7 +94,6 @@ final class Commands {
                                     CacheWarmCommand.class,
                                     CacheLsCommand.class,
                                     CacheStatCommand.class,
-                                    CacheTopCommand.class,
                                     CacheOriginsCommand.class,
                                     CacheSlabsCommand.class)),
                     new Section(

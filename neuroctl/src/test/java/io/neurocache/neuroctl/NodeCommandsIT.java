@@ -265,12 +265,36 @@ class NodeCommandsIT {
     }
 
     @Test
-    void aNodeRanksTheMostRequestedObjects() {
-        pages.put("/admin/top", "{\"objects\":[" + OBJECT + "],\"complete\":true}");
-        assertEquals(0, run("cache", "top", "-n", "2", "--by", "bytes", "--prefix", "a"));
-        assertEquals(List.of("/admin/top?prefix=a&by=bytes&limit=2"), targets);
-        assertEquals("REQUESTS  SIZE  EDGES  KEY\n7         10    n1,n3  a\n", out.toString(UTF_8));
-        assertEquals(2, run("cache", "top", "-n", "0"));
+    void topLeadsWithTheSavingsAndEscapesWhatVisitorsSent() {
+        pages.put(
+                "/admin/traffic",
+                """
+                {"seconds":3300,"estimated":true,"missing_nodes":[2],
+                 "sites":[{"site":"a.example","requests":1000,"cached":999,"errors":1,
+                   "saved_bytes":1288490189,"saved_ms":2460000,"hosts":[
+                   {"certificate":"until May","expires_ms":5},
+                   {"certificate":"until April","expires_ms":4}]},{"site":"b.example"}],
+                 "agents":[{"name":"x\\u001b[2J","requests":7,"origin":6,"bytes":900,"origin_ms":80}]}
+                """);
+        assertEquals(0, run("top", "a.example", "--by", "origin", "--only", "url=http://a/b=c"));
+        assertEquals(
+                List.of(
+                        "/admin/traffic?site=a.example&window=1h&by=origin&limit=5&url=http%3A%2F%2Fa%2Fb%3Dc"),
+                targets);
+        assertEquals(
+                """
+                SITE       FROM CACHE  BYTES SAVED  TIME SAVED  REQUESTS  ERRORS  CERTIFICATE
+                a.example  99 %        1.2 GiB      41 min      1000      1       until April
+                b.example  -           0 B          -           0         0       -
+
+                REQUESTS  CACHED  ORIGIN  ERRORS  BYTES  TIME   USER AGENT
+                7         0       6       0       900 B  80 ms  x\\u001b[2J
+                """,
+                out.toString(UTF_8));
+        assertTrue(err.toString(UTF_8).contains("55 min; the lists are estimated"), err::toString);
+        assertTrue(err.toString(UTF_8).contains("n2 did not reply"), err::toString);
+        assertEquals(2, run("top", "-n", "0"));
+        assertEquals(2, run("top", "--only", "colour=red"));
     }
 
     @Test

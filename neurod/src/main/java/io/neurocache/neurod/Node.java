@@ -43,6 +43,7 @@ import io.neurocache.neurod.models.Models;
 import io.neurocache.neurod.prediction.PopularObjects;
 import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.neurod.prediction.RingObserver;
+import io.neurocache.neurod.traffic.TrafficSampler;
 import io.neurocache.raft.store.StorageException;
 import io.neurocache.slab.RecoveryReport;
 import io.neurocache.slab.SlabConfig;
@@ -108,6 +109,7 @@ final class Node implements AutoCloseable {
     private final EdgeMembership membership;
     private final Shields shields;
     private final RingObserver requests;
+    private final TrafficSampler traffic = new TrafficSampler(System.nanoTime());
     private final Closers parts = new Closers();
 
     /** Whether the slab started empty and has not been warmed. Confined to the main thread. */
@@ -208,6 +210,7 @@ final class Node implements AutoCloseable {
                                     eviction,
                                     certificateManager,
                                     events,
+                                    traffic,
                                     () -> accessLog().map(AccessLog::dropped).orElse(0L)),
                             RaftSettings.expectsPeers(settings),
                             data.path(),
@@ -392,6 +395,7 @@ final class Node implements AutoCloseable {
     }
 
     private void logResponse(RequestRecord response) {
+        traffic.responseEnded(response);
         @Nullable AccessLog log = accessLog;
         if (log != null) {
             log.responseEnded(response);

@@ -101,6 +101,7 @@ class ArchitectureTest {
                     "io.neurocache.neurod.cluster",
                     "io.neurocache.neurod.join",
                     "io.neurocache.neurod.accesslog",
+                    "io.neurocache.neurod.traffic",
                     "io.neurocache.neurod.acme",
                     "io.neurocache.neurod.models",
                     "io.neurocache.neurod.eviction",

@@ -1,6 +1,7 @@
 package io.neurocache.edge.config;
 
 import io.neurocache.base.Sha256;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
@@ -38,6 +39,7 @@ public final class Route {
     private final Glob pattern;
     private final int line;
     private final String name;
+    private final String site;
     private final int series;
     private final List<OriginAddress> origins;
     private final @Nullable OriginGroup originGroup;
@@ -82,6 +84,7 @@ public final class Route {
             ToIntFunction<String> numbers) {
         values = RouteKey.all().stream().map(rules::find).toArray();
         this.hosts = hosts;
+        site = hosts.isEmpty() ? HostMap.ANY : hosts.getFirst();
         applied = rules.applied();
         restrictions =
                 applied.stream()
@@ -271,6 +274,11 @@ public final class Route {
     /** Returns its name in metrics. If it has none, that is its host, if any, and its pattern. */
     public String name() {
         return name;
+    }
+
+    /** Returns the name of its site, which is the first host. */
+    public String site() {
+        return site;
     }
 
     /** Returns the number of its counters. */

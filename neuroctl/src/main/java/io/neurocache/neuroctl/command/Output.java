@@ -96,6 +96,24 @@ public final class Output {
         return Double.isNaN(number) ? "-" : String.format(Locale.ROOT, pattern, number);
     }
 
+    /** Formats bytes for people, such as "1.2 GiB". */
+    public static String size(long bytes) {
+        int unit = (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes | 1)) / 10;
+        return unit == 0
+                ? bytes + " B"
+                : number("%.1f ", bytes / Math.pow(1024, unit)) + " KMGTPE".charAt(unit) + "iB";
+    }
+
+    /** Formats milliseconds for people, such as "41 min". */
+    public static String duration(long millis) {
+        long seconds = millis / 1000;
+        if (seconds < 120) {
+            return seconds < 2 ? millis + " ms" : seconds + " s";
+        }
+        long hours = seconds / 3600;
+        return hours < 2 ? seconds / 60 + " min" : hours < 48 ? hours + " h" : hours / 24 + " days";
+    }
+
     /** Returns a value as text for people, with control characters escaped. */
     public static String printable(ByteString value) {
         String text = value.text();

@@ -66,6 +66,7 @@ final class AdminApi {
     private final PredictionService prediction;
 
     private final CatalogApi catalogApi;
+    private final TrafficApi trafficApi;
     private final ConfigApi configApi;
     private final JoinApi joinApi;
     private final RelayApi relayApi;
@@ -90,6 +91,7 @@ final class AdminApi {
         this.joinApi = joinApi;
         this.relayApi = new RelayApi(cluster, members);
         this.catalogApi = new CatalogApi(edge, cluster, relayApi, this::checkedScope);
+        this.trafficApi = new TrafficApi(parts, relayApi, () -> origins);
         this.diagnosticsApi = new DiagnosticsApi(data);
     }
 
@@ -107,6 +109,9 @@ final class AdminApi {
                             exchange,
                             _ -> json(exchange, OriginsJson.sites(origins, edge.certificates())));
             case "/admin/slab" -> read(exchange, _ -> json(exchange, slab()));
+            case "/admin/traffic" -> read(exchange, query -> trafficApi.lists(exchange, query));
+            case "/admin/sample" ->
+                    readSecrets(exchange, query -> trafficApi.sample(exchange, query));
             case "/admin/top" -> read(exchange, query -> catalogApi.top(exchange, query));
             case "/admin/object" -> read(exchange, query -> catalogApi.object(exchange, query));
             case "/admin/explain" -> read(exchange, query -> explain(exchange, query));

@@ -360,8 +360,7 @@ final class CatalogApi {
         return await(CompletableFuture.supplyAsync(task, edge.inspections()));
     }
 
-    private static <T> T await(Consumer<Consumer<T>> request)
-            throws IOException, InterruptedException {
+    static <T> T await(Consumer<Consumer<T>> request) throws IOException, InterruptedException {
         CompletableFuture<T> result = new CompletableFuture<>();
         request.accept(result::complete);
         return await(result);

@@ -4,21 +4,12 @@ import io.neurocache.cluster.admin.AdminReply.CachedObject;
 import io.neurocache.cluster.admin.AdminReply.Listing;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One search for stored objects on all nodes at once. A slab has no order, so each node goes
@@ -26,7 +17,6 @@ import org.slf4j.LoggerFactory;
  * send only those that would displace one.
  */
 final class ObjectSearch {
-    private static final Logger LOG = LoggerFactory.getLogger(ObjectSearch.class);
 
     /** The limit that matters if keys are long. */
     private static final int MAX_CHARS = 2 << 20;
@@ -65,27 +55,19 @@ final class ObjectSearch {
 
     /** Blocks until all nodes have finished, or for the timeout. */
     Listing run(SortedMap<Integer, Source> nodes, Duration timeout) throws InterruptedException {
-        List<Callable<Integer>> readers = new ArrayList<>();
+        SortedMap<Integer, Callable<Integer>> readers = new TreeMap<>();
         nodes.forEach((id, source) ->
-                readers.add(() -> {
-                    for (int from = 1; from != 0; ) {
-                        Page page = source.read(from, before());
-                        page.objects().forEach(this::add);
-                        from = page.next();
-                    }
-                    return id;
-                }));
-        Set<Integer> missing = new TreeSet<>(nodes.keySet());
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (Future<Integer> reader :
-                    threads.invokeAll(readers, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-                if (reader.state() == Future.State.SUCCESS) {
-                    missing.remove(reader.resultNow());
-                } else if (reader.state() == Future.State.FAILED) {
-                    LOG.debug("cannot search a node: {}", reader.exceptionNow().toString());
-                }
-            }
-        }
+                readers.put(
+                        id,
+                        () -> {
+                            for (int from = 1; from != 0; ) {
+                                Page page = source.read(from, before());
+                                page.objects().forEach(this::add);
+                                from = page.next();
+                            }
+                            return id;
+                        }));
+        List<Integer> missing = NodeReplies.of(readers, timeout).missingNodes();
         synchronized (this) {
             return new Listing(
                     List.copyOf(found.values()), !before.isEmpty(), List.copyOf(missing));

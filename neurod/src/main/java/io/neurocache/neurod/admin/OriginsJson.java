@@ -9,11 +9,9 @@ import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.config.Origins;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 
 /** Renders routes for {@code /admin/origins} and {@code /admin/sites}. */
 final class OriginsJson {
@@ -24,24 +22,26 @@ final class OriginsJson {
     }
 
     static AdminReply.Sites sites(Origins origins, ServerCertificates certificates) {
-        List<AdminReply.Site> sites = new ArrayList<>();
-        for (String host : new TreeSet<>(origins.routes().sites().hosts())) {
-            List<String> addresses =
-                    origins.routes().all().stream()
-                            .filter(each -> List.of(each.hosts().split(", *", -1)).contains(host))
-                            .flatMap(each -> origins(each.route()).stream())
-                            .distinct()
-                            .toList();
-            ServerCertificate used =
-                    certificates.sites() == null ? null : certificates.sites().find(host);
-            sites.add(
-                    new AdminReply.Site(
-                            host,
-                            addresses,
-                            origins.describeCertificate(
-                                    host, used == null ? certificates.own() : used)));
-        }
-        return new AdminReply.Sites(sites);
+        return new AdminReply.Sites(
+                origins.routes().sites().hosts().stream()
+                        .sorted()
+                        .map(host -> site(origins, certificates, host))
+                        .toList());
+    }
+
+    static AdminReply.Site site(Origins origins, ServerCertificates certificates, String host) {
+        List<String> addresses =
+                origins.routes().all().stream()
+                        .filter(each -> List.of(each.hosts().split(", ", -1)).contains(host))
+                        .flatMap(each -> origins(each.route()).stream())
+                        .distinct()
+                        .toList();
+        ServerCertificate named =
+                certificates.sites() == null ? null : certificates.sites().find(host);
+        ServerCertificate used = named == null ? certificates.own() : named;
+        long expires = Origins.isOwn(used) ? 0 : used.expiresAt().toEpochMilli();
+        return new AdminReply.Site(
+                host, addresses, origins.describeCertificate(host, used), expires);
     }
 
     private static AdminReply.Route route(Routes.Listed listed) {

@@ -100,7 +100,7 @@ public record Origins(
 
     /** Says where the certificate that a host uses is from, or that it still waits for one. */
     public String describeCertificate(String host, ServerCertificate used) {
-        boolean isOwn = used.leaf().getIssuerX500Principal().getName().contains("NeuroCache");
+        boolean isOwn = isOwn(used);
         String source = OriginsText.certificate(this, host);
         if (acme != null && acme.hosts().contains(host) && isOwn) {
             return "waiting for one "
@@ -110,6 +110,11 @@ public record Origins(
                             : ", which checks a TXT record");
         }
         return source + (isOwn ? ", which browsers do not trust" : ", until " + used.expiresAt());
+    }
+
+    /** Returns whether the cluster has issued a certificate itself. */
+    public static boolean isOwn(ServerCertificate certificate) {
+        return certificate.leaf().getIssuerX500Principal().getName().contains("NeuroCache");
     }
 
     /** Returns the certificate that an authority has issued; null if there is no usable one. */

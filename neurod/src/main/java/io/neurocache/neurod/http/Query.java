@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.URLDecoder;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeSet;
 
 /** The decoded parameters of a request, by name. */
 public record Query(Map<String, String> values) {
@@ -48,6 +49,20 @@ public record Query(Map<String, String> values) {
             throw new RequestException(name + " must be between 1 and " + max + ".");
         }
         return (int) count;
+    }
+
+    /** Returns what a parameter selects from some choices. */
+    public <T> T choice(String name, Map<String, T> choices, String defaultText)
+            throws RequestException {
+        T chosen = choices.get(values.getOrDefault(name, defaultText));
+        if (chosen == null) {
+            throw new RequestException(
+                    name
+                            + " must be one of "
+                            + String.join(", ", new TreeSet<>(choices.keySet()))
+                            + ".");
+        }
+        return chosen;
     }
 
     /** Parses a whole number from a parameter or a header field. */

@@ -14,6 +14,7 @@ import io.neurocache.neurod.health.HealthMonitor;
 import io.neurocache.neurod.health.NodeCheck;
 import io.neurocache.neurod.models.Models;
 import io.neurocache.neurod.prediction.PredictionService;
+import io.neurocache.neurod.traffic.TrafficSampler;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
@@ -42,6 +43,7 @@ public final class NodeMetrics implements AutoCloseable {
             EvictionManager eviction,
             CertificateManager certificates,
             NodeEvents events,
+            TrafficSampler traffic,
             LongSupplier droppedLogLines) {}
 
     /**
@@ -93,6 +95,7 @@ public final class NodeMetrics implements AutoCloseable {
     public ObjectNode sample() {
         long now = System.nanoTime();
         health.check(now);
+        parts.traffic.advance(now);
         Sample sample = new Sample(this);
         lastMinute.advance(now, sample.timers);
         ObjectNode stats;

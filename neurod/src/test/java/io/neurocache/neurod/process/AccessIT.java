@@ -131,6 +131,8 @@ class AccessIT {
         "GET, /admin/top, read",
         "GET, /admin/objects, admin",
         "GET, /admin/stored, admin",
+        "GET, /admin/traffic, read",
+        "GET, /admin/sample, admin",
         "GET, /admin/object?key=a, read",
         "GET, /admin/purge?key=a, read",
         "GET, /admin/purge?prefix=a, read",

@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply.CachedObject;
 import io.neurocache.cluster.admin.AdminReply.Listing;
+import io.neurocache.cluster.admin.AdminReply.Traffic;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.raft.ByteString;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,6 +66,7 @@ class CatalogSlowIT {
                         .contains("{\"id\":3,\"stored\":true}"));
 
         countsRequests(cluster);
+        addsUpTheTraffic(cluster);
         client.purge(EdgeRequest.Purge.Target.KEYS, List.of(ByteString.utf8("g/1")), false);
         client.purge(EdgeRequest.Purge.Target.PREFIX, List.of(ByteString.utf8("g/2")), false);
         client.purge(EdgeRequest.Purge.Target.TAGS, List.of(ByteString.utf8("tag-g-3")), false);
@@ -111,6 +114,29 @@ class CatalogSlowIT {
         assertTrue(object.matches(".*\"requests\":2\\d,\"edges\":\\[1,2,3].*"), object);
     }
 
+    /**
+     * Each node has served four requests, and the third 20 more. Those between edges do not count.
+     */
+    private static void addsUpTheTraffic(NeurodCluster cluster) throws Exception {
+        cluster.await(
+                () -> traffic(cluster, "").statuses().getFirst().requests() == 32,
+                () -> traffic(cluster, "").toString());
+        Traffic all = traffic(cluster, "site=*");
+        assertEquals(32, all.sites().getFirst().requests());
+        assertEquals(32, all.sites().getFirst().cached() + all.sites().getFirst().origin());
+        assertEquals(List.of(), all.missingNodes());
+        String url = URLEncoder.encode(all.paths().getFirst().name(), UTF_8);
+        assertEquals(21, traffic(cluster, "url=" + url).clients().getFirst().requests());
+        assertEquals(List.of(), traffic(cluster, "by=errors").paths());
+        assertEquals(
+                "window must be one of 1h, 24h, 5m.", get(cluster, "/admin/traffic?window=2h"));
+    }
+
+    private static Traffic traffic(NeurodCluster cluster, String query) {
+        return assertDoesNotThrow(
+                () -> AdminJson.read(get(cluster, "/admin/traffic?" + query), Traffic.class));
+    }
+
     private void losesItsSlab(NeurodCluster cluster) throws Exception {
         cluster.node(0).kill();
         try (var files = Files.walk(folder.resolve("node-1").resolve("slab"))) {
@@ -119,6 +145,7 @@ class CatalogSlowIT {
             }
         }
         awaitListing(cluster, "prefix=g/", "g/0[2, 3] [1]");
+        assertEquals(List.of(1), traffic(cluster, "").missingNodes());
         assertTrue(get(cluster, "/admin/object?key=none").endsWith("[1] did not reply."));
         awaitEdges(cluster, "{h0=[1], h1=[2]}");
         cluster.restart(0).awaitReady();

@@ -28,8 +28,57 @@ public sealed interface AdminReply {
     /** {@code /admin/sites}: the hosts of the sites. */
     record Sites(List<Site> sites) implements AdminReply {}
 
-    /** A host, and the state of its certificate as text. */
-    record Site(String host, List<String> origins, String certificate) {}
+    /**
+     * A host, and the state of its certificate as text.
+     *
+     * @param expiresMs when the certificate expires; 0 if browsers do not trust it anyway
+     */
+    record Site(String host, List<String> origins, String certificate, long expiresMs) {}
+
+    /**
+     * {@code /admin/traffic}: the totals of sites, and top lists of their requests.
+     *
+     * @param seconds the length of the period
+     * @param estimated whether the lists come from only a part of the requests
+     */
+    record Traffic(
+            long seconds,
+            boolean estimated,
+            List<Integer> missingNodes,
+            List<SiteTraffic> sites,
+            List<TopEntry> paths,
+            List<TopEntry> clients,
+            List<TopEntry> agents,
+            List<TopEntry> statuses,
+            List<TopEntry> reasons)
+            implements AdminReply {}
+
+    /**
+     * The totals of a site, which are exact.
+     *
+     * @param savedBytes those that came from the cache
+     * @param savedMs an estimate of how long the origin would have taken for them; 0 if unknown
+     */
+    record SiteTraffic(
+            String site,
+            long requests,
+            long cached,
+            long origin,
+            long errors,
+            long bytes,
+            long savedBytes,
+            long savedMs,
+            List<Site> hosts) {}
+
+    /** The requests with one path, client or other value, and how long they waited for origins. */
+    record TopEntry(
+            String name,
+            long requests,
+            long cached,
+            long origin,
+            long errors,
+            long bytes,
+            long originMs) {}
 
     /** {@code /admin/slab}: how the pages of the slab are divided among size classes. */
     record Slab(long pageBytes, long pages, List<SizeClass> classes) implements AdminReply {}

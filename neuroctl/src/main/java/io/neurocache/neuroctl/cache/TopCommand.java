@@ -1,0 +1,159 @@
+package io.neurocache.neuroctl.cache;
+
+import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.cluster.admin.AdminReply.SiteTraffic;
+import io.neurocache.cluster.admin.AdminReply.TopEntry;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.EdgeOption;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Output;
+import io.neurocache.raft.ByteString;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "top",
+        header = "Show what the cache saved, and the top paths and clients.",
+        footer = {
+            "neuroctl top",
+            "neuroctl top shop.example --by origin --last 5m -w",
+            "neuroctl top shop.example --only status=404 --json"
+        })
+public final class TopCommand implements Action {
+    private static final int MAX_COUNT = 100;
+    private static final int REFRESH_SECONDS = 3;
+
+    enum Field {
+        URL,
+        CLIENT,
+        AGENT,
+        STATUS,
+        REASON
+    }
+
+    @Parameters(arity = "0..1", paramLabel = "SITE", description = "A host. Default: all sites.")
+    String site = "";
+
+    @Option(names = "--last", paramLabel = "TIME", description = "5m, 1h (default) or 24h.")
+    String window = "1h";
+
+    @Option(
+            names = "--by",
+            paramLabel = "WHAT",
+            description = "Rank by requests (default), origin, errors, bytes or time.")
+    String measure = "requests";
+
+    @Option(
+            names = "--only",
+            paramLabel = "FIELD=VALUE",
+            description = "Only requests with this url, client, agent, status or reason.")
+    Map<Field, String> filters = new EnumMap<>(Field.class);
+
+    @Option(
+            names = {"-n", "--count"},
+            paramLabel = "N",
+            description = "Rows of each list, up to 100. Default: 5.")
+    int count = 5;
+
+    @Option(
+            names = {"-w", "--watch"},
+            description = "Refresh every 3 seconds.")
+    boolean isWatching;
+
+    @Mixin final EdgeOption edge = new EdgeOption();
+
+    @Override
+    public void run(Io io) throws IOException {
+        CommandException.requireRange("--count", count, MAX_COUNT);
+        List<String> query =
+                new ArrayList<>(
+                        List.of(
+                                "site",
+                                site,
+                                "window",
+                                window,
+                                "by",
+                                measure,
+                                "limit",
+                                "" + count));
+        filters.forEach((field, value) ->
+                query.addAll(List.of(field.name().toLowerCase(Locale.ROOT), value)));
+        String path = EdgeClient.query("/admin/traffic", query.toArray(String[]::new));
+        EdgeClient client = edge.client(io);
+        print(client.json(path, AdminReply.Traffic.class), io);
+        while (isWatching) {
+            io.nextScreen(REFRESH_SECONDS);
+            print(client.json(path, AdminReply.Traffic.class), io);
+        }
+    }
+
+    private static void print(AdminReply.Traffic traffic, Io io) throws IOException {
+        if (io.format().isObject()) {
+            io.object(traffic);
+        } else {
+            List<String> header =
+                    List.of(
+                            "SITE",
+                            "FROM CACHE",
+                            "BYTES SAVED",
+                            "TIME SAVED",
+                            "REQUESTS",
+                            "ERRORS",
+                            "CERTIFICATE");
+            io.out().table(header, traffic.sites(), TopCommand::row);
+            list("PATH", traffic.paths(), io);
+            list("CLIENT", traffic.clients(), io);
+            list("USER AGENT", traffic.agents(), io);
+            list("STATUS", traffic.statuses(), io);
+            list("REASON FOR A MISS", traffic.reasons(), io);
+            String estimated = traffic.estimated() ? "; the lists are estimated from a sample" : "";
+            io.info("\nin the last " + Output.duration(traffic.seconds() * 1000) + estimated);
+        }
+        CachedObjects.warnOfMissing(traffic.missingNodes(), io);
+    }
+
+    private static List<?> row(SiteTraffic site) {
+        return List.of(
+                site.site(),
+                Output.number("%.0f %%", Math.floor(100.0 * site.cached() / site.requests())),
+                Output.size(site.savedBytes()),
+                site.savedMs() == 0 ? "-" : Output.duration(site.savedMs()),
+                site.requests(),
+                site.errors(),
+                site.hosts().stream()
+                        .min(Comparator.comparingLong(AdminReply.Site::expiresMs))
+                        .map(AdminReply.Site::certificate)
+                        .orElse("-"));
+    }
+
+    private static void list(String name, List<TopEntry> entries, Io io) throws IOException {
+        if (!entries.isEmpty()) {
+            io.out().line("");
+            List<String> header =
+                    List.of("REQUESTS", "CACHED", "ORIGIN", "ERRORS", "BYTES", "TIME", name);
+            io.out().table(header, entries, TopCommand::row);
+        }
+    }
+
+    private static List<?> row(TopEntry entry) {
+        return List.of(
+                entry.requests(),
+                entry.cached(),
+                entry.origin(),
+                entry.errors(),
+                Output.size(entry.bytes()),
+                Output.duration(entry.originMs()),
+                entry.name().isEmpty() ? "-" : Output.printable(ByteString.utf8(entry.name())));
+    }
+}

@@ -1,0 +1,46 @@
+package io.neurocache.neurod.admin;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the nodes have replied to a request to all of them.
+ *
+ * @param missingNodes those that have failed or were too slow
+ */
+record NodeReplies<T>(List<T> values, List<Integer> missingNodes) {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeReplies.class);
+
+    /** Runs a call for each node at once. Blocks until all have finished, or for the timeout. */
+    static <T> NodeReplies<T> of(SortedMap<Integer, Callable<T>> calls, Duration timeout)
+            throws InterruptedException {
+        NodeReplies<T> replies = new NodeReplies<>(new ArrayList<>(), new ArrayList<>());
+        Iterator<Integer> nodes = calls.keySet().iterator();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<T> call :
+                    threads.invokeAll(calls.values(), timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+                int node = nodes.next();
+                if (call.state() == Future.State.SUCCESS) {
+                    replies.values.add(call.resultNow());
+                } else {
+                    replies.missingNodes.add(node);
+                    LOG.debug(
+                            "no reply from n{}: {}",
+                            node,
+                            call.isCancelled() ? "timeout" : call.exceptionNow().toString());
+                }
+            }
+        }
+        return replies;
+    }
+}

@@ -1,0 +1,231 @@
+package io.neurocache.neurod.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.cluster.admin.AdminReply.SiteTraffic;
+import io.neurocache.cluster.admin.AdminReply.TopEntry;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.server.ClusterServer;
+import io.neurocache.edge.Edge;
+import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.config.Site;
+import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.neurod.config.Origins;
+import io.neurocache.neurod.http.BlockingRequests;
+import io.neurocache.neurod.http.Query;
+import io.neurocache.neurod.http.RequestException;
+import io.neurocache.neurod.http.Responses;
+import io.neurocache.neurod.metrics.NodeMetrics;
+import io.neurocache.neurod.traffic.SampledRequest;
+import io.neurocache.neurod.traffic.SampledRequest.Kind;
+import io.neurocache.neurod.traffic.TopLists;
+import io.neurocache.neurod.traffic.Traffic;
+import io.neurocache.neurod.traffic.Traffic.Part;
+import io.neurocache.neurod.traffic.TrafficSampler;
+import io.neurocache.neurod.traffic.TrafficSampler.Window;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Serves the traffic of the sites, from the samples of all nodes. Called on event loops, after the
+ * client's scope was checked. Other threads do the work.
+ */
+final class TrafficApi {
+    /** The sampled requests from all nodes together, and the fewest from one. */
+    private static final int MAX_SAMPLE = 4_096;
+
+    private static final int MIN_SAMPLE = 128;
+    private static final int DEFAULT_LIMIT = 10;
+    private static final int MAX_LIMIT = 100;
+    private static final int TIMEOUT_MILLIS = 2_000;
+    private static final int MAX_TIMEOUT_MILLIS = 60_000;
+
+    private static final Map<String, Window> WINDOWS =
+            Arrays.stream(Window.values())
+                    .collect(Collectors.toMap(each -> each.text, each -> each));
+
+    private static final Map<String, ToLongFunction<TopEntry>> MEASURES =
+            Map.of(
+                    "requests", TopEntry::requests,
+                    "origin", TopEntry::origin,
+                    "errors", TopEntry::errors,
+                    "bytes", TopEntry::bytes,
+                    "time", TopEntry::originMs);
+
+    private static final Map<String, Function<SampledRequest, String>> FILTERS =
+            Map.of(
+                    "url", SampledRequest::url,
+                    "client", SampledRequest::client,
+                    "agent", SampledRequest::agent,
+                    "status", TrafficApi::status,
+                    "reason", SampledRequest::reason);
+
+    private final Edge edge;
+    private final ClusterServer cluster;
+    private final TrafficSampler sampler;
+    private final RelayApi relay;
+    private final Supplier<Origins> origins;
+    private final BlockingRequests searches = new BlockingRequests("traffic", 8);
+    private final BlockingRequests samples = new BlockingRequests("traffic-sample", 16);
+
+    /**
+     * The traffic of the nodes that have replied.
+     *
+     * @param site the name of the site; empty for all
+     */
+    record ClusterTraffic(String site, Traffic traffic, List<Integer> missingNodes) {}
+
+    /** Responds with what it makes of the traffic. May block. */
+    interface Receiver {
+        void accept(ClusterTraffic found) throws IOException, InterruptedException;
+    }
+
+    TrafficApi(NodeMetrics.Parts parts, RelayApi relay, Supplier<Origins> origins) {
+        this.edge = parts.edge();
+        this.cluster = parts.raft();
+        this.sampler = parts.traffic();
+        this.relay = relay;
+        this.origins = origins;
+    }
+
+    /** Sends the totals of the sites and the top lists. */
+    void lists(Exchange exchange, Query query) throws RequestException {
+        ToLongFunction<TopEntry> by = query.choice("by", MEASURES, "requests");
+        int limit = query.count("limit", DEFAULT_LIMIT, MAX_LIMIT);
+        collect(
+                exchange,
+                query,
+                found -> {
+                    List<SampledRequest> all = new ArrayList<>(found.traffic.requests());
+                    FILTERS.forEach((name, value) -> {
+                        if (query.values().containsKey(name)) {
+                            all.removeIf(each -> !value.apply(each).equals(query.text(name)));
+                        }
+                    });
+                    var misses = all.stream().filter(each -> !each.reason().isEmpty()).toList();
+                    var reply =
+                            new AdminReply.Traffic(
+                                    found.traffic.seconds(),
+                                    found.traffic.isEstimated(),
+                                    found.missingNodes,
+                                    sites(found),
+                                    TopLists.top(all, SampledRequest::url, by, limit),
+                                    TopLists.top(all, SampledRequest::client, by, limit),
+                                    TopLists.top(all, SampledRequest::agent, by, limit),
+                                    TopLists.top(all, TrafficApi::status, by, limit),
+                                    TopLists.top(misses, SampledRequest::reason, by, limit));
+                    Responses.json(exchange, 200, reply);
+                });
+    }
+
+    private static String status(SampledRequest request) {
+        return Integer.toString(request.status());
+    }
+
+    /** Returns the configured sites, the busiest first. The general routes count as one. */
+    private List<SiteTraffic> sites(ClusterTraffic found) {
+        Origins active = origins.get();
+        Map<String, List<String>> hosts = new TreeMap<>();
+        if (!active.routes().list().isEmpty()) {
+            hosts.put(HostMap.ANY, List.of());
+        }
+        active.routes()
+                .sites()
+                .values()
+                .forEach(site -> hosts.put(site.hosts().getFirst(), site.hosts()));
+        hosts.keySet().removeIf(name -> !found.site.isEmpty() && !name.equals(found.site));
+        List<SiteTraffic> sites = new ArrayList<>();
+        hosts.forEach((name, all) -> {
+            var parts =
+                    found.traffic.parts().stream()
+                            .filter(part -> part.site().equals(name))
+                            .toList();
+            var hits = parts.stream().filter(part -> part.kind() == Kind.CACHE).toList();
+            sites.add(
+                    new SiteTraffic(
+                            name,
+                            parts.stream().mapToLong(Part::requests).sum(),
+                            requests(parts, Kind.CACHE),
+                            requests(parts, Kind.ORIGIN),
+                            requests(parts, Kind.ERROR),
+                            parts.stream().mapToLong(Part::bytes).sum(),
+                            hits.stream().mapToLong(Part::bytes).sum(),
+                            found.traffic.savedMillis(
+                                    name,
+                                    hits.stream().flatMap(part -> part.sample().stream()).toList()),
+                            all.stream()
+                                    .map(host ->
+                                            OriginsJson.site(active, edge.certificates(), host))
+                                    .toList()));
+        });
+        sites.sort(Comparator.comparingLong(SiteTraffic::requests).reversed());
+        return sites;
+    }
+
+    private static long requests(List<Part> parts, Kind kind) {
+        return parts.stream().filter(part -> part.kind() == kind).mapToLong(Part::requests).sum();
+    }
+
+    /** Requests the traffic in "site" and "window" from all nodes. */
+    void collect(Exchange exchange, Query query, Receiver receiver) throws RequestException {
+        String site = siteOf(query.text("site"));
+        Window window = query.choice("window", WINDOWS, Window.HOUR.text);
+        Duration timeout =
+                Duration.ofMillis(query.count("timeout", TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS));
+        searches.start(
+                exchange,
+                () -> {
+                    List<Reply.Member> members = CatalogApi.await(cluster::readMembers);
+                    int size = Math.max(MIN_SAMPLE, MAX_SAMPLE / Math.max(1, members.size()));
+                    String path =
+                            "/admin/sample?site=%s&window=%s&size=%d"
+                                    .formatted(URLEncoder.encode(site, UTF_8), window.text, size);
+                    SortedMap<Integer, Callable<Traffic>> nodes = new TreeMap<>();
+                    members.forEach(each ->
+                            nodes.put(each.id(), () -> relay.get(each, path, Traffic.class)));
+                    nodes.put(cluster.status().node(), () -> sampler.read(site, window, size));
+                    var replies = NodeReplies.of(nodes, timeout);
+                    receiver.accept(
+                            new ClusterTraffic(
+                                    site, Traffic.sum(replies.values()), replies.missingNodes()));
+                });
+    }
+
+    /** Returns the name of the site that serves a host. */
+    private String siteOf(String host) throws RequestException {
+        if (host.isEmpty() || host.equals(HostMap.ANY)) {
+            return host;
+        }
+        Site site = origins.get().routes().sites().find(host);
+        if (site == null) {
+            throw new RequestException(404, "No site has this host.", Fields.EMPTY);
+        }
+        return site.hosts().getFirst();
+    }
+
+    /** Sends this node's traffic to another one. */
+    void sample(Exchange exchange, Query query) throws RequestException {
+        Window window = query.choice("window", WINDOWS, Window.HOUR.text);
+        int size = query.count("size", MAX_SAMPLE, MAX_SAMPLE);
+        samples.start(
+                exchange,
+                () ->
+                        Responses.json(
+                                exchange, 200, sampler.read(query.text("site"), window, size)));
+    }
+}
