@@ -20,11 +20,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        kind: ${{ github.event_name == 'pull_request' && fromJSON('["fast"]') || fromJSON('["full"]') }}
+        kind: ${{ github.event_name == 'pull_request' && fromJSON('["basic"]') || fromJSON('["full"]') }}
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
     name: ${{ matrix.kind }} (${{ matrix.runner }})
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 45
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
