@@ -1,16 +1,22 @@
-# Where misses are fetched from: `bin/neurod --origins origins.yaml`. SIGHUP reloads this file. Websites on ports
-# 80 and 443 take two lines (docs/guides/sites.md):
-#   sites:
-#     example.com: http://127.0.0.1:3000
-# The routes below are for everything else. All that match apply; for each key, the first that has it counts.
-# A pattern is a glob on the key: * matches within a path segment, ** across segments.
-origins:
-  # Both addresses are tried in turn. One whose health check fails is skipped until it recovers.
-  - pattern: "img/**"
-    origin: ["http://127.0.0.1:9001", "http://127.0.0.1:9002"]
-    health: "/ping"
-    # Freshness lifetime of responses that do not specify one.
-    default-ttl: 10m
-  # Applies only to requests for this host.
-  - { pattern: "**", host: "docs.example", origin: "https://backend.example" }
-  - { pattern: "**", origin: "http://127.0.0.1:9000" }
+# Your websites: `bin/neurod --origins origins.yaml`. The node reloads this file when it changes.
+# docs/guides/sites.md is the guide.
+sites:
+  # A host, and the server that has its pages.
+  docs.example: https://backend.example
+  # "*" is every other host, and also fetches objects under /cache/ of the node's own port.
+  "*":
+    origin: localhost:9000
+    # Otherwise http is redirected to https.
+    http: serve
+    # All routes that match apply; for each key, the first that has it counts. In a path, * matches within a segment
+    # and ** across segments.
+    routes:
+      # Both servers share the requests. One whose health check fails is skipped until it recovers.
+      - path: "/img/**"
+        origin: [localhost:9001, localhost:9002]
+        health: /ping
+        # The lifetime of responses that state none.
+        default-ttl: 10m
+# Without this, the sites are served on ports 80 and 443.
+listen:
+  - http: 127.0.0.1:8088

@@ -516,10 +516,13 @@ prepare() {
   # Under another name, the warm shop's origin has a budget of its own, to which the rest of the demo adds nothing.
   cat >"$state/origins.yaml" <<YAML
 trusted-proxies: [127.0.0.1]
-origins:
-  - { pattern: "shop/warm/**", origin: "http://localhost:$origin_port" }
-  - { pattern: "shop/cold/**", prefetch: off }
-  - { pattern: "**", origin: "$origin" }
+listen: []
+sites:
+  "*":
+    origin: $origin
+    routes:
+      - { path: "/shop/warm/**", origin: "http://localhost:$origin_port" }
+      - { path: "/shop/cold/**", prefetch: off }
 YAML
 }
 

@@ -87,7 +87,7 @@ async function startOrigin() {
     const applied = await fetch(`${edges[0]}/admin/config`, {
         method: "PUT",
         headers: { "if-match": '"0"' },
-        body: `origins:\n  - { pattern: "**", origin: "${origin}" }\n`,
+        body: `listen: []\nsites: { "*": "${origin}" }\n`,
     });
     assert(applied.ok, `the origin is configured: ${applied.status} ${await applied.text()}`);
     return server;

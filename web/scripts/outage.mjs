@@ -31,10 +31,13 @@ const FILES = {
 ${IDS.map((id) => `  - { id: ${id}, raft: "127.0.0.1:${6999 + id}", edge: "127.0.0.1:${portOf(id)}" }`).join("\n")}
 `,
     "origins.yaml": `trusted-proxies: ["127.0.0.1"]
-origins:
-  - { pattern: "img/**", host: "${HOST}", origin: "http://media:${ORIGINS.media}" }
-  - { pattern: "api/**", host: "${HOST}", origin: "http://api:${ORIGINS.api}" }
-  - { pattern: "**", host: "${HOST}", origin: "http://app:${ORIGINS.app}" }
+listen: []
+sites:
+  ${HOST}:
+    origin: http://app:${ORIGINS.app}
+    routes:
+      - { path: "img/**", origin: "http://media:${ORIGINS.media}" }
+      - { path: "api/**", origin: "http://api:${ORIGINS.api}" }
 `,
     hosts: `127.0.0.1 localhost ${Object.keys(ORIGINS).join(" ")}\n`,
 };

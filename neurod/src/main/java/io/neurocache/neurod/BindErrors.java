@@ -26,7 +26,7 @@ final class BindErrors {
         String other =
                 address.equals(configured)
                         ? flag + " HOST:PORT selects another address"
-                        : "\"listen\" in origins.yaml selects other ports";
+                        : "--listen, or \"listen\" in origins.yaml, selects other ports";
         if (detail.contains("in use")) {
             String who =
                     "ss -ltunp \"sport = :"

@@ -8,12 +8,14 @@ import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
+import io.neurocache.neurod.admin.Greeting;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -275,11 +277,18 @@ public final class Daemon {
     }
 
     private void announceReady(Node node, Reloader reloader, DataDirectory data) {
-        String shown =
-                new HostPort(settings.listen().host(), node.edge.address().getPort()).toString();
+        HostPort shown = new HostPort(settings.listen().host(), node.edge.address().getPort());
         LOG.info("ready on http://{} and https://{}", shown, shown);
         if (!reloader.isOpen()) {
             LOG.info("serving no sites until the cluster's configuration is active");
+        } else if (settings.options().hasSites()) {
+            new Greeting(node.edge, settings.origins(), System.out).print(shown);
+        }
+        if (settings.options().hasSites() && Files.exists(settings.clusterOrigins())) {
+            LOG.warn(
+                    "ignoring the sites in the arguments: this data directory has a configuration"
+                            + " from neuroctl or the dashboard; change it there, or use another"
+                            + " --data-dir");
         }
 
         if (!settings.listen().isLoopback()) {

@@ -152,13 +152,7 @@ public final class Neurod {
         String message = String.valueOf(e.getMessage());
         if (e instanceof UnmatchedArgumentException unmatched) {
             String word = unmatched.getUnmatched().getFirst();
-            message =
-                    word.startsWith("-")
-                            ? "unknown option \""
-                                    + word
-                                    + "\""
-                                    + suggestion(word, e.getCommandLine())
-                            : "unexpected argument \"" + word + "\"";
+            message = "unknown option \"" + word + "\"" + suggestion(word, e.getCommandLine());
         }
         err.println("error: " + message);
         err.println("hint: neurod --help lists all options");
@@ -166,6 +160,9 @@ public final class Neurod {
     }
 
     private static String suggestion(String word, CommandLine line) {
+        if (word.matches("--origin(=.*)?")) {
+            return " (a server needs none: neurod localhost:3000)";
+        }
         return Suggestion.nearest(word, line.getCommandSpec().optionsMap().keySet())
                 .map(option -> " (did you mean \"" + option + "\"?)")
                 .orElse("");

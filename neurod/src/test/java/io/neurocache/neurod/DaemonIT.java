@@ -556,7 +556,7 @@ final class DaemonIT {
     void reloadsWhenAnOperatorRequestsItOverHttp() throws Exception {
         try (Running running = start();
                 HttpClient client = HttpClient.newHttpClient()) {
-            writeOrigins("origins: [{ pattern: '**', orign: 'http://a' }, { pattern: 5 }]");
+            writeOrigins("origins: [{ pattern: '**', orign: 'http://a' }, { pattern: [] }]");
             int port = running.node.edge.address().getPort();
             HttpRequest request =
                     HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/admin/reload"))

@@ -74,7 +74,7 @@ final class NeurodTest {
         run("-h");
         List<String> lines = out().lines().toList();
 
-        assertEquals("Usage: neurod [OPTION...]", lines.getFirst());
+        assertEquals("Usage: neurod [[HOST=]ORIGIN...] [OPTION...]", lines.getFirst());
         assertTrue(out().indexOf("Examples:") < out().indexOf("--id"), out());
         assertTrue(lines.stream().allMatch(line -> line.length() <= 100), out());
         assertTrue(lines.size() <= 70, out());
@@ -92,7 +92,7 @@ final class NeurodTest {
             value = {
                 "--orgins|unknown option \"--orgins\" (did you mean \"--origins\"?)",
                 "--zzzzzzzzzzzz|unknown option \"--zzzzzzzzzzzz\"",
-                "start|unexpected argument \"start\"",
+                "--origin|unknown option \"--origin\" (a server needs none: neurod localhost:3000)",
                 "--id|Missing required parameter for option '--id' (N)",
             })
     void explainsAnInvalidCommandLine(String argument, String message) {
@@ -100,6 +100,43 @@ final class NeurodTest {
 
         assertEquals("error: " + message + "\nhint: neurod --help lists all options\n", err());
         assertEquals("", out());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "3000|listen http 127.0.0.1:8088",
+                "3000 3001 --default-ttl 1m|origin http://localhost:3000, http://localhost:3001;"
+                        + " default-ttl 1m",
+                "localhost:8080|edge-listen=127.0.0.1:8081",
+                "localhost:8088|listen http 127.0.0.1:8089",
+                "[::1]:3000 --listen 80|listen http 0.0.0.0:80",
+                "a.example=3000 --listen 8443|listen https 0.0.0.0:8443",
+                "example.org=3000 --acme me@example.org|certificate: from"
+                        + " acme-v02.api.letsencrypt.org",
+                "a.example=3000 *.b.example=unix:/run/b.sock|listen https 0.0.0.0:443"
+            })
+    void argumentsAbbreviateAFile(String arguments, String line) {
+        assertEquals(0, run((arguments + " --check-config").split(" ", -1)), err());
+        assertTrue(out().contains(line), out());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "start|\"start\": an origin must be",
+                "https://a.example=3000|must be a host name without scheme",
+                "3000 --acme me@example.org|--acme: requires a host",
+                "--listen 80|--listen: requires a site",
+                "3000 --origins a.yaml|--origins: cannot be combined",
+                "3000 --default-ttl soon|default-ttl \"soon\": must be a whole number",
+                "a.example=3000 --acme a@b\",c:\"d|may only have letters"
+            })
+    void rejectsSitesThatCannotWork(String arguments, String error) {
+        assertEquals(2, run(arguments.split(" ", -1)));
+        assertTrue(err().contains(error), err());
     }
 
     @Test

@@ -43,7 +43,8 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
 
     /**
      * Parses {@code http://host[:port][/path]} or {@code https://host[:port][/path]}, with or
-     * without a trailing slash, or {@code unix:/path}.
+     * without a trailing slash, or {@code unix:/path}. With a port, the scheme may be left out: it
+     * is https for 443, else http. A port alone is one of localhost.
      *
      * @throws IllegalArgumentException when the text is not valid; the message says what is
      *     accepted
@@ -56,11 +57,17 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
                     "a socket needs an absolute path of up to 103 characters: unix:/run/app.sock");
             return new OriginAddress(false, "localhost", HTTP_PORT, "", socket);
         }
+        if (url.matches(":?\\d+")) {
+            return parse("localhost:" + url.replace(":", ""));
+        }
+        if (url.matches("[^/]+:\\d+(/.*)?")) {
+            return parse((url.matches("[^/]+:443(/.*)?") ? "https://" : "http://") + url);
+        }
         int schemeEnd = url.indexOf("://");
         String scheme = schemeEnd < 0 ? "" : url.substring(0, schemeEnd).toLowerCase(Locale.ROOT);
         if (!scheme.equals("http") && !scheme.equals("https")) {
             throw new IllegalArgumentException(
-                    "an origin must be http://HOST[:PORT][/PATH], https://HOST[:PORT][/PATH] or"
+                    "an origin must be http://HOST[:PORT][/PATH], the same with https, HOST:PORT or"
                             + " unix:/PATH");
         }
         String rest = url.substring(schemeEnd + "://".length());

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.config.Routes;
@@ -38,8 +39,8 @@ public final class UrlExplainer {
     /**
      * Returns what is known of a URL.
      *
-     * @param url see {@link NameParser}. Without sites, a path belongs to the host of the last
-     *     request
+     * @param url see {@link NameParser}. Without named sites, a path belongs to the host of the
+     *     last request
      * @param question the request of the operator
      * @throws IllegalArgumentException if it is not a URL; the message says what to enter
      */
@@ -48,7 +49,7 @@ public final class UrlExplainer {
         String last = cache.history.lastPage();
         String lastHost = last.isEmpty() ? question.authority() : CacheKey.authority(last);
         String text = url.strip();
-        if (parser.routes().sites().hosts().isEmpty()
+        if (parser.routes().sites().hosts().stream().allMatch(HostMap.ANY::equals)
                 && text.startsWith("/")
                 && !CacheKey.isPage(text)) {
             text =

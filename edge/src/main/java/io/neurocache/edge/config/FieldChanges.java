@@ -128,7 +128,7 @@ public record FieldChanges(List<String> names, Fields added) {
         }
         for (String name : from.atMost(key, 100, nested.names())) {
             if (!key.equals("headers") || !name.matches("\\d.*")) {
-                List<String> lines = nested.scalars(name, text -> checked(name, text));
+                List<String> lines = nested.strings(name, text -> checked(name, text));
                 values.put(
                         Target.parse("", name),
                         lines.stream().filter(line -> !line.isEmpty()).toList());

@@ -16,17 +16,11 @@ public interface Mapping {
     /** Returns the keys in file order. */
     List<String> names();
 
-    /** Parses a string; null if it is missing. */
+    /** Parses the text of a single value, with or without quotes; null if it is missing. */
     <T> @Nullable T string(String key, Function<String, T> parser);
 
-    /** Parses a value of any scalar type, such as {@code 10} or {@code 30s}; null if missing. */
-    <T> @Nullable T scalar(String key, Function<String, T> parser);
-
-    /** Parses a string or a list of strings. */
+    /** Parses a single value, or a list of them. */
     <T> List<T> strings(String key, Function<String, T> parser);
-
-    /** Parses a value of any scalar type, or a list of such values. */
-    <T> List<T> scalars(String key, Function<String, T> parser);
 
     boolean isMapping(String key);
 

@@ -39,7 +39,7 @@ public record OriginCost(double perGb, double perMillionRequests, @Nullable Busy
 
     private static double price(Mapping from, String key) {
         Double price =
-                from.scalar(
+                from.string(
                         key,
                         text -> {
                             if (!text.matches("\\d{1,6}(\\.\\d{1,6})?|\\.\\d{1,6}")) {

@@ -63,7 +63,7 @@ public final class RouteKey<T> {
 
     /** What clients get instead of a response of an origin. An error is a restriction. */
     public static final RouteKey<FixedResponse> RESPOND =
-            scalar("respond", FixedResponse::parse)
+            string("respond", FixedResponse::parse)
                     .restrictsIf(response -> response.status() >= 400);
 
     /** How the path changes on its way to the origin. */
@@ -112,7 +112,7 @@ public final class RouteKey<T> {
                             "weights",
                             (from, key, _) ->
                                     List.copyOf(
-                                            from.scalars(
+                                            from.strings(
                                                     key,
                                                     text -> number(text, OriginRules.MAX_WEIGHT))))
                     .byDefault(List.of())
@@ -120,19 +120,19 @@ public final class RouteKey<T> {
 
     /** How many requests one origin may have at a time; 0 for no limit. */
     public static final RouteKey<Integer> MAX_REQUESTS =
-            scalar("max-requests", text -> number(text, 1_000_000))
+            string("max-requests", text -> number(text, 1_000_000))
                     .byDefault(0)
                     .scope(Scope.OWN_ORIGIN);
 
     /** The zone that asks the origin for all others, or {@link Zones#AUTO} or {@link Zones#OFF}. */
     public static final RouteKey<String> SHIELD =
-            scalar("shield", text -> Zones.isName(text) ? Zones.parse(text) : text)
+            string("shield", text -> Zones.isName(text) ? Zones.parse(text) : text)
                     .byDefault(Zones.AUTO)
                     .scope(Scope.OWN_ORIGIN);
 
     /** When to use HTTP/2. */
     public static final RouteKey<Http2> HTTP2 =
-            scalar("http2", text -> Units.parseOnOrOff(text) ? Http2.ON : Http2.OFF)
+            string("http2", text -> Units.parseOnOrOff(text) ? Http2.ON : Http2.OFF)
                     .byDefault(Http2.AUTO)
                     .scope(Scope.OWN_ORIGIN);
 
@@ -180,7 +180,7 @@ public final class RouteKey<T> {
 
     /** How many requests each client address may send. */
     public static final RouteKey<RateLimit> RATE_LIMIT =
-            scalar("rate-limit", RateLimit::parse).addingUp(Match.POSSIBLE);
+            string("rate-limit", RateLimit::parse).addingUp(Match.POSSIBLE);
 
     /** The hashed passwords by user name. */
     public static final RouteKey<Map<String, String>> BASIC_AUTH =
@@ -208,7 +208,7 @@ public final class RouteKey<T> {
 
     /** The maximum size of a request's body, in bytes. */
     public static final RouteKey<Long> MAX_UPLOAD =
-            scalar("max-upload", Units::parseSize)
+            string("max-upload", Units::parseSize)
                     .shownAs(Units::formatSize)
                     .addingUp(Match.POSSIBLE);
 
@@ -235,7 +235,7 @@ public final class RouteKey<T> {
                             (from, key, _) ->
                                     from.isMapping(key)
                                             ? null
-                                            : from.scalar(key, RouteKey::lifetime))
+                                            : from.string(key, RouteKey::lifetime))
                     .opensUnless(Duration::isZero);
 
     /** The same by status, such as {@code 404}, or by class, such as {@code 3xx}. */
@@ -252,7 +252,7 @@ public final class RouteKey<T> {
 
     /** The lifetime of responses that state none. */
     public static final RouteKey<Duration> DEFAULT_TTL =
-            scalar("default-ttl", RouteKey::lifetime).opensUnless(Duration::isZero);
+            string("default-ttl", RouteKey::lifetime).opensUnless(Duration::isZero);
 
     /** The same for errors. */
     public static final RouteKey<Duration> ERROR_TTL =
@@ -284,7 +284,7 @@ public final class RouteKey<T> {
             new RouteKey<List<Directive>>(
                             "ignore-cache-control",
                             (from, key, _) ->
-                                    from.scalars(key, RouteKey::directives).stream()
+                                    from.strings(key, RouteKey::directives).stream()
                                             .flatMap(List::stream)
                                             .distinct()
                                             .sorted()
@@ -311,19 +311,19 @@ public final class RouteKey<T> {
 
     /** How long a stale response is served while it is revalidated (RFC 5861 §3). */
     public static final RouteKey<Duration> STALE_WHILE_REVALIDATE =
-            scalar("stale-while-revalidate", RouteKey::lifetime).byDefault(Duration.ZERO);
+            string("stale-while-revalidate", RouteKey::lifetime).byDefault(Duration.ZERO);
 
     /** How long a stale response is served while the origins fail (RFC 5861 §4). */
     public static final RouteKey<Duration> STALE_IF_ERROR =
-            scalar("stale-if-error", RouteKey::lifetime).byDefault(Duration.ZERO);
+            string("stale-if-error", RouteKey::lifetime).byDefault(Duration.ZERO);
 
     /** The same while no origin responds at all (RFC 9111 §4.2.4). */
     public static final RouteKey<Duration> STALE_IF_UNREACHABLE =
-            scalar("stale-if-unreachable", RouteKey::lifetime).byDefault(Duration.ofDays(1));
+            string("stale-if-unreachable", RouteKey::lifetime).byDefault(Duration.ofDays(1));
 
     /** How long a stale response is served to crawlers without validation. */
     public static final RouteKey<Duration> STALE_FOR_CRAWLERS =
-            scalar("stale-for-crawlers", RouteKey::lifetime).byDefault(Duration.ZERO);
+            string("stale-for-crawlers", RouteKey::lifetime).byDefault(Duration.ZERO);
 
     /** How stored responses are used while the edge has no lease. */
     public static final RouteKey<WhenPartitioned> WHEN_PARTITIONED =
@@ -488,16 +488,12 @@ public final class RouteKey<T> {
         return new RouteKey<>(name, (from, key, _) -> from.string(key, parser));
     }
 
-    private static <T> RouteKey<T> scalar(String name, Function<String, T> parser) {
-        return new RouteKey<>(name, (from, key, _) -> from.scalar(key, parser));
-    }
-
     private static RouteKey<Boolean> onOrOff(String name) {
-        return scalar(name, Units::parseOnOrOff);
+        return string(name, Units::parseOnOrOff);
     }
 
     private static RouteKey<Duration> duration(String name, String min, String max) {
-        return scalar(name, text -> inRange(text, min, max));
+        return string(name, text -> inRange(text, min, max));
     }
 
     private static <E extends Enum<E>> RouteKey<E> oneOf(String name, E defaultValue, E[] values) {
@@ -506,10 +502,10 @@ public final class RouteKey<T> {
         return string(
                         name,
                         text -> {
+                            int index = names.indexOf(Units.asOnOrOff(text));
                             Check.argument(
-                                    names.contains(text),
-                                    "must be " + others + " or " + names.getLast());
-                            return values[names.indexOf(text)];
+                                    index >= 0, "must be " + others + " or " + names.getLast());
+                            return values[index];
                         })
                 .byDefault(defaultValue);
     }
@@ -541,7 +537,7 @@ public final class RouteKey<T> {
             }
             for (String name : from.atMost(key, max, nested.names())) {
                 entries.computeIfAbsent(
-                        name, _ -> nested.scalar(name, text -> parser.apply(name, text)));
+                        name, _ -> nested.string(name, text -> parser.apply(name, text)));
             }
         }
         return Collections.unmodifiableMap(entries);
@@ -585,7 +581,7 @@ public final class RouteKey<T> {
     }
 
     private static List<Directive> directives(String text) {
-        return switch (text) {
+        return switch (Units.asOnOrOff(text)) {
             case "on" -> List.of(Directive.NO_CACHE, Directive.MUST_REVALIDATE);
             case "off" -> List.of();
             case "no-cache" -> List.of(Directive.NO_CACHE);

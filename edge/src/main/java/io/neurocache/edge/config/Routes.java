@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All rules. Requests for the host of a site use the rules of that site, all others the general
- * ones.
+ * ones. Without general rules, objects under /cache/ use those of the site {@code "*"}.
  *
  * <p>A reload replaces everything.
  */
@@ -316,7 +316,12 @@ public final class Routes {
 
     private RuleList of(String host) {
         RuleList ofSite = ofSites.find(host);
-        return ofSite == null ? general : ofSite;
+        if (ofSite != null) {
+            return ofSite;
+        }
+        // Only objects have no host, and so do not find this site.
+        Site any = list().isEmpty() ? sites.find(HostMap.ANY) : null;
+        return any != null && any.servesObjects() ? of(HostMap.ANY) : general;
     }
 
     /**

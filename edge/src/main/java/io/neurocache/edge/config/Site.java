@@ -25,6 +25,15 @@ public record Site(
         this(hosts, servesHttp, false, rules);
     }
 
+    /**
+     * Returns whether it may also decide on objects under /cache/. A site that only rejects or
+     * redirects unknown hosts must not hide uploads, and no request for one has a certificate.
+     */
+    boolean servesObjects() {
+        return !needsClientCertificate
+                && rules.stream().anyMatch(rule -> rule.has(RouteKey.ORIGIN));
+    }
+
     /** Returns the host whose pages all hosts share; empty if each has its own. */
     String sharedHost() {
         return rules.stream()

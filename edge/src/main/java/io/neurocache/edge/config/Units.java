@@ -68,11 +68,18 @@ public final class Units {
     }
 
     public static boolean parseOnOrOff(String text) {
-        return switch (text) {
+        return switch (asOnOrOff(text)) {
             case "on" -> true;
             case "off" -> false;
             default -> throw new IllegalArgumentException("must be on or off");
         };
+    }
+
+    /** Returns {@code on} or {@code off} for their other spellings in YAML; else the text. */
+    public static String asOnOrOff(String text) {
+        return text.matches("(?i)on|true|yes")
+                ? "on"
+                : text.matches("(?i)off|false|no") ? "off" : text;
     }
 
     /** Formats a size in the largest unit that divides it. */

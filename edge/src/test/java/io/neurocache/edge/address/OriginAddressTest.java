@@ -19,6 +19,11 @@ final class OriginAddressTest {
         "http://[::1]:9000, false, ::1, 9000",
         "https://[::1], true, ::1, 443",
         "http://my_backend:80, false, my_backend, 80",
+        "localhost:3000, false, localhost, 3000",
+        "3000, false, localhost, 3000",
+        ":3000, false, localhost, 3000",
+        "[::1]:3000/, false, ::1, 3000",
+        "a.example:443, true, a.example, 443",
     })
     void parsesSchemeHostAndPort(String url, boolean tls, String host, int port) {
         assertEquals(new OriginAddress(tls, host, port, ""), OriginAddress.parse(url));
@@ -30,6 +35,8 @@ final class OriginAddressTest {
         "ftp://a.example, http://HOST",
         "http//a.example, http://HOST",
         "http://, no host",
+        "99999, port",
+        "me:secret@a.example:80, password",
         "http://:80, no host",
         "http:///a, no host",
         "http://a.example//, path",

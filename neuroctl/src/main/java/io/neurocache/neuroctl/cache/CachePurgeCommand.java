@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
 /** Sends the purge to an edge, because only its routes say under which keys a URL is stored. */
 @Command(
         name = "cache purge",
+        aliases = "purge",
         header = "Purge cached objects on all edges. Exits with 8 if some may still serve them.",
         customSynopsis = "KEY... | --tag T... | --prefix P | --all [--soft] [--wait] [--dry-run]",
         footer = {

@@ -18,8 +18,6 @@ import io.neurocache.neurod.http.Responses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,9 +82,9 @@ final class ConfigApi {
                 exchange,
                 () -> {
                     Version current = config.current();
-                    Path own = current.number() == 0 ? settings.originsFile() : null;
                     SiteEditor file =
-                            new SiteEditor(own == null ? current.text() : Files.readString(own));
+                            new SiteEditor(
+                                    current.number() == 0 ? settings.ownOrigins() : current.text());
                     try {
                         file =
                                 query.values().containsKey("add")

@@ -152,7 +152,7 @@ final class ExplainText {
         return "Last requests through n" + node + ": " + String.join(", ", counts);
     }
 
-    private static List<String> wrapped(String text) {
+    static List<String> wrapped(String text) {
         return LINE.matcher(text).results().map(MatchResult::group).toList();
     }
 }

@@ -47,7 +47,7 @@ final class AcmeReader {
             directory = mapping.string("directory", AcmeReader::directory);
             authorities = mapping.string("ca", text -> existing(root.path(text)));
             binding = binding(mapping);
-            delay = mapping.scalar("dns-delay", AcmeReader::delay);
+            delay = mapping.string("dns-delay", AcmeReader::delay);
         } else {
             email = root.string(KEY, AcmeReader::email);
         }
@@ -87,9 +87,9 @@ final class AcmeReader {
         }
         mapping.require("key-id");
         mapping.require("hmac");
-        String keyId = mapping.scalar("key-id", text -> text);
+        String keyId = mapping.string("key-id", text -> text);
         String hmac =
-                mapping.scalar("hmac", text -> Base64.getUrlEncoder().encodeToString(secret(text)));
+                mapping.string("hmac", text -> Base64.getUrlEncoder().encodeToString(secret(text)));
         return keyId == null || hmac == null ? null : new Acme.Binding(keyId, hmac);
     }
 
@@ -113,7 +113,7 @@ final class AcmeReader {
         String keyName = mapping.string("key-name", AcmeReader::domain);
         String algorithm = mapping.string("algorithm", AcmeReader::algorithm);
         String secret =
-                mapping.scalar("secret", text -> Base64.getEncoder().encodeToString(secret(text)));
+                mapping.string("secret", text -> Base64.getEncoder().encodeToString(secret(text)));
         String alias = mapping.string("alias", AcmeReader::domain);
         return server == null || keyName == null || secret == null
                 ? null

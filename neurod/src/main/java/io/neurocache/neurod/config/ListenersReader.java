@@ -41,9 +41,9 @@ final class ListenersReader {
         }
         Scheme scheme = mapping.has("http") ? Scheme.HTTP : Scheme.HTTPS;
         HostPort address =
-                mapping.scalar(scheme == Scheme.HTTP ? "http" : "https", ListenersReader::address);
-        Integer publicPort = mapping.scalar("public-port", ListenersReader::port);
-        Boolean http3 = mapping.scalar("http3", Units::parseOnOrOff);
+                mapping.string(scheme == Scheme.HTTP ? "http" : "https", ListenersReader::address);
+        Integer publicPort = mapping.string("public-port", ListenersReader::port);
+        Boolean http3 = mapping.string("http3", Units::parseOnOrOff);
         List<AddressRange> proxies =
                 mapping.atMost(
                         "proxy-protocol",
@@ -60,7 +60,7 @@ final class ListenersReader {
     }
 
     /** Parses {@code 443}, {@code :443} or {@code HOST:443}. The first two mean all addresses. */
-    private static HostPort address(String text) {
+    static HostPort address(String text) {
         String port = text.startsWith(":") ? text.substring(1) : text;
         boolean isPort = !port.isEmpty() && port.chars().allMatch(c -> c >= '0' && c <= '9');
         if (!isPort && port.indexOf(':') < 0) {

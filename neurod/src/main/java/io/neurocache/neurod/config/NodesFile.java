@@ -104,12 +104,12 @@ public final class NodesFile {
     private void readNode(YamlMapping mapping) {
         mapping.require("id");
         mapping.require("raft");
-        Integer id = mapping.scalar("id", Nodes::parseId);
+        Integer id = mapping.string("id", Nodes::parseId);
         HostPort raft = mapping.string("raft", NodesFile::address);
         HostPort edge = mapping.string("edge", NodesFile::address);
         Nodes.Role configured = mapping.string("role", Values.oneOf(Nodes.Role.class));
         Nodes.Role role = configured == null ? Nodes.Role.VOTER : configured;
-        String zone = Objects.requireNonNullElse(mapping.scalar("zone", Zones::parse), "");
+        String zone = Objects.requireNonNullElse(mapping.string("zone", Zones::parse), "");
         if (mapping.isValid() && id != null && raft != null) {
             add(mapping, "id", "raft", new Nodes.Member(id, raft, edge, role, zone));
         }
@@ -142,7 +142,7 @@ public final class NodesFile {
         YamlMapping mapping = file.mapping("limits", Values.LIMIT_KEYS);
         if (mapping != null) {
             for (Limit limit : Limit.values()) {
-                Long value = mapping.scalar(limit.key(), text -> Values.limit(limit, text));
+                Long value = mapping.string(limit.key(), text -> Values.limit(limit, text));
                 if (value != null) {
                     limits.put(limit, value);
                 }

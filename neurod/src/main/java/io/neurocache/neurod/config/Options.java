@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 
 /**
  * The command line of {@code neurod}, and the environment that completes it: {@code --slab-size} is
@@ -24,21 +25,19 @@ import picocli.CommandLine.ParameterException;
         usageHelpWidth = 100,
         sortOptions = false,
         customSynopsis = {
-            "neurod [OPTION...]",
+            "neurod [[HOST=]ORIGIN...] [OPTION...]",
             "neurod replay FILE... [OPTION...]",
             "neurod train --trace FILE... --out FILE [OPTION...]"
         },
         description = {
-            "",
             "Runs a NeuroCache node, an HTTP cache for your own servers.",
             "",
             "Examples:",
-            "  neurod                                        start one node on 127.0.0.1:8080",
-            "  neurod --origins origins.yaml                 cache responses of your web servers",
-            "  neurod --origins origins.yaml --check-config  check the configuration",
-            "  neurod --id 2 --config nodes.yaml             start a node of a cluster",
-            "  neurod replay access.log                      which cache is best for your traffic",
-            "  neurod --edge-listen 0.0.0.0:8080 --tls-cert cert.pem --tls-key key.pem",
+            "  neurod localhost:3000                 cache that server, on 127.0.0.1:8088",
+            "  neurod shop.example=localhost:3000 --acme you@example.com",
+            "                                        serve it with HTTPS",
+            "  neurod --origins origins.yaml         serve the sites of a file",
+            "  neurod replay access.log              which cache is best for your traffic",
             "",
             "Every option has an environment variable: --slab-size is NEURO_SLAB_SIZE. Options"
                     + " override",
@@ -47,11 +46,16 @@ import picocli.CommandLine.ParameterException;
         },
         footer = {
             "",
-            "Signals: HUP reloads origins.yaml, the certificates and the secret. TERM and INT shut"
-                    + " down gracefully, a second one exits immediately.",
+            "Signals: HUP reloads all files. TERM and INT stop gracefully, a second one at once.",
             "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration.",
         })
 public final class Options {
+    @Parameters(hidden = true)
+    List<String> sites = List.of();
+
+    @ArgGroup(validate = false, heading = "%nSites:%n")
+    SitesGroup site = new SitesGroup();
+
     @ArgGroup(validate = false, heading = "%nNode:%n")
     NodeGroup node = new NodeGroup();
 
@@ -68,6 +72,32 @@ public final class Options {
     OtherGroup other = new OtherGroup();
 
     private final Map<String, String> environment;
+
+    static final class SitesGroup {
+        @Option(
+                names = "--acme",
+                paramLabel = "EMAIL",
+                description = "Get certificates from Let's Encrypt, and accept its terms.")
+        Value acme = Value.NONE;
+
+        @Option(
+                names = "--listen",
+                paramLabel = "[HOST:]PORT",
+                description = "Default: 127.0.0.1:8088; with a HOST=, ports 80 and 443.")
+        Value listen = Value.NONE;
+
+        @Option(
+                names = "--default-ttl",
+                paramLabel = "DURATION",
+                description = "Lifetime of responses that state none. Default: estimated.")
+        Value defaultTtl = Value.NONE;
+
+        @Option(
+                names = "--origins",
+                paramLabel = "FILE",
+                description = "origins.yaml: sites with all settings, instead of the above.")
+        Value origins = Value.NONE;
+    }
 
     static final class NodeGroup {
         @Option(
@@ -96,7 +126,7 @@ public final class Options {
 
         @Option(
                 names = "--raft-listen",
-                paramLabel = "HOST:PORT",
+                paramLabel = "ADDRESS",
                 description = "mTLS unless on loopback. Default: from --config, or 127.0.0.1:7000.")
         Value raftListen = Value.NONE;
 
@@ -150,11 +180,6 @@ public final class Options {
     }
 
     static final class CacheGroup {
-        @Option(
-                names = "--origins",
-                paramLabel = "FILE",
-                description = "origins.yaml: routes to the origin servers. Default: none.")
-        Value origins = Value.NONE;
 
         @Option(
                 names = "--slab-size",
@@ -184,7 +209,7 @@ public final class Options {
 
         @Option(
                 names = "--prefetch-budget",
-                paramLabel = "PERCENT",
+                paramLabel = "PCT",
                 description =
                         "Extra requests for each origin to keep the cache warm. Default: 25%%.")
         Value prefetchBudget = Value.NONE;
@@ -193,7 +218,7 @@ public final class Options {
     static final class EdgeGroup {
         @Option(
                 names = "--edge-listen",
-                paramLabel = "HOST:PORT",
+                paramLabel = "ADDRESS",
                 description =
                         "For HTTP, on TCP and UDP. Default: from --config, or 127.0.0.1:8080.")
         Value edgeListen = Value.NONE;
@@ -345,6 +370,11 @@ public final class Options {
     /** Returns an environment variable, or "" if it is not set. */
     String environment(String variable) {
         return environment.getOrDefault(variable, "");
+    }
+
+    /** Returns whether the arguments name sites, as when a person starts the node. */
+    public boolean hasSites() {
+        return !sites.isEmpty();
     }
 
     /** Returns whether a flag or variable sets the zone. */

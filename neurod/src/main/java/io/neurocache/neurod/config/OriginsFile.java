@@ -26,7 +26,7 @@ public final class OriginsFile {
     /** Represents the file that all nodes of a cluster use, which is in no directory. */
     static final Path SHARED = Path.of("origins.yaml of all nodes");
 
-    private static final String EXPECTED = "\"sites:\" or \"origins:\"";
+    private static final String EXPECTED = "\"sites:\"";
 
     private static final String SHARED_SOCKETS = "/etc/neurocache/sockets/";
 
@@ -60,7 +60,7 @@ public final class OriginsFile {
             return Origins.NONE;
         }
         if (!mapping.has("sites") && !mapping.has("origins")) {
-            mapping.addAtStart("missing key \"sites\" or \"origins\"");
+            mapping.addAtStart("missing key \"sites\"");
         }
         RuleReader rules = new RuleReader();
         SitesReader sites = new SitesReader(rules);

@@ -152,7 +152,7 @@ final class RuleReader {
         if (rule.has(RouteKey.TTL) && rule.has(RouteKey.DEFAULT_TTL)) {
             mapping.addAtKey("default-ttl", "default-ttl has no effect beside ttl; remove one");
         }
-        if (mapping.has("ttl") && mapping.isText("cache", "off")) {
+        if (mapping.has("ttl") && Boolean.FALSE.equals(rule.find(RouteKey.CACHE))) {
             mapping.addAtKey("ttl", "ttl has no effect beside cache: off; remove one");
         }
         List<RouteKey<?>> destinations =

@@ -49,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  * @param limits limits of the edge
  * @param originsFile the file with sites and routes, which SIGHUP reloads; null if no file is
  *     configured
- * @param origins the contents of that file
+ * @param arguments the origins.yaml that the arguments abbreviate; empty if they name no site
+ * @param origins the contents of either
  * @param drainDelay how long a stopping node keeps listening after the last visitor's request
  * @param log the log settings
  * @param accessLog where the access log is written; empty if it is off
@@ -74,6 +75,7 @@ public record Settings(
         CertificateSource certificates,
         Limits limits,
         @Nullable Path originsFile,
+        String arguments,
         Origins origins,
         Duration drainDelay,
         LogSettings log,
@@ -141,6 +143,11 @@ public record Settings(
      */
     public Path clusterOrigins() {
         return clusterOrigins(dataDirectory);
+    }
+
+    /** Returns the text of this node's own origins.yaml; empty if it has none. */
+    public String ownOrigins() throws IOException {
+        return originsFile == null ? arguments : Files.readString(originsFile);
     }
 
     /** Returns whether that copy had errors, such as a missing certificate, and is not used. */

@@ -39,7 +39,7 @@ final class SettingsReader {
     private static final int LARGEST_OBJECT_DIVISOR = 4;
 
     private static final HostPort DEFAULT_RAFT_LISTEN = new HostPort("127.0.0.1", 7000);
-    private static final HostPort DEFAULT_LISTEN = new HostPort("127.0.0.1", 8080);
+    private static final int DEFAULT_EDGE_PORT = 8080;
 
     /** HAProxy's default checks need up to 6 s to notice a stop. */
     private static final Duration REMOTE_DRAIN_DELAY = Duration.ofSeconds(7);
@@ -60,7 +60,9 @@ final class SettingsReader {
         int id = id(nodes, nodesFile);
         Path dataDirectory = dataDirectory(id);
         Path clusterOrigins = Settings.clusterOrigins(dataDirectory);
-        Path originsFile = value(options.cache.origins, Values::path);
+        Path originsFile = value(options.site.origins, Values::path);
+        CommandLineSites sites = new CommandLineSites(options.sites, configErrors);
+        String arguments = originsText(sites);
         boolean isShared = Files.exists(clusterOrigins);
         Path activeOrigins = isShared ? clusterOrigins : originsFile;
         // Only a running node can receive a corrected version of the cluster's file.
@@ -68,15 +70,18 @@ final class SettingsReader {
                 isShared && !options.isCheck() ? new ConfigErrors() : configErrors;
         int before = originsErrors.count();
         Origins parsed =
-                activeOrigins == null
-                        ? Origins.NONE
-                        : OriginsFile.read(activeOrigins, originsErrors);
+                activeOrigins != null
+                        ? OriginsFile.read(activeOrigins, originsErrors)
+                        : arguments.isEmpty()
+                                ? Origins.NONE
+                                : OriginsFile.parse(
+                                        CommandLineSites.FILE, arguments, originsErrors);
         boolean hasOrigins = originsErrors.count() == before;
         Origins origins = hasOrigins || !isShared ? parsed : Origins.NONE;
         List<Disk> disks = disks(dataDirectory);
         Eviction eviction = choice(options.cache.eviction, Eviction.PPO);
         SecurityFiles raftSecurity = raftSecurity();
-        HostPort listen = listen(nodes, id);
+        HostPort listen = listen(nodes, id, sites.loopback(DEFAULT_EDGE_PORT));
         HostPort raftListen = raftListen(nodes, id, nodesFile, raftSecurity);
         JoinSettings join = join(raftListen, raftSecurity, dataDirectory, id);
         Settings settings =
@@ -101,6 +106,7 @@ final class SettingsReader {
                                 nodes,
                                 disks.stream().mapToLong(Disk::sizeBytes).min().orElseThrow()),
                         originsFile,
+                        arguments,
                         origins,
                         value(
                                 options.edge.drainDelay,
@@ -114,11 +120,34 @@ final class SettingsReader {
                         options);
         String rejection = settings.reject(origins);
         if (hasOrigins && !rejection.isEmpty()) {
-            String source = options.cache.origins.source();
+            String source = options.site.origins.source();
             configErrors.add(Objects.toString(activeOrigins, source), rejection);
         }
         configErrors.throwIfAny();
         return settings;
+    }
+
+    /** Returns the origins.yaml that the arguments abbreviate; empty if they name no site. */
+    private String originsText(CommandLineSites sites) {
+        Options.SitesGroup site = options.site;
+        for (Options.Value option : List.of(site.acme, site.listen, site.defaultTtl)) {
+            if (option.text() != null && !options.hasSites()) {
+                configErrors.add(
+                        option.source(),
+                        "requires a site, such as shop.example=localhost:3000; a file has its own"
+                                + " keys");
+            }
+        }
+        if (options.hasSites() && site.origins.text() != null) {
+            configErrors.add(site.origins.source(), "cannot be combined with sites as arguments");
+        } else if (options.hasSites() && site.acme.text() != null && !sites.hasHosts()) {
+            configErrors.add(
+                    site.acme.source(), "requires a host, as in shop.example=localhost:3000");
+        }
+        return sites.text(
+                value(site.listen, ListenersReader::address),
+                value(site.acme, CommandLineSites::word),
+                value(site.defaultTtl, CommandLineSites::word));
     }
 
     private JoinSettings join(HostPort raftListen, SecurityFiles security, Path data, int id) {
@@ -241,11 +270,10 @@ final class SettingsReader {
         return listen;
     }
 
-    private HostPort listen(Nodes nodes, int id) {
+    private HostPort listen(Nodes nodes, int id, HostPort fallback) {
         Nodes.Member member = nodes.find(id);
         HostPort edge = member == null ? null : member.edge();
-        return value(
-                options.edge.edgeListen, HostPort::parse, edge == null ? DEFAULT_LISTEN : edge);
+        return value(options.edge.edgeListen, HostPort::parse, edge == null ? fallback : edge);
     }
 
     private Path dataDirectory(int id) {
@@ -364,7 +392,7 @@ final class SettingsReader {
 
     private LogSettings log() {
         LogSettings.Format format = choice(options.log.logFormat, LogSettings.Format.PLAIN);
-        LogSettings defaults = LogSettings.parse("info", format);
+        LogSettings defaults = LogSettings.parse(options.hasSites() ? "warn" : "info", format);
         return value(options.log.logLevel, text -> LogSettings.parse(text, format), defaults);
     }
 

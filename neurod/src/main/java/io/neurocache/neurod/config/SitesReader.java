@@ -18,8 +18,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads {@code sites:} in origins.yaml: a list of sites, or in the short form a mapping of hosts to
- * origins.
+ * Reads {@code sites:} in origins.yaml: a list of sites, or a mapping of hosts to their origins or
+ * settings.
  */
 final class SitesReader {
     private static final String WILDCARD = "*.";
@@ -27,6 +27,9 @@ final class SitesReader {
     private static final List<String> SITE_KEYS =
             RuleReader.keys(
                     "hosts", "share-hosts", "preset", "http", "cert", "key", "client-ca", "routes");
+
+    /** Those of a site whose only host is its key. */
+    private static final List<String> HOST_KEYS = SITE_KEYS.subList(2, SITE_KEYS.size());
 
     /** What a site does with requests without TLS. */
     private enum Http {
@@ -60,67 +63,72 @@ final class SitesReader {
     }
 
     void read(YamlMapping file) {
-        YamlMapping hosts = file.isMapping("sites") ? file.mapping("sites", List.of()) : null;
-        if (hosts == null) {
-            file.forEach("sites", "a list of sites", "a site", SITE_KEYS, this::readSite);
-        } else {
-            readShortForm(hosts);
+        YamlMapping byHost = file.isMapping("sites") ? file.mapping("sites", List.of()) : null;
+        if (byHost != null) {
+            byHost.names().forEach(key -> readEntry(byHost, key));
+            return;
+        }
+        file.forEach(
+                "sites",
+                "a list of sites, or hosts with their origins",
+                "a site",
+                SITE_KEYS,
+                site -> {
+                    site.require("hosts");
+                    List<String> hosts = site.strings("hosts", SitesReader::host);
+                    add(site, "hosts", readSite(site, hosts, site.line("hosts")));
+                });
+    }
+
+    private void readEntry(YamlMapping byHost, String key) {
+        List<String> hosts;
+        try {
+            hosts = List.of(host(key));
+        } catch (IllegalArgumentException e) {
+            byHost.addAtKey(key, "host " + ConfigErrors.quoted(key) + ": " + e.getMessage());
+            return;
+        }
+        YamlMapping settings = byHost.isMapping(key) ? byHost.mapping(key, HOST_KEYS) : null;
+        if (settings != null) {
+            add(byHost, key, readSite(settings, hosts, byHost.line(key)));
+            return;
+        }
+        List<OriginAddress> origins =
+                byHost.atMost(key, RouteKey.MAX_ORIGINS, byHost.strings(key, OriginAddress::parse));
+        if (!origins.isEmpty()) {
+            Rule rule = defaults(byHost.line(key)).with(RouteKey.ORIGIN, List.copyOf(origins));
+            add(byHost, key, new Site(hosts, false, List.of(rule)));
         }
     }
 
-    private void readShortForm(YamlMapping mapping) {
-        for (String key : mapping.names()) {
-            if (mapping.isMapping(key)) {
-                mapping.addAtKey(
-                        key,
-                        "a site with settings is an entry of a list: - { hosts: HOST, origin: URL"
-                                + " }");
-                continue;
-            }
-            List<OriginAddress> origins =
-                    mapping.atMost(
-                            key, RouteKey.MAX_ORIGINS, mapping.strings(key, OriginAddress::parse));
-            try {
-                String host = host(key);
-                if (!origins.isEmpty()) {
-                    Rule rule =
-                            defaults(mapping.line(key)).with(RouteKey.ORIGIN, List.copyOf(origins));
-                    add(mapping, key, new Site(List.of(host), false, List.of(rule)));
-                }
-            } catch (IllegalArgumentException e) {
-                mapping.addAtKey(key, "host " + ConfigErrors.quoted(key) + ": " + e.getMessage());
-            }
-        }
-    }
-
-    private void readSite(YamlMapping mapping) {
-        mapping.require("hosts");
+    /** Returns a site; null if it has errors. */
+    private @Nullable Site readSite(YamlMapping mapping, List<String> hosts, int line) {
         if (!mapping.has("redirect") && !mapping.has("respond")) {
             mapping.require("origin");
         }
-        List<String> hosts = mapping.strings("hosts", SitesReader::host);
         boolean servesHttp = mapping.string("http", Values.oneOf(Http.class)) == Http.SERVE;
         CertificateSource.Files files = certificate(mapping, hosts);
         Preset preset = mapping.string("preset", Preset::parse);
         Path clientAuthority = clientAuthority(mapping, servesHttp);
-        Rule own =
-                sharingHosts(mapping, hosts, reader.read(mapping, defaults(mapping.line("hosts"))));
+        Rule own = sharingHosts(mapping, hosts, reader.read(mapping, defaults(line)));
         List<Rule> routes =
                 reader.routes(mapping, route -> new Rule.Source(route.line(), "", false));
-        if (mapping.isValid()) {
-            routes.addAll(
-                    preset == null
-                            ? List.of(own)
-                            : preset.around(own, mapping.line("preset"), mapping.errors()));
-            RuleReader.checkEffects(routes, mapping);
-            add(mapping, "hosts", new Site(hosts, servesHttp, clientAuthority != null, routes));
-            if (clientAuthority != null) {
-                hosts.forEach(host -> clientAuthorities.put(host, clientAuthority));
-            }
-            if (files != null) {
-                hosts.forEach(host -> certificates.put(host, files));
-            }
+        if (!mapping.isValid()) {
+            return null;
         }
+        routes.addAll(
+                preset == null
+                        ? List.of(own)
+                        : preset.around(own, mapping.line("preset"), mapping.errors()));
+        RuleReader.checkEffects(routes, mapping);
+
+        if (clientAuthority != null) {
+            hosts.forEach(host -> clientAuthorities.put(host, clientAuthority));
+        }
+        if (files != null) {
+            hosts.forEach(host -> certificates.put(host, files));
+        }
+        return new Site(hosts, servesHttp, clientAuthority != null, routes);
     }
 
     /** Returns the rule of a site that sets no keys. */
@@ -131,7 +139,7 @@ final class SitesReader {
 
     /** Returns the rule of a site, with the host whose pages all hosts share if it says so. */
     private static Rule sharingHosts(YamlMapping site, List<String> hosts, Rule rule) {
-        Boolean areShared = site.scalar("share-hosts", Units::parseOnOrOff);
+        Boolean areShared = site.string("share-hosts", Units::parseOnOrOff);
         if (areShared == null || !areShared || hosts.isEmpty()) {
             return rule;
         }
@@ -202,7 +210,10 @@ final class SitesReader {
         return file;
     }
 
-    private void add(YamlMapping mapping, String key, Site site) {
+    private void add(YamlMapping mapping, String key, @Nullable Site site) {
+        if (site == null) {
+            return;
+        }
         for (String host : site.hosts()) {
             Integer first = lineOfHost.putIfAbsent(host, mapping.line(key));
             if (first == null) {
@@ -213,7 +224,7 @@ final class SitesReader {
         }
     }
 
-    private static String host(String text) {
+    static String host(String text) {
         if (text.contains("://") || text.contains("/")) {
             throw new IllegalArgumentException("must be a host name without scheme and path");
         }

@@ -27,10 +27,10 @@ public record Timing(Duration electionTimeout, Duration lease) {
             return DEFAULT;
         }
         Duration election =
-                timing.scalar(
+                timing.string(
                         ELECTION_TIMEOUT,
                         Values.duration(RaftServerConfig.MIN_ELECTION_TIMEOUT, MAX));
-        Duration lease = timing.scalar(LEASE, Values.duration(MIN_LEASE, MAX));
+        Duration lease = timing.string(LEASE, Values.duration(MIN_LEASE, MAX));
         return new Timing(
                 Objects.requireNonNullElse(election, DEFAULT.electionTimeout),
                 Objects.requireNonNullElse(lease, DEFAULT.lease));

@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -139,11 +138,6 @@ final class YamlMapping implements Mapping {
         return values.containsKey(key);
     }
 
-    /** Returns whether a value is a certain text. */
-    boolean isText(String key, String text) {
-        return values.get(key) instanceof ScalarNode scalar && scalar.getValue().equals(text);
-    }
-
     @Override
     public boolean isMapping(String key) {
         return values.get(key) instanceof MappingNode;
@@ -232,24 +226,12 @@ final class YamlMapping implements Mapping {
     @Override
     public <T> @Nullable T string(String key, Function<String, T> parser) {
         Node node = values.get(key);
-        if (node == null || !isString(key, node)) {
-            return null;
-        }
-        return parsed(key, node, parser);
+        return node == null || !isScalar(key, node) ? null : parsed(key, node, parser);
     }
 
     @Override
     public <T> List<T> strings(String key, Function<String, T> parser) {
-        return list(key, parser, this::isString);
-    }
 
-    @Override
-    public <T> List<T> scalars(String key, Function<String, T> parser) {
-        return list(key, parser, this::isScalar);
-    }
-
-    private <T> List<T> list(
-            String key, Function<String, T> parser, BiPredicate<String, Node> isAccepted) {
         Node node = values.get(key);
         List<T> parsed = new ArrayList<>();
         if (node == null) {
@@ -258,7 +240,7 @@ final class YamlMapping implements Mapping {
         List<Node> items =
                 node instanceof SequenceNode sequence ? sequence.getValue() : List.of(node);
         for (Node item : items) {
-            T value = isAccepted.test(key, item) ? parsed(key, item, parser) : null;
+            T value = isScalar(key, item) ? parsed(key, item, parser) : null;
             if (value != null) {
                 parsed.add(value);
             }
@@ -267,12 +249,6 @@ final class YamlMapping implements Mapping {
             addAt(node, key + " must not be an empty list");
         }
         return parsed;
-    }
-
-    @Override
-    public <T> @Nullable T scalar(String key, Function<String, T> parser) {
-        Node node = values.get(key);
-        return node == null || !isScalar(key, node) ? null : parsed(key, node, parser);
     }
 
     private boolean isScalar(String key, Node node) {
@@ -310,16 +286,6 @@ final class YamlMapping implements Mapping {
     @Override
     public @Nullable TlsSettings originTls(List<OriginAddress> origins) {
         return OriginTlsReader.read(this, origins);
-    }
-
-    private boolean isString(String key, Node node) {
-        if (node.getTag().equals(Tag.STR)) {
-            return true;
-        }
-        boolean other = node instanceof ScalarNode && !node.getTag().equals(Tag.NULL);
-        String advice = other ? "; add quotes" : "";
-        addAt(node, key + " must be a string" + instead(key, node) + advice);
-        return false;
     }
 
     private <T> @Nullable T parsed(String key, Node node, Function<String, T> parser) {

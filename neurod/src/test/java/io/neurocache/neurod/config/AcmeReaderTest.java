@@ -52,7 +52,7 @@ final class AcmeReaderTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "acme: on | acme must be a string, not the boolean \"on\"; add quotes",
+                "acme: on | acme \"on\": must be",
                 "acme: admin | must be your e-mail address",
                 "acme: { directory: 'https://a/b' } | missing key \"email\"",
                 "acme: { email: a@b, directory: lets-encrypt } | must be the URL of an ACME"

@@ -2,6 +2,7 @@ package io.neurocache.neurod.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Route;
@@ -19,6 +20,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The site for every other host. */
 final class DefaultSiteTest {
@@ -49,6 +52,17 @@ final class DefaultSiteTest {
             assertEquals("default", origin(routes, host), host);
         }
         assertEquals("general", origin(routes, ""));
+        assertEquals("default", origin(read("sites: { '*': http://default }").routes(), ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"respond: 404", "origin: 3000, client-ca: ca.pem"})
+    void objectsAreNotItsIfItHasNoOriginOrNeedsCertificates(String keys) throws Exception {
+        TestCertificates.in(folder).ofEdge();
+        Routes routes = read("sites: { '*': { " + keys + " } }").routes();
+
+        RequestHead request = new RequestHead("GET", "http", "a", "/cache/a", Fields.EMPTY);
+        assertNull(routes.match("", UrlPath.of("a"), request));
     }
 
     @Test

@@ -194,7 +194,7 @@ final class NodesFileTest {
                 "nodes:|must be a list of nodes, not an empty value",
                 "nodes: a:1|must be a list of nodes, not \"a:1\"",
                 "01: a:7000|\"01\": must be a whole number",
-                "1: 7000|1 must be a string, not the number",
+                "1: 7000|1 \"7000\": ",
                 "70000: a:7000|\"70000\": must be a whole number",
                 "nodes: { x: 'a:7000' }|\"x\": must be a whole number",
                 "nodes: { 1: 'a:7000', 1: 'b:7000' }|duplicate key \"1\", first set in line 1",

@@ -161,7 +161,7 @@ final class OriginsFileTest {
                         "origins.yaml:3:5: unknown key \"orign\" (did you mean \"origin\"?)",
                         "origins.yaml:4:14: pattern \"a{b\": { is not closed (character 2)",
                         "origins.yaml:5:13: origin \"ftp://a.example\": an origin must be"
-                                + " http://HOST[:PORT][/PATH], https://HOST[:PORT][/PATH] or"
+                                + " http://HOST[:PORT][/PATH], the same with https, HOST:PORT or"
                                 + " unix:/PATH",
                         "origins.yaml:6:13: health \"ping\": must be a path of visible ASCII"
                                 + " characters, such as /ping",
@@ -178,12 +178,11 @@ final class OriginsFileTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{ pattern: 1, origin: 'http://a' }|pattern must be a string, not the number",
-                "{ pattern: yes, origin: 'http://a' }|boolean \"yes\"; add quotes",
-                "{ pattern: '*', origin: }|origin must be a string, not an empty value",
+                "{ pattern: '*', origin: }|origin must be a single value, not an empty value",
                 "{ pattern: '*', origin: [] }|origin must not be an empty list",
-                "{ pattern: '*', origin: [['http://a']] }|origin must be a string, not a list",
-                "{ pattern: '*', origin: { a: b } }|origin must be a string, not a mapping",
+                "{ pattern: '*', origin: [['http://a']] }|origin must be a single value, not a"
+                        + " list",
+                "{ pattern: '*', origin: { a: b } }|origin must be a single value, not a mapping",
                 "{ pattern: '*', origin: 'http://a', default-ttl: [1s] }|must be a single value,"
                         + " not a list",
                 "{ pattern: '*', origin: 'http://a', default-ttl: }|must be a single value, not an"
@@ -197,15 +196,15 @@ final class OriginsFileTest {
                         + " 1h",
                 "{ pattern: '*', origin: 'http://a', when-partitioned: serve }|when-partitioned"
                         + " \"serve\": must be fail or serve-stale",
-                "{ pattern: '*', origin: 'http://a', when-partitioned: }|must be a string, not"
-                        + " an empty value",
-                "{ pattern: '*', origin: 'http://a', when-partitioned: [fail] }|must be a string,"
-                        + " not a list",
+                "{ pattern: '*', origin: 'http://a', when-partitioned: }|must be a single value,"
+                        + " not an empty value",
+                "{ pattern: '*', origin: 'http://a', when-partitioned: [fail] }|must be a single"
+                        + " value, not a list",
                 "{ pattern: '*', origin: 'http://a', stale-when-partitioned: 25h }|must be between"
                         + " 0s and 1d",
                 "{ pattern: '*', origin: 'http://a', stale-when-partitioned: 30 }|with a unit",
-                "{ pattern: '*', origin: 'http://a', prefetch: no }|prefetch \"no\": must be on or"
-                        + " off",
+                "{ pattern: '*', origin: 'http://a', prefetch: never }|prefetch \"never\": must be"
+                        + " on or off",
                 "{ pattern: '*', origin: 'http://a', host: 'a:80' }|without a port",
                 "{ pattern: '*', origin: 'http://a', [a]: b }|a key must be a single value",
                 "{ pattern: '*', origin: 'http://a', <<: b }|unknown key \"<<\"",
@@ -228,10 +227,10 @@ final class OriginsFileTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''|origins.yaml: file is empty; expected \"sites:\" or \"origins:\"",
-                "'# nothing'|origins.yaml: file is empty; expected \"sites:\" or \"origins:\"",
+                "''|origins.yaml: file is empty; expected \"sites:\"",
+                "'# nothing'|origins.yaml: file is empty; expected \"sites:\"",
                 "'origin: []'|unknown key \"origin\" (did you mean \"origins\"?)",
-                "'{}'|origins.yaml:1:1: missing key \"sites\" or \"origins\"",
+                "'{}'|origins.yaml:1:1: missing key \"sites\"",
                 "'[]'|origins.yaml:1:1: the file must be a mapping, not a list",
                 "'origins: x'|origins.yaml:1:10: origins must be a list of routes, not \"x\"",
                 "'origins:'|origins must be a list of routes, not an empty value",

@@ -17,6 +17,7 @@ import io.neurocache.edge.config.Redirect;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.S3Access;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.config.TlsSettings;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SitesReaderTest {
     private static final String SHOP =
@@ -56,7 +58,7 @@ final class SitesReaderTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{ origin: 'http://a' }|is an entry of a list",
+                "{ hosts: b.example }|unknown key \"hosts\"",
                 "http://unix:/run/a.sock|a socket has no scheme"
             })
     void theHabitsOfOtherServersGetAHint(String site, String hint) {
@@ -659,7 +661,8 @@ final class SitesReaderTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "sites: x|origins.yaml:1:8: sites must be a list of sites, not \"x\"",
+                "sites: x|origins.yaml:1:8: sites must be a list of sites, or hosts with their"
+                        + " origins, not \"x\"",
                 "sites: [{ hosts: a, origin: 'http://b', balance: random }]|balance \"random\":"
                         + " must be least-requests, first, url or client",
                 "sites: [{ hosts: a, origin: 'http://b', weights: [1, 2] }]|weights must contain"
@@ -686,6 +689,23 @@ final class SitesReaderTest {
         List<String> errors = errors(text);
 
         assertTrue(errors.getFirst().contains(reason), errors::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{ a.example: { origin: 3000, cache: false, http2: no, name: 7 } }",
+                "[{ hosts: a.example, origin: 'localhost:3000', cache: No, http2: false, name: 7 }]"
+            })
+    void acceptsWhatPeoplePlainlyMean(String sites) throws Exception {
+        Rule rule = read("sites: " + sites).all().getFirst().rule();
+
+        assertEquals(
+                "**: compress on; origin http://localhost:3000; cache off; http2 off; name 7",
+                rule.describe(rule.keys()));
+        assertEquals(
+                "http://localhost:3000",
+                match(read("sites: { a: 3000 }"), "a", "x").origins().getFirst().toString());
     }
 
     @Test

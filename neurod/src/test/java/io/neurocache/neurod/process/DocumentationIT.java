@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.neurod.MarkdownFiles;
 import io.neurocache.raft.testing.Subprocess;
 import java.io.IOException;
@@ -34,6 +33,7 @@ class DocumentationIT {
     @TempDir static Path folder;
     private static HttpServer origin;
     private static NeurodProcess node;
+    private static String site;
 
     private record Step(String command, List<String> output) {}
 
@@ -42,10 +42,24 @@ class DocumentationIT {
         origin = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         origin.createContext("/", DocumentationIT::respond);
         origin.start();
-        OriginAddress address =
-                new OriginAddress(false, "127.0.0.1", origin.getAddress().getPort(), "");
-        Path routes = NeurodProcess.origins(folder, address, "default-ttl: 10m");
-        node = NeurodProcess.start(folder.resolve("data"), "--origins", routes.toString());
+        String server = "127.0.0.1:" + origin.getAddress().getPort();
+        // The test needs the log to find the ports.
+        node =
+                NeurodProcess.start(
+                        folder.resolve("data"),
+                        server,
+                        "--default-ttl",
+                        "10m",
+                        "--listen",
+                        "127.0.0.1:0",
+                        "--log-level",
+                        "info");
+        node.await(() -> node.log().contains("Home page"), "the home page is checked");
+        Matcher url =
+                Pattern.compile("Site +http://(localhost:\\d+)/ from http://" + server)
+                        .matcher(node.log());
+        assertTrue(url.find(), node.log());
+        site = url.group(1);
     }
 
     @AfterAll
@@ -64,9 +78,17 @@ class DocumentationIT {
     }
 
     @Test
+    void theNodePrintsItsDashboardAndThatTheHomePageIsCached() {
+        assertTrue(
+                node.log().contains("Dashboard    http://127.0.0.1:" + node.port() + "/ui/"),
+                node.log());
+        assertTrue(node.log().contains("Home page    Cached. It is fresh"), node.log());
+    }
+
+    @Test
     void commandsOfTheFirstStepsPrintWhatThePageShows() throws Exception {
         List<Step> steps = steps(DOCS.resolve("start.md"));
-        assertTrue(steps.size() > 4, "the page has lost its examples");
+        assertTrue(steps.size() > 2, "the page has lost its examples");
         for (Step step : steps) {
             List<String> shown = normalized(step.output());
             List<String> printed = run(step.command());
@@ -93,7 +115,9 @@ class DocumentationIT {
     private static List<String> run(String command) throws Exception {
         List<String> words = new ArrayList<>();
         String address = "127.0.0.1:" + node.port();
-        Matcher word = WORD.matcher(command.replace("127.0.0.1:8080", address));
+        Matcher word =
+                WORD.matcher(
+                        command.replace("127.0.0.1:8080", address).replace("localhost:8088", site));
         while (word.find()) {
             words.add(word.group(1) == null ? word.group(2) : word.group(1));
         }

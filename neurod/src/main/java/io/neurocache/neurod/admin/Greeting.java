@@ -1,0 +1,91 @@
+package io.neurocache.neurod.admin;
+
+import io.neurocache.edge.Edge;
+import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.address.HostPort;
+import io.neurocache.edge.config.Site;
+import io.neurocache.edge.exchange.SelectedVariant;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.insight.UrlReport;
+import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.neurod.config.Origins;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Prints what a person needs after {@code neurod localhost:3000}: where the sites and the dashboard
+ * are, and whether each home page can be cached. For that it fetches the page once.
+ */
+public record Greeting(Edge edge, Origins origins, PrintStream out) {
+    /** The diagnoses that a default lifetime would change. */
+    private static final Set<String> WITHOUT_LIFETIME =
+            Set.of("no-lifetime", "no-freshness-no-validator", "estimated");
+
+    /** Prints the addresses at once, and each home page when its origin has responded or failed. */
+    public void print(HostPort operators) {
+        List<Site> sites = List.copyOf(origins.routes().sites().values());
+        for (Site site : sites) {
+            String host = site.hosts().getFirst();
+            UrlReport home = home(site);
+            List<String> from =
+                    home.route() == null ? List.of() : OriginsJson.origins(home.route());
+            line("Site", home.key() + (from.isEmpty() ? "" : " from " + String.join(", ", from)));
+            var certificates = edge.certificates().sites();
+            var used = certificates == null ? null : certificates.find(host);
+            if (used != null && !site.servesHttp()) {
+                line("Certificate", origins.describeCertificate(host, used));
+            }
+        }
+        String host = operators.isWildcard() ? "127.0.0.1" : operators.host();
+        line("Dashboard", "http://" + new HostPort(host, operators.port()) + "/ui/");
+        for (Site site : sites) {
+            // An event loop must not wait for the terminal.
+            edge.refresher()
+                    .refresh(
+                            home(site).key(),
+                            SelectedVariant.NONE.id(),
+                            _ -> Thread.startVirtualThread(() -> printHome(site, sites.size())));
+        }
+    }
+
+    private UrlReport home(Site site) {
+        String host = site.hosts().getFirst();
+        String name = host.equals(HostMap.ANY) ? "localhost" : host.replace("*", "www");
+        String scheme = site.servesHttp() ? "http" : "https";
+        List<Integer> ports = edge.names().ports();
+        int port = site.servesHttp() ? ports.getFirst() : ports.getLast();
+        String url = CacheKey.ofPage(scheme, name + ":" + port, "/");
+        return edge.explain(url, new RequestHead("GET", scheme, name, "/", Fields.EMPTY));
+    }
+
+    private void printHome(Site site, int siteCount) {
+        UrlReport report = home(site);
+        Diagnosis diagnosis = Diagnosis.of(report, System.currentTimeMillis());
+        line("Home page", (siteCount == 1 ? "" : report.key() + "\n") + text(diagnosis));
+    }
+
+    private static String text(Diagnosis diagnosis) {
+        if (diagnosis.verdict() == Diagnosis.Verdict.UNKNOWN) {
+            // Only the requests of visitors record a failure.
+            return "Unknown, because the origin did not respond. Check that it runs.";
+        }
+        boolean isCached = diagnosis.verdict() == Diagnosis.Verdict.CACHED;
+        String text = (isCached ? "Cached" : diagnosis.title()) + ". " + diagnosis.text();
+        Diagnosis.Change change = diagnosis.change();
+        if (change.equals(Diagnosis.Change.NOTHING)) {
+            return text;
+        }
+        boolean lacksLifetime =
+                WITHOUT_LIFETIME.contains(diagnosis.code()) && !change.line().isEmpty();
+        return String.join("\n", text, change.text(), change.line())
+                + (lacksLifetime ? "\nOr start neurod with --default-ttl 1m" : "");
+    }
+
+    private void line(String label, String text) {
+        // The text may quote the origin.
+        List<String> lines = ExplainText.wrapped(text.replaceAll("[^ -~\n]", "?"));
+        out.printf("%-13s%s%n", label, String.join("\n" + " ".repeat(13), lines));
+    }
+}
