@@ -41,6 +41,7 @@ import io.neurocache.neuroctl.config.ConfigViewCommand;
 import io.neurocache.neuroctl.config.SiteAddCommand;
 import io.neurocache.neuroctl.config.SiteListCommand;
 import io.neurocache.neuroctl.config.SiteRemoveCommand;
+import io.neurocache.neuroctl.config.SiteSetCommand;
 import io.neurocache.neuroctl.keys.CasCommand;
 import io.neurocache.neuroctl.keys.DelCommand;
 import io.neurocache.neuroctl.keys.GetCommand;
@@ -131,6 +132,7 @@ final class Commands {
                             List.of(
                                     SiteAddCommand.class,
                                     SiteListCommand.class,
+                                    SiteSetCommand.class,
                                     SiteRemoveCommand.class,
                                     ConfigCheckCommand.class,
                                     ConfigApplyCommand.class,

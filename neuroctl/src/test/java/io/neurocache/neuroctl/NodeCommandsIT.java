@@ -276,10 +276,17 @@ class NodeCommandsIT {
                    {"certificate":"until April","expires_ms":4}]},{"site":"b.example"}],
                  "agents":[{"name":"x\\u001b[2J","requests":7,"origin":6,"bytes":900,"origin_ms":80}]}
                 """);
+        pages.put(
+                "/admin/findings",
+                """
+                {"findings":[{"title":"A scraper","text":"It is x\\u001b[2J.","fixes":[
+                  {"label":"Block","saving":"Saves.","risk":"Breaks.","command":"neuroctl site set"}]}]}
+                """);
         assertEquals(0, run("top", "a.example", "--by", "origin", "--only", "url=http://a/b=c"));
         assertEquals(
                 List.of(
-                        "/admin/traffic?site=a.example&window=1h&by=origin&limit=5&url=http%3A%2F%2Fa%2Fb%3Dc"),
+                        "/admin/traffic?site=a.example&window=1h&by=origin&limit=5&url=http%3A%2F%2Fa%2Fb%3Dc",
+                        "/admin/findings?site=a.example"),
                 targets);
         assertEquals(
                 """
@@ -287,12 +294,21 @@ class NodeCommandsIT {
                 a.example  99 %        1.2 GiB      41 min      1000      1       until April
                 b.example  -           0 B          -           0         0       -
 
+                A scraper
+                  It is x\\u001b[2J.
+                  Block: Saves. Breaks.
+                    neuroctl site set
+
                 REQUESTS  CACHED  ORIGIN  ERRORS  BYTES  TIME   USER AGENT
                 7         0       6       0       900 B  80 ms  x\\u001b[2J
                 """,
                 out.toString(UTF_8));
         assertTrue(err.toString(UTF_8).contains("55 min; the lists are estimated"), err::toString);
         assertTrue(err.toString(UTF_8).contains("n2 did not reply"), err::toString);
+        assertEquals(0, run("top", "--json"));
+        assertTrue(
+                out.toString(UTF_8).matches("(?s).*\\{\"seconds\":3300,.*\"findings\":\\[\\{.*"),
+                out::toString);
         assertEquals(2, run("top", "-n", "0"));
         assertEquals(2, run("top", "--only", "colour=red"));
     }

@@ -192,7 +192,8 @@ public final class Route {
                 byStatus,
                 get(RouteKey.STALE_WHILE_REVALIDATE).toSeconds(),
                 Set.copyOf(get(RouteKey.IGNORE_CACHE_CONTROL)),
-                keyFields);
+                keyFields,
+                get(RouteKey.MIN_TTL).toSeconds());
     }
 
     private long newIdentity(List<String> distinctions, List<String> hosts) {

@@ -260,6 +260,12 @@ public final class RouteKey<T> {
                     .byDefault(Duration.ofMillis(StorePolicy.DEFAULT_ERROR_TTL_MILLIS))
                     .opensUnless(Duration::isZero);
 
+    /** The lifetime of responses that state a shorter one. Unlike ttl, it shares nothing new. */
+    public static final RouteKey<Duration> MIN_TTL =
+            string("min-ttl", RouteKey::lifetime)
+                    .byDefault(Duration.ZERO)
+                    .opensUnless(Duration::isZero);
+
     /** How to handle a response with Set-Cookie. */
     public static final RouteKey<SetCookie> SET_COOKIE =
             oneOf("set-cookie", SetCookie.REFUSE, SetCookie.values())

@@ -143,6 +143,12 @@ public record Freshness(
         // A recipient with a clock uses its own time if Date is missing (RFC 9110 §6.6.1).
         long dateValue = receivedDate == HttpDate.INVALID ? wholeSecond(now) : receivedDate;
         Lifetime lifetime = lifetime(response, sent, dateValue, now, policy);
+        if (lifetime.source().isExplicit()
+                && response.status() == StatusCodes.OK
+                && lifetime.millis() > 0
+                && lifetime.millis() < policy.minTtlSeconds() * 1000) {
+            lifetime = new Lifetime(policy.minTtlSeconds() * 1000, Source.FIXED);
+        }
         // An estimate, or the short lifetime of an error, overrides nothing.
         boolean isStated = lifetime.millis() > 0 && lifetime.source() != Source.HEURISTIC;
         CacheControl.Response directives = isStated ? sent.without(policy.ignored()) : sent;

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     unless the response says so itself
  * @param ignored the directives of responses that do not count if there is a lifetime
  * @param keyFields what selects a response besides its own Vary
+ * @param minTtlSeconds to which a stated lifetime of a 200 is raised, unless it is 0
  */
 public record StorePolicy(
         long ttlSeconds,
@@ -29,7 +30,8 @@ public record StorePolicy(
         Map<Integer, Long> ttlByStatus,
         long staleWhileRevalidateSeconds,
         Set<Directive> ignored,
-        KeyFields keyFields) {
+        KeyFields keyFields,
+        long minTtlSeconds) {
     /**
      * Estimates the lifetime: a tenth of the time since Last-Modified, at most a day (RFC 9111
      * §4.2.2).
@@ -56,7 +58,8 @@ public record StorePolicy(
                     Map.of(),
                     0,
                     Set.of(),
-                    KeyFields.NONE);
+                    KeyFields.NONE,
+                    0);
 
     public StorePolicy {
         ttlByStatus = Map.copyOf(ttlByStatus);

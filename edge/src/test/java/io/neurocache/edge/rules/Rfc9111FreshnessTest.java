@@ -138,7 +138,8 @@ class Rfc9111FreshnessTest {
                 Map.of(),
                 0,
                 Set.of(),
-                KeyFields.NONE);
+                KeyFields.NONE,
+                0);
     }
 
     @ParameterizedTest
@@ -165,7 +166,8 @@ class Rfc9111FreshnessTest {
                 Map.of(),
                 0,
                 Set.of(),
-                KeyFields.NONE);
+                KeyFields.NONE,
+                0);
     }
 
     @ParameterizedTest
@@ -316,7 +318,8 @@ class Rfc9111FreshnessTest {
                         Map.of(404, 10L, 3, 60L),
                         30,
                         Set.of(),
-                        KeyFields.NONE);
+                        KeyFields.NONE,
+                        0);
         assertEquals(10_000, lifetimeOf(404, "max-age=999", policy));
         assertEquals(60_000, lifetimeOf(302, "max-age=0", policy));
         assertEquals(999_000, lifetimeOf(200, "max-age=999", policy));
@@ -344,7 +347,8 @@ class Rfc9111FreshnessTest {
                         Map.of(),
                         30,
                         Set.of(),
-                        KeyFields.NONE);
+                        KeyFields.NONE,
+                        0);
         assertEquals(30, whileRevalidate("max-age=1", policy));
         assertEquals(5, whileRevalidate("max-age=1, stale-while-revalidate=5", policy));
         assertEquals(0, whileRevalidate("max-age=1, must-revalidate", policy));

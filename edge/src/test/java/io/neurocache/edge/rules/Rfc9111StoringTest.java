@@ -334,7 +334,8 @@ class Rfc9111StoringTest {
                 Map.of(),
                 0,
                 Set.of(),
-                KeyFields.NONE);
+                KeyFields.NONE,
+                0);
     }
 
     @Test
@@ -349,7 +350,8 @@ class Rfc9111StoringTest {
                         Map.of(),
                         0,
                         Set.of(),
-                        KeyFields.NONE);
+                        KeyFields.NONE,
+                        0);
         assertEquals(
                 new DoNotStore(Reason.CACHE_OFF), Storability.decide(get(), ok(FRESH), TIMES, off));
     }
@@ -394,7 +396,8 @@ class Rfc9111StoringTest {
                 Map.of(),
                 0,
                 Set.of(),
-                KeyFields.NONE);
+                KeyFields.NONE,
+                0);
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.neurocache.neuroctl.cache;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.cluster.admin.AdminReply.Finding;
 import io.neurocache.cluster.admin.AdminReply.SiteTraffic;
 import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.neuroctl.command.Action;
@@ -41,6 +43,8 @@ public final class TopCommand implements Action {
         STATUS,
         REASON
     }
+
+    record Report(@JsonUnwrapped AdminReply.Traffic traffic, List<Finding> findings) {}
 
     @Parameters(arity = "0..1", paramLabel = "SITE", description = "A host. Default: all sites.")
     String site = "";
@@ -91,16 +95,19 @@ public final class TopCommand implements Action {
                 query.addAll(List.of(field.name().toLowerCase(Locale.ROOT), value)));
         String path = EdgeClient.query("/admin/traffic", query.toArray(String[]::new));
         EdgeClient client = edge.client(io);
-        print(client.json(path, AdminReply.Traffic.class), io);
+        print(client, path, io);
         while (isWatching) {
             io.nextScreen(REFRESH_SECONDS);
-            print(client.json(path, AdminReply.Traffic.class), io);
+            print(client, path, io);
         }
     }
 
-    private static void print(AdminReply.Traffic traffic, Io io) throws IOException {
+    private void print(EdgeClient client, String path, Io io) throws IOException {
+        AdminReply.Traffic traffic = client.json(path, AdminReply.Traffic.class);
+        String query = EdgeClient.query("/admin/findings", "site", site);
+        List<Finding> findings = client.json(query, AdminReply.Findings.class).findings();
         if (io.format().isObject()) {
-            io.object(traffic);
+            io.object(new Report(traffic, findings));
         } else {
             List<String> header =
                     List.of(
@@ -112,6 +119,9 @@ public final class TopCommand implements Action {
                             "ERRORS",
                             "CERTIFICATE");
             io.out().table(header, traffic.sites(), TopCommand::row);
+            for (Finding finding : findings) {
+                io.out().lines(lines(finding));
+            }
             list("PATH", traffic.paths(), io);
             list("CLIENT", traffic.clients(), io);
             list("USER AGENT", traffic.agents(), io);
@@ -121,6 +131,15 @@ public final class TopCommand implements Action {
             io.info("\nin the last " + Output.duration(traffic.seconds() * 1000) + estimated);
         }
         CachedObjects.warnOfMissing(traffic.missingNodes(), io);
+    }
+
+    private static List<String> lines(Finding finding) {
+        List<String> lines = new ArrayList<>(List.of("", finding.title(), "  " + finding.text()));
+        for (AdminReply.Fix fix : finding.fixes()) {
+            lines.add("  " + fix.label() + ": " + fix.saving() + " " + fix.risk());
+            lines.add("    " + fix.command());
+        }
+        return lines.stream().map(line -> Output.printable(ByteString.utf8(line))).toList();
     }
 
     private static List<?> row(SiteTraffic site) {

@@ -20,16 +20,14 @@ import java.util.Map;
 record ClusterOrigins(EdgeClient edge, Io io) {
     static final String PATH = "/admin/config";
 
-    /** A version of the file. Its number is 0 if none has been applied. */
+    /** A version of the file. Number 0 is the node's own file. */
     record Version(@JsonProperty("version") long number, String text) {}
 
     /** Returns a version, or the current one for an empty number. */
     Version get(String number) throws IOException {
         EdgeClient.Response response =
                 edge.get(number.isEmpty() ? PATH : EdgeClient.query(PATH, "version", number));
-        if (response.status() == 404 && number.isEmpty()) {
-            return new Version(0, "");
-        }
+
         return version(response);
     }
 
@@ -38,11 +36,14 @@ record ClusterOrigins(EdgeClient edge, Io io) {
         return new Version(Long.parseLong(tag), response.text());
     }
 
-    /** Lets the node add or remove a site in the current version, and activates the result. */
+    /**
+     * Lets the node add, change or remove a site in the current version, and activates the result.
+     */
     void edit(String query) throws IOException {
         EdgeClient.Response response = edge.get(query);
         requireValid(response);
         Version edited = version(response);
+        showChanges(edited.text(), edited);
         if (edited.number() == 0) {
             io.info(
                     "from now on all nodes use one origins.yaml instead of their own files;"
@@ -64,14 +65,18 @@ record ClusterOrigins(EdgeClient edge, Io io) {
             throw CommandException.usage(file + " is not valid UTF-8", "save it as UTF-8");
         }
         Version current = get("");
-        put(text, current, "?dry-run=true");
-        for (String line : LineDiff.between(current.text(), text)) {
-            io.info(line);
-        }
+        showChanges(text, current);
         if (isDryRun) {
             io.info("the file is valid; nothing was changed");
         } else {
             activate(text, current);
+        }
+    }
+
+    private void showChanges(String text, Version base) throws IOException {
+        String checked = put(text, base, "?dry-run=true");
+        for (String line : AdminJson.read(checked, AdminReply.ConfigChecked.class).changes()) {
+            io.info(line);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.neurocache.neuroctl.config;
 
 import io.neurocache.neuroctl.command.Action;
-import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
@@ -26,9 +25,7 @@ public final class ConfigViewCommand implements Action {
     public void run(Io io) throws IOException {
         ClusterOrigins.Version version = new ClusterOrigins(edge.client(io), io).get(number);
         if (version.number() == 0) {
-            throw CommandException.notFound(
-                    "the nodes use their own files",
-                    "neuroctl config apply FILE gives all nodes the same");
+            io.info("this is the node's own file; neuroctl config apply gives all nodes the same");
         }
         io.data(version, version.text().lines().toList());
     }

@@ -110,6 +110,7 @@ final class AdminApi {
                             _ -> json(exchange, OriginsJson.sites(origins, edge.certificates())));
             case "/admin/slab" -> read(exchange, _ -> json(exchange, slab()));
             case "/admin/traffic" -> read(exchange, query -> trafficApi.lists(exchange, query));
+            case "/admin/findings" -> read(exchange, query -> trafficApi.findings(exchange, query));
             case "/admin/sample" ->
                     readSecrets(exchange, query -> trafficApi.sample(exchange, query));
             case "/admin/top" -> read(exchange, query -> catalogApi.top(exchange, query));
@@ -327,7 +328,8 @@ final class AdminApi {
         require(Scope.ADMIN, exchange);
         Query query = Query.of(request.target());
         String base = String.valueOf(request.fields().first("If-Match")).replace("\"", "");
-        if (request.isRead() && Stream.of("add", "remove").anyMatch(query.values()::containsKey)) {
+        if (request.isRead()
+                && Stream.of("add", "site", "remove").anyMatch(query.values()::containsKey)) {
             configApi.propose(exchange, query);
         } else if (request.isRead()) {
             configApi.show(exchange, query.text("version"));

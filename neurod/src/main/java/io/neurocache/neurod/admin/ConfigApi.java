@@ -46,26 +46,28 @@ final class ConfigApi {
         this.settings = settings;
     }
 
-    /** Sends the current version, or the one with a number. */
+    /** Sends the current version, or the one with a number. Version 0 is this node's own file. */
     void show(Exchange exchange, String number) {
         requests.start(
                 exchange,
                 () -> {
-                    Optional<Version> found =
+                    Version found =
                             number.isEmpty()
-                                    ? Optional.of(config.current())
-                                    : config.history().stream()
-                                            .filter(each -> number.equals("" + each.number()))
-                                            .findFirst();
-                    if (found.isEmpty() || found.get().number() == 0) {
-                        Responses.text(
-                                exchange,
-                                404,
-                                number.isEmpty() ? "No file was applied." : "No such version.");
+                                    ? config.current()
+                                    : config.version(Query.parseNumber("version", number))
+                                            .orElse(null);
+                    if (found == null) {
+                        Responses.text(exchange, 404, "No such version.");
                     } else {
-                        send(exchange, found.get().number(), found.get().text());
+                        String text = textOf(found);
+                        // An empty file cannot be applied, as a rollback would.
+                        send(exchange, found.number(), text.isBlank() ? "sites: {}\n" : text);
                     }
                 });
+    }
+
+    private String textOf(Version version) throws IOException {
+        return version.number() == 0 ? settings.ownOrigins() : version.text();
     }
 
     private static void send(Exchange exchange, long version, String text) {
@@ -73,32 +75,38 @@ final class ConfigApi {
         Responses.send(exchange, 200, "application/yaml", text.getBytes(UTF_8), tag);
     }
 
-    /**
-     * Sends the current version as it would be with the site in "add", or without that in "remove".
-     * Before the first version, that is this node's own file.
-     */
+    /** Sends the current version as it would be with a site added, changed or removed. */
     void propose(Exchange exchange, Query query) {
         requests.start(
                 exchange,
                 () -> {
                     Version current = config.current();
-                    SiteEditor file =
-                            new SiteEditor(
-                                    current.number() == 0 ? settings.ownOrigins() : current.text());
                     try {
-                        file =
-                                query.values().containsKey("add")
-                                        ? file.add(query.text("add"), query.text("origin"))
-                                        : file.remove(query.text("remove"));
-                        String email = query.text("acme");
-                        send(
-                                exchange,
-                                current.number(),
-                                (email.isEmpty() ? file : file.withAcme(email)).text());
+                        send(exchange, current.number(), edit(textOf(current), query));
                     } catch (IllegalArgumentException e) {
                         Responses.text(exchange, 400, String.valueOf(e.getMessage()));
                     }
                 });
+    }
+
+    static String edit(String text, Query query) {
+        SiteEditor file = new SiteEditor(text);
+        if (query.values().containsKey("site")) {
+            String paths = query.text("path");
+            for (String setting : query.text("set").split(" ", -1)) {
+                file =
+                        file.set(
+                                query.text("site"),
+                                paths.isEmpty() ? List.of() : List.of(paths.split(" ", -1)),
+                                setting);
+            }
+        } else if (query.values().containsKey("add")) {
+            file = file.add(query.text("add"), query.text("origin"));
+        } else {
+            file = file.remove(query.text("remove"));
+        }
+        String email = query.text("acme");
+        return (email.isEmpty() ? file : file.withAcme(email)).text();
     }
 
     void history(Exchange exchange) {
@@ -119,7 +127,7 @@ final class ConfigApi {
      * Checks a file and activates it on all nodes.
      *
      * @param base the number of the version that it replaces; 0 for the first one
-     * @param isDryRun only checks the file
+     * @param isDryRun only checks the file, and lists what it changes
      */
     void apply(Exchange exchange, long base, boolean isDryRun) {
         BodyAggregator.collect(
@@ -143,7 +151,8 @@ final class ConfigApi {
             return;
         }
         if (isDryRun) {
-            Responses.json(exchange, 200, Map.of("version", base));
+            List<String> changes = LineDiff.between(textOf(config.current()), text);
+            Responses.json(exchange, 200, new AdminReply.ConfigChecked(changes));
             return;
         }
         Optional<Version> applied = config.apply(text, base);

@@ -12,6 +12,7 @@ import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.http.BlockingRequests;
 import io.neurocache.neurod.http.Query;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -50,6 +52,7 @@ final class TrafficApi {
     private static final int MAX_SAMPLE = 4_096;
 
     private static final int MIN_SAMPLE = 128;
+    private static final String CAUSES = "causes";
     private static final int DEFAULT_LIMIT = 10;
     private static final int MAX_LIMIT = 100;
     private static final int TIMEOUT_MILLIS = 2_000;
@@ -181,6 +184,30 @@ final class TrafficApi {
         return parts.stream().filter(part -> part.kind() == kind).mapToLong(Part::requests).sum();
     }
 
+    /** Sends the findings of the last minutes. */
+    void findings(Exchange exchange, Query query) throws RequestException {
+        Map<String, String> values = new HashMap<>(query.values());
+        values.putAll(Map.of("window", Window.MINUTES.text, CAUSES, "true"));
+        collect(
+                exchange,
+                new Query(values),
+                found -> {
+                    var findings = Findings.in(found.traffic, origins.get().routes(), causes());
+                    Responses.json(
+                            exchange, 200, new AdminReply.Findings(findings, found.missingNodes));
+                });
+    }
+
+    private Causes causes() {
+        RequestHead none = new RequestHead("GET", "https", "", "/", Fields.EMPTY);
+        return new Causes(url -> edge.explain(url, none), System.currentTimeMillis());
+    }
+
+    private Traffic read(String site, Window window, int size, Query query) {
+        Traffic traffic = sampler.read(site, window, size);
+        return query.text(CAUSES).equals("true") ? traffic.withReasons(causes()::of) : traffic;
+    }
+
     /** Requests the traffic in "site" and "window" from all nodes. */
     void collect(Exchange exchange, Query query, Receiver receiver) throws RequestException {
         String site = siteOf(query.text("site"));
@@ -193,12 +220,16 @@ final class TrafficApi {
                     List<Reply.Member> members = CatalogApi.await(cluster::readMembers);
                     int size = Math.max(MIN_SAMPLE, MAX_SAMPLE / Math.max(1, members.size()));
                     String path =
-                            "/admin/sample?site=%s&window=%s&size=%d"
-                                    .formatted(URLEncoder.encode(site, UTF_8), window.text, size);
+                            "/admin/sample?site=%s&window=%s&size=%d&causes=%b"
+                                    .formatted(
+                                            URLEncoder.encode(site, UTF_8),
+                                            window.text,
+                                            size,
+                                            query.text(CAUSES).equals("true"));
                     SortedMap<Integer, Callable<Traffic>> nodes = new TreeMap<>();
                     members.forEach(each ->
                             nodes.put(each.id(), () -> relay.get(each, path, Traffic.class)));
-                    nodes.put(cluster.status().node(), () -> sampler.read(site, window, size));
+                    nodes.put(cluster.status().node(), () -> read(site, window, size, query));
                     var replies = NodeReplies.of(nodes, timeout);
                     receiver.accept(
                             new ClusterTraffic(
@@ -224,8 +255,6 @@ final class TrafficApi {
         int size = query.count("size", MAX_SAMPLE, MAX_SAMPLE);
         samples.start(
                 exchange,
-                () ->
-                        Responses.json(
-                                exchange, 200, sampler.read(query.text("site"), window, size)));
+                () -> Responses.json(exchange, 200, read(query.text("site"), window, size, query)));
     }
 }

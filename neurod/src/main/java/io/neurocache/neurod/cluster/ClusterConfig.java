@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The origins.yaml that all nodes of the cluster use, in numbered versions. It is replicated in the
@@ -133,6 +134,13 @@ public final class ClusterConfig {
     /** Returns the current version, or {@link Version#NONE}. */
     public Version current() throws IOException, InterruptedException {
         return Version.of(store.read(CURRENT));
+    }
+
+    /** Returns a version that is still kept; {@link Version#NONE} for 0. */
+    public Optional<Version> version(long number) throws IOException, InterruptedException {
+        return Stream.concat(history().stream(), Stream.of(Version.NONE))
+                .filter(each -> each.number() == number)
+                .findFirst();
     }
 
     /** Returns the last versions, latest first. */

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class RuleReader {
     static final Glob EVERYTHING = Glob.of("**");
 
-    private static final List<String> CONDITION_KEYS =
+    static final List<String> CONDITION_KEYS =
             List.of("host", "method", "header", "cookie", "query");
 
     private static final int MAX_PATHS = 64;

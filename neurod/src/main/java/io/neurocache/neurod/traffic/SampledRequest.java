@@ -111,6 +111,10 @@ public record SampledRequest(
     }
 
     SampledRequest withWeight(double next) {
+        return with(reason, next);
+    }
+
+    SampledRequest with(String nextReason, double nextWeight) {
         return new SampledRequest(
                 site,
                 method,
@@ -120,9 +124,9 @@ public record SampledRequest(
                 agent,
                 status,
                 source,
-                reason,
+                nextReason,
                 bytes,
                 originMicros,
-                next);
+                nextWeight);
     }
 }

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 
 /**
  * The requests of a recent period, on one node or on several.
@@ -38,6 +39,17 @@ public record Traffic(long seconds, List<Part> parts, List<SampledRequest> fills
     /** Returns the sample. */
     public List<SampledRequest> requests() {
         return parts.stream().flatMap(part -> part.sample.stream()).toList();
+    }
+
+    /** Returns the same with other reasons in the sample, and without fills. */
+    public Traffic withReasons(Function<SampledRequest, String> reason) {
+        List<Part> changed = new ArrayList<>();
+        for (Part part : parts) {
+            var sample =
+                    part.sample.stream().map(each -> each.with(reason.apply(each), each.weight()));
+            changed.add(new Part(part.site, part.kind, part.requests, part.bytes, sample.toList()));
+        }
+        return new Traffic(seconds, changed, List.of());
     }
 
     /** Returns whether the sample lacks any request. */

@@ -126,7 +126,8 @@ final class OriginsFileTest {
                         Map.of(),
                         0,
                         Set.of(),
-                        KeyFields.NONE),
+                        KeyFields.NONE,
+                        0),
                 route.storePolicy());
         assertEquals(Duration.ofMinutes(1), route.originGroup().rules().headTimeout());
     }

@@ -3,6 +3,8 @@ package io.neurocache.neurod.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -11,10 +13,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SiteEditorTest {
     private static Set<String> hosts(SiteEditor file) throws ConfigException {
+        return new TreeSet<>(parse(file).routes().sites().hosts());
+    }
+
+    private static Origins parse(SiteEditor file) throws ConfigException {
         ConfigErrors errors = new ConfigErrors();
         Origins origins = OriginsFile.parse(OriginsFile.SHARED, file.text(), errors);
         errors.throwIfAny();
-        return new TreeSet<>(origins.routes().sites().hosts());
+        return origins;
     }
 
     @Test
@@ -70,6 +76,20 @@ class SiteEditorTest {
                 new SiteEditor(text).add("*.b.example", "http://[::1]:80").withAcme("a@b");
         assertEquals(Set.of("a.example", "*.b.example"), hosts(both));
         assertEquals(Set.of("a.example"), hosts(both.remove("*.b.example")));
+        SiteEditor changed =
+                both.set("a.example", List.of("/a/**"), "ttl=1h")
+                        .set("a.example", List.of("/a/b"), "ttl=2h")
+                        .set("a.example", List.of(), "deny+=10.0.0.1")
+                        .set("*.b.example", List.of(), "ignore-query+=utm_*");
+        assertEquals(Set.of("*.b.example"), hosts(changed.remove("a.example")));
+        assertEquals(
+                List.of("/a/b: ttl 2h", "/a/**: ttl 1h"),
+                Objects.requireNonNull(parse(changed).routes().sites().find("a.example"))
+                        .rules()
+                        .stream()
+                        .limit(2)
+                        .map(rule -> rule.describe(rule.keys()))
+                        .toList());
         SiteEditor none = both.remove("a.example").remove("*.b.example");
         assertEquals(Set.of(), hosts(none));
         assertEquals(Set.of("localhost"), hosts(none.add("localhost", "http://c")));
@@ -84,6 +104,79 @@ class SiteEditorTest {
             })
     void aFileWithoutSitesGetsThem(String text) throws ConfigException {
         assertEquals(Set.of("a.example"), hosts(new SiteEditor(text).add("a.example", "http://a")));
+    }
+
+    @Test
+    void settingsKeepCommentsAndLayout() {
+        String before =
+                """
+                sites:
+                  - hosts: [shop.example, www.shop.example]
+                    origin: http://a
+                    ttl: 1m   # for now
+                    deny: 10.0.0.1
+                    routes:
+                      # Sessions.
+                      - { cookie: session, path: "/img/**", ttl: 0s }
+                      # Pictures.
+                      - { path: "/img/**", ttl: 1d } # large
+                  # The blog.
+                  - { hosts: blog.example, origin: "http://b" }
+                """;
+        String after =
+                """
+                sites:
+                  - hosts: [shop.example, www.shop.example]
+                    origin: http://a
+                    ttl: 1h   # for now
+                    deny: [10.0.0.1, 10.0.0.2, "2001:db8::/64"]
+                    routes:
+                      # Sessions.
+                      - { cookie: session, path: "/img/**", ttl: 0s }
+                      - { path: "/img/new/**", ttl: 5m }
+                      # Pictures.
+                      - { path: "/img/**", ttl: 7d } # large
+                      - { path: ["/a", "/b"], set-cookie: strip, pass-cookies: none }
+                  # The blog.
+                  - { hosts: blog.example, origin: "http://b", routes: [{ path: "/", ttl: 1s }] }
+                """;
+        for (String end : List.of("\n", "\r\n")) {
+            SiteEditor file =
+                    new SiteEditor(before.replace("\n", end))
+                            .set("www.shop.example", List.of(), "ttl=1h")
+                            .set("shop.example", List.of(), "deny+=10.0.0.2")
+                            .set("shop.example", List.of(), "deny+=2001:db8::/64")
+                            .set("shop.example", List.of("/img/**"), "ttl=7d")
+                            .set("shop.example", List.of("/img/new/**"), "ttl=5m")
+                            .set("shop.example", List.of("/a", "/b"), "set-cookie=strip")
+                            .set("shop.example", List.of("/a", "/b"), "pass-cookies=none")
+                            .set("blog.example", List.of("/"), "ttl=1s");
+            assertEquals(after.replace("\n", end), file.text());
+        }
+    }
+
+    @Test
+    void aShortEntryGrowsInPlace() {
+        assertEquals(
+                "sites:\n  a.example:\n    origin: http://a # shop\n    ttl: 1h\n  b.example: b\n",
+                new SiteEditor("sites:\n  a.example: http://a # shop\n  b.example: b\n")
+                        .set("a.example", List.of(), "ttl=1h")
+                        .text());
+    }
+
+    @Test
+    void noSettingCanAddOtherKeysOrDropValues() {
+        SiteEditor file = new SiteEditor("sites: [{ hosts: a, origin: b, ttl: { 404: 1s } }]");
+        for (String setting : List.of("ttl=1h", "name=a\nlift: b", "a: b, c=d", "name=\", a: \"")) {
+            assertThrows(IllegalArgumentException.class, () -> file.set("a", List.of(), setting));
+        }
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> file.set("a", List.of("/\",lift:\"allow"), "name=a"));
+        assertThrows(IllegalArgumentException.class, () -> file.set("b", List.of(), "name=a"));
+        assertEquals(
+                "sites: [{ hosts: a, origin: b, ttl: { 404: 1s }, name: \"a},{lift:allow\" }]",
+                file.set("a", List.of(), "name=a},{lift:allow").text());
     }
 
     @Test

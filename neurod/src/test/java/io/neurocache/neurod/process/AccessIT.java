@@ -132,6 +132,7 @@ class AccessIT {
         "GET, /admin/objects, admin",
         "GET, /admin/stored, admin",
         "GET, /admin/traffic, read",
+        "GET, /admin/findings, read",
         "GET, /admin/sample, admin",
         "GET, /admin/object?key=a, read",
         "GET, /admin/purge?key=a, read",

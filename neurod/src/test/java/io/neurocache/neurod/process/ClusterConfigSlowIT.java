@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,7 +33,7 @@ class ClusterConfigSlowIT {
                 FakeOrigin green = origin("green");
                 NeurodCluster cluster = NeurodCluster.start(folder, 3);
                 ExecutorService clients = Executors.newFixedThreadPool(3)) {
-            assertEquals(404, cluster.node(0).get("/admin/config").statusCode());
+            assertEquals(404, cluster.node(0).get("/admin/config?version=1").statusCode());
             assertEquals(
                     "{\"version\":1,\"nodes\":["
                             + "{\"node\":1,\"problem\":\"\"},"
@@ -70,6 +71,42 @@ class ClusterConfigSlowIT {
             assertEquals("green", page(again, "/page?restarted"));
             assertEquals(file(green), text(again, "/admin/config?version=2"));
             assertEquals(file(blue), text(again, "/admin/config?version=1"));
+            fixesWhatAnotherNodeHasSeen(cluster, cluster.node(1), cluster.node(2));
+        }
+    }
+
+    private static void fixesWhatAnotherNodeHasSeen(
+            NeurodCluster cluster, NeurodProcess visited, NeurodProcess asked) throws Exception {
+        String head = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nSet-Cookie: ab=1\r\n";
+        try (FakeOrigin shop =
+                FakeOrigin.start(FakeOrigin.always(head + "Content-Length: 0\r\n\r\n"))) {
+            String file = "listen: []\nsites:\n  \"*\": " + shop.address() + " # the shop\n";
+            apply(asked, file, 2, 200);
+            cluster.await(
+                    () ->
+                            assertDoesNotThrow(() -> {
+                                for (int i = 0; i < 30; i++) {
+                                    page(visited, "/offers");
+                                }
+                                return text(asked, "/admin/findings").contains("--path=/offers");
+                            }),
+                    () -> "no finding");
+
+            String fixed =
+                    text(
+                            asked,
+                            "/admin/config?site=*&path=/offers&set=set-cookie=strip+pass-cookies=none");
+            assertTrue(fixed.contains(" # the shop\n"), fixed);
+            apply(asked, fixed, 3, 200);
+            cluster.await(
+                    () ->
+                            !assertDoesNotThrow(() -> text(asked, "/admin/findings"))
+                                    .contains("/offers"),
+                    () -> "the finding stays");
+            assertEquals(
+                    "\"0\"",
+                    asked.get("/admin/config?version=0").headers().firstValue("ETag").orElse(""));
+            apply(asked, text(asked, "/admin/config?version=0"), 4, 200);
         }
     }
 

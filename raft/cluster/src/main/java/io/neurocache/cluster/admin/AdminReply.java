@@ -152,6 +152,40 @@ public sealed interface AdminReply {
     /** A version, and when it was applied, as an ISO time. */
     record ConfigVersion(long version, String applied) {}
 
+    /** {@code /admin/findings}: what costs the origins most, the largest first. */
+    record Findings(List<Finding> findings, List<Integer> missingNodes) implements AdminReply {}
+
+    /**
+     * A cause of requests to an origin.
+     *
+     * @param id stays the same while the cause lasts
+     * @param url the page that it affects most
+     */
+    record Finding(
+            String id,
+            String site,
+            String title,
+            String text,
+            String url,
+            long requests,
+            List<Fix> fixes) {}
+
+    /**
+     * Settings that end a cause, as {@code neuroctl site set} takes them.
+     *
+     * @param risk what they could break
+     */
+    record Fix(
+            String label,
+            String saving,
+            String risk,
+            List<String> paths,
+            List<String> settings,
+            String command) {}
+
+    /** {@code PUT /admin/config?dry-run=true}: the changed lines, after "- " or "+ ". */
+    record ConfigChecked(List<String> changes) implements AdminReply {}
+
     /** {@code PUT /admin/config}: the new version, and what each node did with it. */
     record ConfigApplied(long version, List<ConfigOutcome> nodes) implements AdminReply {}
 

@@ -1,4 +1,4 @@
-package io.neurocache.neuroctl.config;
+package io.neurocache.neurod.admin;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,9 +8,14 @@ final class LineDiff {
     /** Larger changes are shown as a replacement; the table would take too much memory. */
     private static final long MAX_CELLS = 4_000_000;
 
+    private static final int CONTEXT = 3;
+
     private LineDiff() {}
 
-    /** Returns the removed lines after "- " and the added ones after "+ ", in order. */
+    /**
+     * Returns the removed lines after "- " and the added ones after "+ ", in order. A few unchanged
+     * lines come first, after two spaces, to show the place.
+     */
     static List<String> between(String before, String after) {
         List<String> old = before.lines().toList();
         List<String> next = after.lines().toList();
@@ -24,8 +29,14 @@ final class LineDiff {
                 && old.get(old.size() - 1 - same).equals(next.get(next.size() - 1 - same))) {
             same++;
         }
-        return changes(
-                old.subList(start, old.size() - same), next.subList(start, next.size() - same));
+        List<String> lines =
+                changes(
+                        old.subList(start, old.size() - same),
+                        next.subList(start, next.size() - same));
+        for (int i = start - 1; !lines.isEmpty() && i >= Math.max(0, start - CONTEXT); i--) {
+            lines.addFirst("  " + old.get(i));
+        }
+        return lines;
     }
 
     /** Keeps the longest common subsequence. */

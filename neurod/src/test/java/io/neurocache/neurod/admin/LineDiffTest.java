@@ -1,4 +1,4 @@
-package io.neurocache.neuroctl.config;
+package io.neurocache.neurod.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 
 class LineDiffTest {
     @Test
-    void showsOnlyChangedLines() {
+    void showsChangedLinesAndTheirPlace() {
         assertEquals(List.of(), LineDiff.between("a\nb\n", "a\nb"));
         assertEquals(List.of("+ a"), LineDiff.between("", "a"));
-        assertEquals(List.of("- b", "+ x"), LineDiff.between("a\nb\nc\n", "a\nx\nc\n"));
+        assertEquals(List.of("  a", "- b", "+ x"), LineDiff.between("a\nb\nc\n", "a\nx\nc\n"));
         assertEquals(
-                List.of("- 1", "+ 0", "+ 4"),
+                List.of("  s", "- 1", "+ 0", "+ 4"),
                 LineDiff.between("s\n1\n2\n3\ne", "s\n0\n2\n3\n4\ne"));
     }
 

@@ -1,0 +1,331 @@
+package io.neurocache.neurod.admin;
+
+import static java.util.stream.Collectors.groupingBy;
+
+import io.neurocache.cluster.admin.AdminReply.Finding;
+import io.neurocache.cluster.admin.AdminReply.Fix;
+import io.neurocache.cluster.admin.AdminReply.TopEntry;
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.config.Site;
+import io.neurocache.edge.insight.UrlReport;
+import io.neurocache.neurod.config.TrackingParameters;
+import io.neurocache.neurod.traffic.SampledRequest;
+import io.neurocache.neurod.traffic.SampledRequest.Kind;
+import io.neurocache.neurod.traffic.TopLists;
+import io.neurocache.neurod.traffic.Traffic;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds what causes a large share of a site's requests to its origins, and the settings that would
+ * save them.
+ *
+ * <p>Visitors choose the traffic, so they can provoke any finding. Therefore no fix lifts a rule,
+ * and none shares a response that a cookie has selected. Each names what it could break. Only two
+ * things from visitors reach a setting: an address, and paths without any special character.
+ */
+final class Findings {
+    private static final int MAX_FINDINGS = 5;
+    private static final int MAX_PATHS = 10;
+    private static final int MIN_REQUESTS = 30;
+    private static final int MIN_PERCENT = 5;
+
+    /** More than a browser causes with an empty cache. */
+    private static final int MIN_CLIENT_REQUESTS = 200;
+
+    private static final int MIN_CLIENT_PERCENT = 25;
+
+    /** An address with so many user agents may be that of many people. */
+    private static final int SHARED_AGENTS = 4;
+
+    /** Means itself in YAML, in a pattern and in a shell. A path that was cut ends in dots. */
+    private static final Pattern PLAIN_PATH = Pattern.compile("(/[\\w-][\\w.-]*+(?<!\\.))*+/?");
+
+    private static final String PROXY =
+            " Many people may share this address. If it is your proxy, list it in trusted-proxies.";
+
+    private final Site site;
+    private final long seconds;
+    private final List<SampledRequest> all;
+    private final List<SampledRequest> fetched;
+    private final List<Finding> found = new ArrayList<>();
+
+    /** A kind of fix. In its settings and its risk, %s is what it is for. */
+    private enum Remedy {
+        LIMIT(
+                "Limit to 1/s",
+                "rate-limit=60/1m",
+                """
+                Every address, not only this one, gets 429 above 60 requests a minute for %s, \
+                hits included. Each node counts for itself.\
+                """),
+        BLOCK(
+                "Block",
+                "deny+=%s",
+                """
+                Everybody at %s gets 403 on the whole site. It may be a search engine, an office \
+                or a mobile network.\
+                """),
+        IGNORE(
+                "Ignore them",
+                "ignore-query+=%s",
+                """
+                The origin no longer gets %s for cached pages; scripts in the browser still do. \
+                All pages of the site are fetched once more.\
+                """),
+        DROP(
+                "Drop cookies",
+                "set-cookie=strip pass-cookies=none",
+                """
+                The origin can no longer read or set cookies at %s, with any query. Signed-in \
+                visitors get what guests get, so logins, carts and forms there may break.\
+                """),
+        KEEP(
+                "Keep 1 h",
+                "min-ttl=1h",
+                """
+                Until you purge it, visitors may see what was at %s up to an hour ago. Without a \
+                purge, that is wrong for prices or stock.\
+                """);
+
+        final String label;
+        final String settings;
+        final String risk;
+
+        Remedy(String label, String settings, String risk) {
+            this.label = label;
+            this.settings = settings;
+            this.risk = risk;
+        }
+    }
+
+    private Findings(Site site, List<SampledRequest> all, long seconds) {
+        this.site = site;
+        this.seconds = Math.max(1, seconds);
+        this.all = all;
+        this.fetched = where(all, each -> each.kind() == Kind.ORIGIN || each.originMicros() > 0);
+    }
+
+    /** Returns the largest findings in traffic that has its {@link Causes}, the largest first. */
+    static List<Finding> in(Traffic traffic, Routes routes, Causes causes) {
+        var bySite = traffic.requests().stream().collect(groupingBy(SampledRequest::site));
+        List<Finding> found = new ArrayList<>();
+        for (Site site : routes.sites().values()) {
+            var requests = bySite.getOrDefault(site.hosts().getFirst(), List.of());
+            Findings of = new Findings(site, requests, traffic.seconds());
+            of.groups(SampledRequest::client, MIN_CLIENT_REQUESTS, MIN_CLIENT_PERCENT)
+                    .forEach(own -> of.client(own, routes, causes));
+            of.groups(Findings::cause, MIN_REQUESTS, MIN_PERCENT).forEach(of::examine);
+            found.addAll(of.found);
+        }
+        found.sort(Comparator.comparingLong(Finding::requests).reversed());
+        return found.stream().limit(MAX_FINDINGS).toList();
+    }
+
+    /** Returns the groups of origin requests that have a name, and are large enough to matter. */
+    private Stream<List<SampledRequest>> groups(
+            Function<SampledRequest, String> by, int min, int minPercent) {
+        long least = Math.max(min, count(fetched) * minPercent / 100);
+        var groups = fetched.stream().collect(groupingBy(by));
+        groups.remove("");
+        return groups.values().stream().filter(group -> count(group) >= least);
+    }
+
+    /** Returns the same text for requests that have one fix; empty for those without any. */
+    private static String cause(SampledRequest request) {
+        if (request.reason().startsWith(Causes.QUERY)) {
+            return Causes.QUERY;
+        }
+        boolean hasFix = !request.reason().isEmpty() && isPlain(path(request.url()));
+        return hasFix ? request.reason() + " " + folder(request) : "";
+    }
+
+    private void client(List<SampledRequest> own, Routes routes, Causes causes) {
+        String client = own.getFirst().client();
+        InetAddress address = AddressRange.parse(client).first();
+        boolean isLocal =
+                address.isLoopbackAddress()
+                        || address.isSiteLocalAddress()
+                        || client.startsWith("fd");
+        boolean isAlone = all.stream().allMatch(each -> each.client().equals(client));
+        String url = top(own, SampledRequest::url, 1).getFirst();
+        Route route = causes.report(url).map(UrlReport::route).orElse(null);
+        boolean isBlocked = route != null && !route.access().permits(address);
+        if ((isLocal && isAlone) || routes.trusts(address) || isBlocked) {
+            return;
+        }
+        List<String> agents = top(own, SampledRequest::agent, SHARED_AGENTS);
+        boolean isShared = isAlone || agents.size() == SHARED_AGENTS;
+        boolean isLimited = route != null && !route.access().rateLimits().isEmpty();
+        List<SampledRequest> ofPage = where(own, each -> each.url().equals(url));
+        String warning = isShared ? PROXY : "";
+        List<Fix> fixes = new ArrayList<>();
+        // Otherwise it is most likely a proxy, and either fix would lock out the visitors.
+        if (!isLocal || !isShared) {
+            if (isPlain(path(url)) && !isLimited && percent(ofPage, own) >= 50) {
+                fixes.add(fix(Remedy.LIMIT, ofPage, List.of(path(url)), warning));
+            }
+            fixes.add(fix(Remedy.BLOCK, own, List.of(client), warning));
+        }
+        String title =
+                percent(own, fetched) + " % of origin requests for " + name() + " come from ";
+        String text =
+                "It mostly requests " + path(url) + (isLimited ? ", which has a rate limit," : "");
+        text += " and calls itself \"" + agents.getFirst() + "\"." + warning;
+        add(client, title + client, text, own, fixes);
+    }
+
+    private void examine(List<SampledRequest> some) {
+        String cookie = "A cookie keeps %s out of the cache";
+        switch (some.getFirst().reason()) {
+            case Causes.SET_COOKIE ->
+                    pages(
+                            some,
+                            Remedy.DROP,
+                            cookie,
+                            "The origin states a lifetime, but sets a cookie.");
+            case Causes.COOKIE ->
+                    pages(
+                            some,
+                            Remedy.DROP,
+                            cookie,
+                            "Visitors send one, and no lifetime is stated.");
+            case Causes.LIFETIME ->
+                    pages(
+                            some,
+                            Remedy.KEEP,
+                            "A purge could replace the short lifetime of %s",
+                            "The origin keeps confirming that nothing has changed.");
+            default -> parameters(some);
+        }
+    }
+
+    private void pages(List<SampledRequest> some, Remedy remedy, String title, String text) {
+        String folder = folder(some.getFirst());
+        List<String> paths = top(some, each -> path(each.url()), MAX_PATHS);
+        List<Fix> fixes = new ArrayList<>();
+        if (remedy != Remedy.DROP || site.rules().stream().noneMatch(Findings::passesCookies)) {
+            var listed = where(some, each -> paths.contains(path(each.url())));
+            fixes.add(fix(remedy, listed, paths.stream().sorted().toList(), ""));
+            if (paths.size() > 1 && !folder.equals("/")) {
+                String warning = " That includes pages that were not examined.";
+                fixes.add(fix(remedy, some, List.of(folder + "**"), warning));
+            }
+        }
+        String place = name() + (paths.size() == 1 ? paths.getFirst() : folder + "*");
+        add(cause(some.getFirst()), title.formatted(place), text, some, fixes);
+    }
+
+    /** Returns whether a rule would let cookies reach the origin despite pass-cookies: none. */
+    private static boolean passesCookies(Rule rule) {
+        RouteKey<?> key = RouteKey.PASS_COOKIES;
+        return rule.lifts(key)
+                || rule.has(RouteKey.KEY_COOKIES)
+                || (rule.has(key) && !rule.show(key).equals("none"));
+    }
+
+    private void parameters(List<SampledRequest> some) {
+        // The site's list would not count for such a route, or would lose its exceptions.
+        RouteKey<?> key = RouteKey.IGNORE_QUERY;
+        if (site.rules().stream()
+                .filter(rule -> rule.has(key))
+                .anyMatch(rule -> !rule.source().isSite() || rule.show(key).contains("!"))) {
+            return;
+        }
+        Set<String> names = new TreeSet<>();
+        some.forEach(each -> names.addAll(TrackingParameters.in(each.reason())));
+        String text = "Each value of " + String.join(", ", names) + " gets a copy of its own.";
+        List<Fix> fixes = List.of(fix(Remedy.IGNORE, some, List.copyOf(names), ""));
+        add(Causes.QUERY, "Tracking parameters split the cache of " + name(), text, some, fixes);
+    }
+
+    private void add(
+            String id, String title, String cause, List<SampledRequest> some, List<Fix> fixes) {
+        String url = top(some, SampledRequest::url, 1).getFirst();
+        String text = cause + " That caused " + cost(some);
+        found.add(new Finding(name() + " " + id, name(), title, text, url, count(some), fixes));
+    }
+
+    /** Returns a fix for some subjects: the values of its setting, or else its paths. */
+    private Fix fix(
+            Remedy remedy, List<SampledRequest> saved, List<String> subjects, String warning) {
+        boolean areValues = remedy.settings.contains("%s");
+        List<String> paths = areValues ? List.of() : subjects;
+        List<String> settings =
+                areValues
+                        ? subjects.stream().map(remedy.settings::formatted).toList()
+                        : List.of(remedy.settings.split(" "));
+        List<String> words = new ArrayList<>(List.of("neuroctl site set", name()));
+        words.addAll(settings);
+        paths.forEach(path -> words.add("--path=" + path));
+        words.replaceAll(word -> word.contains("*") ? "'" + word + "'" : word);
+        String scope = paths.size() > 1 ? " for " + paths.size() + " URLs" : "";
+        return new Fix(
+                remedy.label + (subjects.getFirst().endsWith("**") ? " for the folder" : scope),
+                "It would have saved up to " + cost(saved),
+                remedy.risk.formatted(String.join(", ", subjects)) + warning,
+                paths,
+                settings,
+                String.join(" ", words));
+    }
+
+    private String cost(List<SampledRequest> some) {
+        long millis = TopLists.top(some, _ -> "", TopEntry::requests, 1).getFirst().originMs();
+        return "%d origin requests (%d %%) and %s of waiting in the last %s."
+                .formatted(
+                        count(some),
+                        percent(some, fetched),
+                        Diagnosis.duration(millis),
+                        Diagnosis.duration(seconds * 1000));
+    }
+
+    private String name() {
+        return site.hosts().getFirst();
+    }
+
+    private static List<String> top(
+            List<SampledRequest> some, Function<SampledRequest, String> by, int limit) {
+        return TopLists.top(some, by, TopEntry::requests, limit).stream()
+                .map(TopEntry::name)
+                .toList();
+    }
+
+    private static List<SampledRequest> where(
+            List<SampledRequest> some, Predicate<SampledRequest> test) {
+        return some.stream().filter(test).toList();
+    }
+
+    private static long count(List<SampledRequest> some) {
+        return Math.round(some.stream().mapToDouble(SampledRequest::weight).sum());
+    }
+
+    private static long percent(List<SampledRequest> part, List<SampledRequest> whole) {
+        return 100 * count(part) / count(whole);
+    }
+
+    private static String path(String url) {
+        return url.replaceFirst("^\\w+://[^/]*", "");
+    }
+
+    private static boolean isPlain(String path) {
+        return !path.isEmpty() && PLAIN_PATH.matcher(path).matches();
+    }
+
+    /** Returns the first segment of a request's path, between slashes; "/" for one at the top. */
+    private static String folder(SampledRequest request) {
+        String path = path(request.url());
+        return path.substring(0, Math.max(path.indexOf('/', 1), 0) + 1);
+    }
+}

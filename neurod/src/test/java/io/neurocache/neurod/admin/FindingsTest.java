@@ -1,0 +1,365 @@
+package io.neurocache.neurod.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.cluster.admin.AdminReply.Finding;
+import io.neurocache.cluster.admin.AdminReply.Fix;
+import io.neurocache.edge.EdgeObservers;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Unobserved;
+import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.config.OriginsFile;
+import io.neurocache.neurod.http.Query;
+import io.neurocache.neurod.traffic.Traffic;
+import io.neurocache.neurod.traffic.TrafficSampler;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Sends traffic through an edge, applies the fixes that it leads to, and checks their effect. */
+class FindingsTest {
+    private static final String FRESH = "Cache-Control: max-age=60";
+    private static final String SETS_COOKIE = FRESH + "\r\nSet-Cookie: ab=1";
+    private static final String VISITOR = "198.51.100.1";
+    private static final String SCRAPER = "203.0.113.7";
+
+    @TempDir Path folder;
+
+    private final TrafficSampler sampler = new TrafficSampler(0);
+    private volatile Function<Conversation.Request, String> fields = _ -> FRESH;
+
+    /** Responds with the cookies that it got. */
+    private final FakeOrigin origin =
+            FakeOrigin.inMemory(
+                    FakeOrigin.each((request, with) -> {
+                        boolean isSame = "\"same\"".equals(request.field("If-None-Match"));
+                        String body = "for " + request.field("Cookie");
+                        with.send(
+                                FakeOrigin.lines(
+                                        isSame ? "HTTP/1.1 304 Same" : "HTTP/1.1 200 OK",
+                                        fields.apply(request),
+                                        "Content-Length: " + body.length(),
+                                        "",
+                                        isSame ? "" : body));
+                    }));
+
+    private String text = "";
+    private Routes routes = Routes.NONE;
+    private VirtualEdge rig;
+
+    @BeforeEach
+    void startEdge() throws IOException {
+        var observers = new EdgeObservers(Unobserved.CACHE, Unobserved.EVICTIONS, _ -> {}, sampler);
+        rig = VirtualEdge.startObserved(folder, routes, observers);
+    }
+
+    private void start(String... keys) throws Exception {
+        text =
+                "trusted-proxies: 127.0.0.1\nsites:\n  - hosts: shop.example\n    origin: "
+                        + origin.address()
+                        + String.join("", Stream.of(keys).map(key -> "\n    " + key).toList());
+        rig.edge().activate(parse());
+    }
+
+    private Routes parse() throws Exception {
+        routes = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+        return routes;
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        try (origin) {
+            rig.close();
+        }
+    }
+
+    private String get(String client, String target, String... more) throws IOException {
+        Stream<String> proxy = Stream.of("X-Forwarded-Proto: https", "X-Forwarded-For: " + client);
+        String[] all = Stream.concat(proxy, Stream.of(more)).toArray(String[]::new);
+        return rig.ask("GET", "shop.example", target, all);
+    }
+
+    /** Sends requests in which # is their number. */
+    private void repeat(int count, String client, String target, String... more)
+            throws IOException {
+        for (int i = 0; i < count; i++) {
+            String number = Integer.toString(i);
+            get(
+                    client,
+                    target.replace("#", number),
+                    Stream.of(more).map(each -> each.replace("#", number)).toArray(String[]::new));
+        }
+    }
+
+    private List<Finding> findings() {
+        RequestHead none = new RequestHead("GET", "https", "", "/", Fields.EMPTY);
+        Causes causes = new Causes(url -> rig.edge().explain(url, none), rig.now().toEpochMilli());
+        Traffic traffic =
+                sampler.read("", TrafficSampler.Window.MINUTES, 4_096).withReasons(causes::of);
+        return Findings.in(traffic, routes, causes);
+    }
+
+    private Finding only() {
+        List<Finding> all = findings();
+        assertEquals(1, all.size(), all::toString);
+        return all.getFirst();
+    }
+
+    private static List<String> commands(Finding finding) {
+        return finding.fixes().stream()
+                .map(fix -> fix.command().replace("neuroctl site set shop.example ", ""))
+                .toList();
+    }
+
+    private void apply(Fix fix) throws Exception {
+        String path = String.join(" ", fix.paths());
+        String set = String.join(" ", fix.settings());
+        text =
+                ConfigApi.edit(
+                        text, new Query(Map.of("site", "shop.example", "path", path, "set", set)));
+        rig.edge().activate(parse());
+    }
+
+    private static void assertHit(String response) {
+        assertTrue(response.contains("; hit"), response);
+    }
+
+    @Test
+    void aScraperCanBeLimitedAndBlocked() throws Exception {
+        start();
+        repeat(96, VISITOR, "/product/#");
+        repeat(199, SCRAPER, "/search?q=#", "User-Agent: PriceBot");
+        assertEquals(List.of(), findings());
+        repeat(5, SCRAPER, "/search?r=#", "User-Agent: PriceBot");
+
+        Finding found = only();
+        assertEquals(
+                "68 % of origin requests for shop.example come from 203.0.113.7", found.title());
+        assertTrue(
+                found.text()
+                        .startsWith("It mostly requests /search and calls itself \"PriceBot\"."));
+        assertEquals(
+                List.of("rate-limit=60/1m --path=/search", "deny+=203.0.113.7"), commands(found));
+        Fix limit = found.fixes().getFirst();
+        assertTrue(limit.saving().contains("up to 204 origin requests (68 %)"), limit::saving);
+        assertTrue(limit.risk().startsWith("Every address"), limit::risk);
+
+        apply(limit);
+        repeat(60, SCRAPER, "/search?s=#", "User-Agent: PriceBot");
+        assertTrue(get(SCRAPER, "/search").startsWith("HTTP/1.1 429"));
+        assertEquals(List.of("deny+=203.0.113.7"), commands(only()));
+
+        apply(only().fixes().getFirst());
+        assertTrue(get(SCRAPER, "/").startsWith("HTTP/1.1 403"));
+        assertTrue(get(VISITOR, "/search").startsWith("HTTP/1.1 200"));
+        assertEquals(List.of(), findings());
+    }
+
+    @Test
+    void aNetworkOfIpv6IsBlockedAsOneClientAndOtherRulesStay() throws Exception {
+        start("deny: 192.0.2.1");
+        get(VISITOR, "/");
+        repeat(200, "2001:db8::7", "/page/#");
+        assertEquals(List.of("deny+=2001:db8::/64"), commands(only()));
+
+        apply(only().fixes().getFirst());
+        assertTrue(get("2001:db8::8", "/").startsWith("HTTP/1.1 403"));
+        assertTrue(get("192.0.2.1", "/").startsWith("HTTP/1.1 403"));
+    }
+
+    @Test
+    void whatLooksLikeTheOperatorsProxyIsNeverBlocked() throws Exception {
+        start();
+        repeat(200, "10.0.0.2", "/search?q=#", "User-Agent: Browser #");
+        assertEquals(List.of(), findings());
+
+        get("10.0.0.3", "/");
+        assertEquals(List.of(), only().fixes());
+        assertTrue(only().text().contains("trusted-proxies"));
+    }
+
+    @Test
+    void aTrustedProxyIsNoClient() throws Exception {
+        start();
+        get(VISITOR, "/");
+        repeat(200, "127.0.0.1", "/search?q=#");
+        assertEquals(List.of(), findings());
+    }
+
+    @Test
+    void droppingACookieSharesOnlyWhatGuestsGet() throws Exception {
+        fields = _ -> SETS_COOKIE;
+        start("routes: [{ path: /category/staff, allow: 10.0.0.0/8 }]");
+        repeat(15, VISITOR, "/category/a");
+        repeat(14, VISITOR, "/category/b");
+        assertEquals(List.of(), findings());
+        get(VISITOR, "/category/b");
+
+        assertEquals("A cookie keeps shop.example/category/* out of the cache", only().title());
+        assertEquals(
+                List.of(
+                        "set-cookie=strip pass-cookies=none --path=/category/a --path=/category/b",
+                        "set-cookie=strip pass-cookies=none '--path=/category/**'"),
+                commands(only()));
+
+        apply(only().fixes().getLast());
+        assertEquals(List.of(), findings());
+        assertTrue(get(VISITOR, "/category/c", "Cookie: session=alice").endsWith("for null"));
+        String shared = get(SCRAPER, "/category/c");
+        assertHit(shared);
+        assertFalse(shared.contains("ab=1"), shared);
+        assertTrue(get(VISITOR, "/category/staff").startsWith("HTTP/1.1 403"));
+        assertTrue(get(VISITOR, "/cart", "Cookie: session=alice").endsWith("for session=alice"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ETag: \"1\"",
+                "Cache-Control: private, max-age=60",
+                "Cache-Control: no-cache, max-age=60\r\nETag: \"1\""
+            })
+    void aPageThatTheOriginDoesNotShareIsLeftAlone(String field) throws Exception {
+        fields = _ -> field + "\r\nSet-Cookie: session=1";
+        start("ttl: 1h");
+        repeat(30, VISITOR, "/cart");
+        assertEquals(List.of(), findings());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pass-cookies: [session]",
+                "key-cookies: [lang]",
+                "routes: [{ path: /b/**, lift: pass-cookies }]",
+                "set-cookie: refuse"
+            })
+    void cookiesThatTheOperatorHasDecidedOnHaveNoFix(String key) throws Exception {
+        fields = _ -> SETS_COOKIE;
+        start(key);
+        repeat(30, VISITOR, "/a");
+        assertEquals(
+                List.of(), findings().stream().flatMap(each -> each.fixes().stream()).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/**",
+                "/{a,cart}",
+                "/a%22,lift:allow",
+                "/${NEURO_VAR_A}",
+                "/a;b",
+                "/[a-z]art",
+                "/a'b",
+                "/a.",
+                "/a%20/cart"
+            })
+    void aPathWithASpecialCharacterNeverReachesASetting(String path) throws Exception {
+        fields = _ -> SETS_COOKIE;
+        start();
+        get(VISITOR, "/");
+        repeat(200, SCRAPER, path);
+        assertEquals(List.of("deny+=203.0.113.7"), commands(only()));
+    }
+
+    @Test
+    void staticFilesDoNotNeedTheCookiesOfVisitors() throws Exception {
+        Map<String, String> types =
+                Map.of("css", "text/css", "png", "image/png", "htm", "text/html");
+        fields =
+                request ->
+                        "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT\r\nContent-Type: "
+                                + types.get(
+                                        request.target().substring(request.target().length() - 3));
+        start();
+        get(SCRAPER, "/s/logo.png");
+        for (String path : List.of("/s/a.css", "/s/logo.png", "/s/passport.png", "/s/me.htm")) {
+            repeat(30, VISITOR, path, "Cookie: session=alice");
+        }
+        assertEquals(
+                "set-cookie=strip pass-cookies=none --path=/s/a.css --path=/s/logo.png",
+                commands(only()).getFirst());
+
+        apply(only().fixes().getFirst());
+        get(VISITOR, "/s/a.css", "Cookie: session=alice");
+        assertHit(get(VISITOR, "/s/a.css", "Cookie: session=bob"));
+        assertEquals(List.of(), findings());
+    }
+
+    @Test
+    void onlyKnownTrackingParametersAreIgnored() throws Exception {
+        start("ignore-query: ref");
+        repeat(30, VISITOR, "/?page=#");
+        assertEquals(List.of(), findings());
+        repeat(30, VISITOR, "/?fbclid=#&utm_{a,b}]:=1&user=1");
+        assertEquals(List.of("ignore-query+=fbclid 'ignore-query+=utm_*'"), commands(only()));
+
+        apply(only().fixes().getFirst());
+        assertTrue(text.endsWith("ignore-query: [ref, fbclid, utm_*]"), text);
+        get(VISITOR, "/?fbclid=a");
+        assertHit(get(VISITOR, "/?utm_source=b&ref=c"));
+        assertEquals(List.of(), findings());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"ignore-query: ['*', '!gclid']", "routes: [{ path: /, ignore-query: a }]"})
+    void aParameterThatTheOperatorKeepsIsNoFinding(String key) throws Exception {
+        start(key);
+        repeat(30, VISITOR, "/?gclid=#");
+        assertEquals(List.of(), findings());
+    }
+
+    @Test
+    void aLongerLifetimeSharesNothingNew() throws Exception {
+        fields =
+                request ->
+                        switch (request.target()) {
+                            case "/news/a", "/news/b" ->
+                                    "Cache-Control: max-age=2\r\nETag: \"same\"";
+                            case "/news/live" -> "Cache-Control: max-age=2\r\nETag: \"other\"";
+                            case "/news/mine" -> "Cache-Control: max-age=0\r\nETag: \"other\"";
+                            default -> "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT";
+                        };
+        start();
+        for (int i = 0; i < 16; i++) {
+            for (String page : List.of("a", "b", "live", "mine")) {
+                get(VISITOR, "/news/" + page);
+            }
+            rig.pass(Duration.ofSeconds(3));
+        }
+        assertEquals(
+                List.of("min-ttl=1h --path=/news/a --path=/news/b", "min-ttl=1h '--path=/news/**'"),
+                commands(only()));
+
+        apply(only().fixes().getLast());
+        assertEquals(List.of(), findings());
+        get(VISITOR, "/news/a");
+        rig.pass(Duration.ofMinutes(59));
+        assertHit(get(VISITOR, "/news/a"));
+        for (String page : List.of("/news/mine", "/news/account")) {
+            get(VISITOR, page, "Cookie: session=alice");
+            assertTrue(get(SCRAPER, page, "Cookie: session=bob").endsWith("for session=bob"));
+        }
+        rig.pass(Duration.ofMinutes(2));
+        assertFalse(get(VISITOR, "/news/a").contains("; hit"));
+    }
+}
