@@ -95,10 +95,10 @@ final class FillResponse {
      */
     void reserve(int moreBytes, Object client, Runnable onRevoked) {
         long needed = Math.max(length, writer.written() + moreBytes);
-        if (needed <= pinnedBytes || written != WriteResult.OK) {
+        Pins pins = shared.store().pins();
+        if (needed <= pinnedBytes || written != WriteResult.OK || pins.isNegligible(needed)) {
             return;
         }
-        Pins pins = shared.store().pins();
         long bytes = length < 0 ? needed + Pins.LARGE_BYTES / 4 : length;
         if (length < 0
                 && !pins.makeRoom(client, pin == null ? bytes : bytes - pinnedBytes, bytes)) {

@@ -54,9 +54,10 @@ public interface EvictionPolicy {
      * others before they are admitted. Called until it returns {@link #NONE} or the caller reaches
      * its limit; the caller removes the object and then calls {@link #removed}.
      *
-     * @param bytes of the body of the admitted object
+     * @param keyHash of the admitted object
+     * @param bytes of its body
      */
-    default int surplus(long bytes) {
+    default int surplus(long keyHash, long bytes) {
         return NONE;
     }
 }

@@ -76,6 +76,10 @@ public final class ReadBuffer {
             int at = head;
             // A ring that overtook its reader still has its last RING_SLOTS hits at most.
             int end = tail.get();
+            if (at == end) {
+                // A write would take the cache line from the ring's own core.
+                return;
+            }
             for (int n = Math.min(end - at, RING_SLOTS); n > 0; n--) {
                 // Empty if its thread has not written it yet.
                 int noted = slots.getAndSet(at++ & (RING_SLOTS - 1), EMPTY);

@@ -33,6 +33,9 @@ final class Copies implements KeyListener {
 
     private long bytes;
 
+    /** Until then no eviction needs the lock. Set before it is first taken. */
+    private volatile boolean hasAny;
+
     /** The last word that was sampled. */
     private int hand;
 
@@ -47,6 +50,7 @@ final class Copies implements KeyListener {
     public void added(long handle) {
         // Lists of variants have no body, and their use leaves no time in the slab.
         if (slab.bodyLength(handle) > 0 && !slab.isSpared(handle) && isCopy(handle)) {
+            hasAny = true;
             add(handle);
         }
     }
@@ -66,7 +70,13 @@ final class Copies implements KeyListener {
     }
 
     @Override
-    public synchronized void removed(long handle) {
+    public void removed(long handle) {
+        if (hasAny) {
+            remove(handle);
+        }
+    }
+
+    private synchronized void remove(long handle) {
         int id = slab.id(handle);
         long bit = 1L << id;
         if ((words.getOrDefault(id & -Long.SIZE, 0L) & bit) != 0) {
@@ -79,7 +89,7 @@ final class Copies implements KeyListener {
     int victim(int named) {
         int oldest = EvictionPolicy.NONE;
         int oldestSeconds = Integer.MAX_VALUE;
-        for (int id : sample()) {
+        for (int id : hasAny ? sample() : List.<Integer>of()) {
             long handle = slab.acquireById(id);
             if (handle != Slab.NONE) {
                 if (slab.lastAccessSeconds(handle) < oldestSeconds) {

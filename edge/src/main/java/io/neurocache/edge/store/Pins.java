@@ -24,6 +24,9 @@ public final class Pins {
     private final Budget budget = new Budget(Long.MAX_VALUE);
     private final Map<Long, PinnedObject> objects = new HashMap<>();
 
+    /** What the budget has, for reading without the lock. */
+    private volatile long pinnedBytes;
+
     /** Creates an empty set for a slab of the given capacity, and objects up to a size. */
     Pins(long slabBytes, long maxObjectBytes) {
         this.slabBytes = slabBytes;
@@ -37,10 +40,15 @@ public final class Pins {
      * @param objectBytes the size that the object has with them
      * @return false if there is no space
      */
-    public synchronized boolean makeRoom(Object client, long moreBytes, long objectBytes) {
+    public boolean makeRoom(Object client, long moreBytes, long objectBytes) {
         boolean isLarge = objectBytes > LARGE_BYTES;
         long max = isLarge ? slabBytes / 2 : slabBytes - slabBytes / 8;
-        long kept = Math.max(budget.heldBy(client) + moreBytes, isLarge ? maxObjectBytes : 0);
+        return pinnedBytes + moreBytes <= max
+                || revoke(client, moreBytes, max, isLarge ? maxObjectBytes : 0);
+    }
+
+    private synchronized boolean revoke(Object client, long moreBytes, long max, long minKept) {
+        long kept = Math.max(budget.heldBy(client) + moreBytes, minKept);
         while (budget.used() + moreBytes > max) {
             Object largest = budget.largestClient();
             if (largest == null || budget.heldBy(largest) <= kept) {
@@ -67,8 +75,13 @@ public final class Pins {
         return pin;
     }
 
-    public synchronized long pinnedBytes() {
-        return budget.used();
+    /** Returns whether a fill is too small for a pin: a thousand such hold 6 % of the slab. */
+    public boolean isNegligible(long bytes) {
+        return bytes <= Math.min(LARGE_BYTES, slabBytes >> 14);
+    }
+
+    public long pinnedBytes() {
+        return pinnedBytes;
     }
 
     /** One client's hold on an object. */
@@ -93,6 +106,7 @@ public final class Pins {
                 if (!object.pins.isEmpty()) {
                     object.pins.getFirst().charge();
                 }
+                pinnedBytes = budget.used();
             }
         }
 

@@ -189,9 +189,10 @@ public final class ResponseStore implements AutoCloseable {
      * @param cost of fetches from its origins
      */
     public boolean admits(byte[] key, long bytes, long fetchNanos, OriginCost cost) {
-        boolean isAdmitted = evictor.policy.admit(slab.keyHash(key), bytes, fetchNanos, cost);
+        long keyHash = slab.keyHash(key);
+        boolean isAdmitted = evictor.policy.admit(keyHash, bytes, fetchNanos, cost);
         if (isAdmitted) {
-            evictor.makeRoom(slab, key, bytes);
+            evictor.makeRoom(slab, key, () -> evictor.policy.surplus(keyHash, bytes));
         }
         return isAdmitted;
     }
@@ -325,6 +326,9 @@ public final class ResponseStore implements AutoCloseable {
          */
         private final SequencedSet<Integer> spared = new LinkedHashSet<>();
 
+        /** Until then no eviction needs that lock. Set before it is first taken. */
+        private volatile boolean hasSpared;
+
         private final EvictionListener listener;
         private final EdgeCounters counters;
         private final List<byte[]> foundAside = new ArrayList<>();
@@ -409,6 +413,12 @@ public final class ResponseStore implements AutoCloseable {
             while (true) {
                 int victim = named.getAsInt();
                 victim = victim == EvictionPolicy.NONE ? victim : copyInstead.applyAsInt(victim);
+                if (!hasSpared) {
+                    if (victim == EvictionPolicy.NONE || !isSpared(slab, victim)) {
+                        return victim;
+                    }
+                    hasSpared = true;
+                }
                 synchronized (spared) {
                     if (victim != EvictionPolicy.NONE
                             && !spared.isEmpty()
@@ -441,14 +451,14 @@ public final class ResponseStore implements AutoCloseable {
          * so another thread continues if that is not in memory. The policy leaves some space free
          * for the meantime.
          */
-        void makeRoom(Slab slab, byte[] key, long bytes) {
+        void makeRoom(Slab slab, byte[] key, IntSupplier surplus) {
             DiskThreads threads = disks;
             boolean[] isCold = {false};
             evictAll(
                     slab,
                     () -> {
                         int victim =
-                                isEvictingCold.get() ? EvictionPolicy.NONE : policy.surplus(bytes);
+                                isEvictingCold.get() ? EvictionPolicy.NONE : surplus.getAsInt();
                         isCold[0] =
                                 threads != null
                                         && victim != EvictionPolicy.NONE
@@ -459,7 +469,7 @@ public final class ResponseStore implements AutoCloseable {
                 threads.of(slab.volumeFor(key))
                         .execute(() -> {
                             try {
-                                evictAll(slab, () -> loaded(slab, policy.surplus(bytes)));
+                                evictAll(slab, () -> loaded(slab, surplus.getAsInt()));
                             } finally {
                                 isEvictingCold.set(false);
                             }
@@ -515,8 +525,10 @@ public final class ResponseStore implements AutoCloseable {
 
         @Override
         public void removed(int id) {
-            synchronized (spared) {
-                spared.remove(id);
+            if (hasSpared) {
+                synchronized (spared) {
+                    spared.remove(id);
+                }
             }
             policy.removed(id);
         }

@@ -188,7 +188,7 @@ class ColdObjectsTest {
         }
 
         @Override
-        public int surplus(long bytes) {
+        public int surplus(long keyHash, long bytes) {
             return victim();
         }
     }

@@ -2,6 +2,7 @@ package io.neurocache.neurod.events;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Limits events to a number per second. Each event that passes also represents the ones dropped
@@ -13,7 +14,7 @@ final class EventSampler {
     private final int maxPerSecond;
     private final AtomicLong second = new AtomicLong(Long.MIN_VALUE);
     private final AtomicInteger passed = new AtomicInteger();
-    private final AtomicInteger dropped = new AtomicInteger();
+    private final LongAdder dropped = new LongAdder();
 
     EventSampler(int maxPerSecond) {
         this.maxPerSecond = maxPerSecond;
@@ -31,9 +32,9 @@ final class EventSampler {
             passed.set(0);
         }
         if (passed.get() < maxPerSecond && passed.incrementAndGet() <= maxPerSecond) {
-            return 1 + dropped.getAndSet(0);
+            return 1 + (int) dropped.sumThenReset();
         }
-        dropped.incrementAndGet();
+        dropped.increment();
         return 0;
     }
 }

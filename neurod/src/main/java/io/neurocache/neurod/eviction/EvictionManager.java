@@ -5,19 +5,15 @@ import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.predict.eviction.EvictionAdvisor;
-import io.neurocache.predict.eviction.GroupWeights;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.eviction.LearningPolicy;
 import io.neurocache.predict.eviction.Policy;
-import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.ValueTables;
 import io.neurocache.predict.model.ValueTablesFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
-import java.time.ZoneId;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,30 +51,32 @@ public final class EvictionManager {
     }
 
     public EvictionPolicy open(ObjectWords words) {
-        GroupWeights weights = new GroupWeights();
-        Policy policy =
-                eviction.kind()
-                        .create(new PolicyConfig(slabBytes, objective.objective(), 1, weights));
-        if (policy instanceof LearningPolicy learning) {
-            restore(learning);
-        }
+        Optional<ValueTables> saved = eviction == Eviction.PPO ? load() : Optional.empty();
+        int shards =
+                PolicyEviction.shardsFor(Runtime.getRuntime().availableProcessors(), slabBytes);
         PolicyEviction adapter =
                 new PolicyEviction(
                         words,
-                        policy,
                         objective,
-                        new OriginWeights(weights, Clock.system(ZoneId.systemDefault())),
-                        slabBytes);
+                        slabBytes,
+                        shards,
+                        config -> {
+                            Policy policy = eviction.kind().create(config);
+                            if (policy instanceof LearningPolicy learning) {
+                                saved.ifPresent(learning::restore);
+                            }
+                            return policy;
+                        });
         running = adapter;
-
         return adapter;
     }
 
-    private void restore(LearningPolicy policy) {
+    private Optional<ValueTables> load() {
         try {
             ValueTables tables = ValueTablesFile.read(file);
-            policy.restore(tables);
+
             LOG.info("loaded the eviction model, trained on {} requests", tables.requests());
+            return Optional.of(tables);
         } catch (NoSuchFileException _) {
             LOG.debug("no saved eviction model, starting untrained");
         } catch (IOException e) {
@@ -87,6 +85,7 @@ public final class EvictionManager {
                     file,
                     e.getMessage());
         }
+        return Optional.empty();
     }
 
     /**
@@ -94,7 +93,6 @@ public final class EvictionManager {
      * wait only while the state is copied.
      */
     public void saveIfDue() {
-
         if (System.nanoTime() - savedNanos >= SAVE_PERIOD.toNanos()) {
             save();
         }

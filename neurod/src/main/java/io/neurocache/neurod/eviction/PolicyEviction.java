@@ -5,226 +5,313 @@ import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.edge.insight.ReadBuffer;
 import io.neurocache.neurod.config.CacheObjective;
+import io.neurocache.predict.eviction.GroupWeights;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.eviction.LearningPolicy;
 import io.neurocache.predict.eviction.Policy;
+import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.Reviewable;
 import io.neurocache.predict.eviction.SlabPolicy;
 import io.neurocache.predict.eviction.ValueTables;
+import io.neurocache.slab.OffHeapTable;
+import java.time.Clock;
+import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a single-threaded policy behind a lock that hits never wait for. Hits go to a {@link
- * ReadBuffer}, which the next holder of the lock drains. It is also drained before an object is
- * added, removed or chosen as victim, so the policy sees events almost in their actual order.
+ * Runs single-threaded policies for many threads. Keys are divided into shards by their hash. Each
+ * shard has a policy, a lock and an equal part of the slab, so fills of different shards never wait
+ * for each other.
  *
- * <p>Each object's two words hold its size and whether the policy knows it, because a buffered hit
- * may be processed after its object was removed. Safe from any thread.
+ * <p>Hits never wait: they go to the shard's {@link ReadBuffer}, which the next holder of the lock
+ * drains. So a policy sees events almost in their actual order.
+ *
+ * <p>An object's first word holds its size. The second holds its shard and its number there, or
+ * shows that no policy knows it, because a buffered hit may be processed after its object was
+ * removed. Safe from any thread.
  */
 public final class PolicyEviction implements EvictionPolicy {
     private static final int BYTES = 0;
-    private static final int MEMBER = 1;
+    private static final int PLACE = 1;
 
     /** Takes about a millisecond. */
     private static final int MAX_LOST_A_CALL = 1024;
 
+    /** A fill holds a lock for about 2 % of its time, so a few cores seldom meet at one. */
+    private static final int CORES_PER_SHARD = 4;
+
+    /** A shard must dwarf the largest objects, and see enough requests to learn from. */
+    private static final long MIN_SHARD_BYTES = 1L << 30;
+
+    private static final int MAX_SHARDS = 16;
+
     private final ObjectWords words;
     private final CacheObjective objective;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final ReadBuffer readBuffer = new ReadBuffer();
-    private final IntConsumer hitConsumer = this::applyHit;
+    private final Shard[] shards;
 
-    /** Differs in each process, as the words may be in a file that outlives it. */
-    private final long member = ThreadLocalRandom.current().nextLong() | 1;
-
-    // Guarded by the lock.
-    private final Policy policy;
-    private final SlabPolicy inSlab;
-    private final OriginWeights originWeights;
+    /** Is added to places. It differs in each process, as the words may outlive that in a file. */
+    private final long salt = ThreadLocalRandom.current().nextLong(1L << 48, 1L << 62);
 
     /**
-     * Creates the adapter for an empty policy, which must not be used elsewhere.
+     * Creates the shards of a slab.
      *
-     * @param objective that the policy was created for
-     * @param originWeights with the weights that the policy was created with
-     * @param slabBytes the size of the slab
+     * @param policies creates an empty policy for each of them
      */
     public PolicyEviction(
             ObjectWords words,
-            Policy policy,
             CacheObjective objective,
-            OriginWeights originWeights,
-            long slabBytes) {
+            long slabBytes,
+            int shardCount,
+            Function<PolicyConfig, Policy> policies) {
+        this(
+                words,
+                objective,
+                slabBytes,
+                shardCount,
+                policies,
+                Clock.system(ZoneId.systemDefault()));
+    }
+
+    PolicyEviction(
+            ObjectWords words,
+            CacheObjective objective,
+            long slabBytes,
+            int shardCount,
+            Function<PolicyConfig, Policy> policies,
+            Clock clock) {
         this.words = words;
         this.objective = objective;
-        this.policy = policy;
-        this.originWeights = originWeights;
-        this.inSlab = new SlabPolicy(policy, slabBytes);
+        this.shards = new Shard[shardCount];
+        Arrays.setAll(shards, index -> new Shard(index, slabBytes / shardCount, policies, clock));
+    }
+
+    /** Returns the number of shards that suits a machine. */
+    static int shardsFor(int cores, long slabBytes) {
+        return Math.clamp(
+                Math.min(cores / CORES_PER_SHARD, slabBytes / MIN_SHARD_BYTES), 1, MAX_SHARDS);
+    }
+
+    /** Multiplies, because the policies and the slab pick bits of the hash for their own use. */
+    private Shard shardOfKey(long keyHash) {
+        return shards[
+                (int) Math.unsignedMultiplyHigh(keyHash * 0x9E3779B97F4A7C15L, shards.length)];
+    }
+
+    private @Nullable Shard shardOf(int id) {
+        long index = place(id) >>> Integer.SIZE;
+        return index < shards.length ? shards[(int) index] : null;
+    }
+
+    private long place(int id) {
+        return words.word(id, PLACE) - salt;
     }
 
     @Override
     public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
-        lock.lock();
-        try {
-            readBuffer.drain(hitConsumer);
-            return inSlab.admit(
-                    keyHash,
-                    bytes,
-                    objective.missCost(fetchNanos, cost.priceOfMillionFetches(bytes)),
-                    originWeights.group(cost.busyHours()));
-        } finally {
-            lock.unlock();
-        }
+        float missCost = objective.missCost(fetchNanos, cost.priceOfMillionFetches(bytes));
+        Shard shard = shardOfKey(keyHash);
+        return shard.locked(() ->
+                shard.inSlab.admit(
+                        keyHash, bytes, missCost, shard.originWeights.group(cost.busyHours())));
     }
 
     @Override
     public void added(int id, long keyHash, long bytes) {
-        lock.lock();
-        try {
-            readBuffer.drain(hitConsumer);
-            remove(id);
-            words.word(id, BYTES, bytes);
-            words.word(id, MEMBER, member);
-            inSlab.added(id, keyHash, bytes);
-        } finally {
-            lock.unlock();
-        }
+        removed(id);
+        Shard shard = shardOfKey(keyHash);
+        shard.run(() -> shard.add(id, keyHash, bytes));
     }
 
     @Override
     public void hit(int id) {
-        if (readBuffer.record(id) && lock.tryLock()) {
+        Shard shard = shardOf(id);
+        if (shard != null && shard.hits.record(id) && shard.lock.tryLock()) {
             try {
-                readBuffer.drainOwn(hitConsumer);
+                shard.hits.drainOwn(shard.applyHit);
             } finally {
-                lock.unlock();
+                shard.lock.unlock();
             }
-        }
-    }
-
-    private void applyHit(int id) {
-        if (isMember(id)) {
-            inSlab.hit(id);
         }
     }
 
     @Override
     public void removed(int id) {
-        lock.lock();
-        try {
-            readBuffer.drain(hitConsumer);
-            remove(id);
-        } finally {
-            lock.unlock();
+        Shard shard = shardOf(id);
+        if (shard != null) {
+            shard.run(() -> shard.remove(id));
         }
     }
 
-    private void remove(int id) {
-        if (isMember(id)) {
-            words.word(id, MEMBER, 0);
-            inSlab.removed(id, words.word(id, BYTES));
-        }
-    }
-
+    /** Takes it from the fullest shard that has one. Rare, as shards keep some space free. */
     @Override
     public int victim() {
-        lock.lock();
-        try {
-            readBuffer.drain(hitConsumer);
-            return skipLost(inSlab::victim);
-        } finally {
-            lock.unlock();
-        }
+        return Arrays.stream(shards)
+                .map(shard -> Map.entry(shard, shard.locked(shard.inSlab::usedBytes)))
+                .sorted(Map.Entry.<Shard, Long>comparingByValue().reversed())
+                .mapToInt(entry -> entry.getKey().victim())
+                .filter(id -> id != NONE)
+                .findFirst()
+                .orElse(NONE);
     }
 
     @Override
-    public int surplus(long bytes) {
-        lock.lock();
-        try {
-            return skipLost(() -> inSlab.surplus(bytes));
-        } finally {
-            lock.unlock();
-        }
+    public int surplus(long keyHash, long bytes) {
+        Shard shard = shardOfKey(keyHash);
+        return shard.locked(() -> shard.skipLost(() -> shard.inSlab.surplus(bytes)));
     }
 
-    /** Drops the named objects whose disk has failed. Their words are lost with it. */
-    private int skipLost(IntSupplier named) {
-        for (int i = 0; i < MAX_LOST_A_CALL; i++) {
-            int victim = named.getAsInt();
-            if (victim == NONE || isMember(victim)) {
-                return victim;
-            }
-            inSlab.lost(victim);
-        }
-        return NONE;
-    }
-
-    /** Returns the comparison with the fixed policies, if the policy is guarded by them. */
+    /** Returns the comparison with the fixed policies, of the shard that fell back most often. */
     public Optional<GuardStats> guardStats() {
-        return locked(policy::guardStats);
+        return Arrays.stream(shards)
+                .flatMap(shard -> shard.locked(shard.policy::guardStats).stream())
+                .max(Comparator.comparingLong(GuardStats::fallbacks));
     }
 
     /**
-     * Returns the learned state; empty if the policy does not learn or its state is not worth
-     * saving.
+     * Returns what the first shard has learned, which applies to all; empty if the policy does not
+     * learn or its state is not worth saving.
      */
     Optional<ValueTables> tables() {
-        return policy instanceof LearningPolicy learning
-                ? locked(learning::tables)
+        return shards[0].policy instanceof LearningPolicy learning
+                ? shards[0].locked(learning::tables)
                 : Optional.empty();
     }
 
-    /** Returns the part that an agent corrects, for any thread; empty for a fixed policy. */
+    /** Returns what an agent corrects, in the first shard; empty for a fixed policy. */
     Optional<Reviewable> corrections() {
-        return policy instanceof LearningPolicy learning
-                ? Optional.of(new LockedCorrections(learning.corrections()))
+        return shards[0].policy instanceof LearningPolicy learning
+                ? Optional.of(new LockedCorrections(shards[0], learning.corrections()))
                 : Optional.empty();
     }
 
-    private <T> T locked(Supplier<T> work) {
-        lock.lock();
-        try {
-            return work.get();
-        } finally {
-            lock.unlock();
+    /** All but its buffer of hits is guarded by its lock. */
+    private final class Shard {
+        final ReentrantLock lock = new ReentrantLock();
+        final ReadBuffer hits = new ReadBuffer();
+        final IntConsumer applyHit = this::applyHit;
+        final Policy policy;
+        final SlabPolicy inSlab;
+        final OriginWeights originWeights;
+        private final long firstPlace;
+
+        /**
+         * The id of each number, or else the next free number. With ids as numbers, the tables of
+         * every shard would be as long as those of all objects. A single shard needs none.
+         */
+        private final OffHeapTable ids = new OffHeapTable(Integer.BYTES);
+
+        private int firstFree = 1;
+
+        Shard(int index, long bytes, Function<PolicyConfig, Policy> policies, Clock clock) {
+            GroupWeights weights = new GroupWeights();
+            policy = policies.apply(new PolicyConfig(bytes, objective.objective(), 1, weights));
+            inSlab = new SlabPolicy(policy, bytes);
+            originWeights = new OriginWeights(weights, clock);
+            firstPlace = (long) index << Integer.SIZE;
         }
-    }
 
-    private final class LockedCorrections implements Reviewable {
-        private final Reviewable corrections;
-
-        LockedCorrections(Reviewable corrections) {
-            this.corrections = corrections;
-        }
-
-        @Override
-        public boolean needsReview() {
-            return locked(corrections::needsReview);
-        }
-
-        @Override
-        public Review review(int max) {
-            return locked(() -> corrections.review(max));
-        }
-
-        @Override
-        public void correct(long hash, float hitsPerEvictionAge) {
+        <T> T locked(Supplier<T> work) {
             lock.lock();
             try {
-                readBuffer.drain(hitConsumer);
-                corrections.correct(hash, hitsPerEvictionAge);
+                hits.drain(applyHit);
+                return work.get();
             } finally {
                 lock.unlock();
             }
         }
+
+        void run(Runnable work) {
+            locked(() -> {
+                work.run();
+                return true;
+            });
+        }
+
+        private void applyHit(int id) {
+            long place = place(id);
+            if (isHere(place)) {
+                inSlab.hit((int) place);
+            }
+        }
+
+        private boolean isHere(long place) {
+            return (place - firstPlace) >>> Integer.SIZE == 0;
+        }
+
+        void add(int id, long keyHash, long bytes) {
+            int number = shards.length == 1 ? id : takeNumber(id);
+            words.word(id, BYTES, bytes);
+            words.word(id, PLACE, salt + firstPlace + number);
+            inSlab.added(number, keyHash, bytes);
+        }
+
+        private int takeNumber(int id) {
+            int number = firstFree;
+            int next = ids.getInt(number, 0);
+            firstFree = next == 0 ? number + 1 : next;
+            ids.putInt(number, 0, id);
+            return number;
+        }
+
+        private void releaseNumber(int number) {
+            if (shards.length > 1) {
+                ids.putInt(number, 0, firstFree);
+                firstFree = number;
+            }
+        }
+
+        void remove(int id) {
+            long place = place(id);
+            if (isHere(place)) {
+                inSlab.removed((int) place, words.word(id, BYTES));
+                words.word(id, PLACE, 0);
+                releaseNumber((int) place);
+            }
+        }
+
+        int victim() {
+            return locked(() -> skipLost(inSlab::victim));
+        }
+
+        /** Returns the id of a named number. Drops objects whose words were lost with a disk. */
+        int skipLost(IntSupplier named) {
+            for (int i = 0; i < MAX_LOST_A_CALL; i++) {
+                int number = named.getAsInt();
+                int id = shards.length == 1 || number == NONE ? number : ids.getInt(number, 0);
+                if (id == NONE || place(id) == firstPlace + number) {
+                    return id;
+                }
+                inSlab.lost(number);
+                releaseNumber(number);
+            }
+            return NONE;
+        }
     }
 
-    private boolean isMember(int id) {
-        return words.word(id, MEMBER) == member;
+    private record LockedCorrections(Shard shard, Reviewable corrections) implements Reviewable {
+        @Override
+        public boolean needsReview() {
+            return shard.locked(corrections::needsReview);
+        }
+
+        @Override
+        public Review review(int max) {
+            return shard.locked(() -> corrections.review(max));
+        }
+
+        @Override
+        public void correct(long hash, float hitsPerEvictionAge) {
+            shard.run(() -> corrections.correct(hash, hitsPerEvictionAge));
+        }
     }
 }

@@ -96,20 +96,10 @@ final class EdgeWarmer implements WarmedCache {
      * @param budget as for {@link Warmer#setBudget}
      * @return whether there were events, or there will be
      */
-    boolean runOnce(EventRing ring, double budget) {
+    boolean runOnce(double budget) {
         warmer.setBudget(budget);
-        long first = ring.removed();
-        long end = ring.claimed();
-        for (Event event = ring.peek();
-                event != null && ring.removed() < end;
-                event = ring.peek()) {
-            try {
-                handle(event);
-            } finally {
-                ring.remove();
-            }
-        }
-        agent.served(ring.removed() - first);
+        long events = requests.takeBatch(this::handle);
+        agent.served(events);
         long nanos = requests.nanos();
         if (nanos - wakeUpNanos >= WAKE_UP_NANOS) {
             wakeUpNanos = nanos;
@@ -126,7 +116,7 @@ final class EdgeWarmer implements WarmedCache {
         if (isDue) {
             warmer.advance(nanos / NANOS);
         }
-        return end > first || isDue || running > 0;
+        return events > 0 || isDue || running > 0;
     }
 
     private void handle(Event event) {

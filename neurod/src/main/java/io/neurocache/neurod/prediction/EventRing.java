@@ -30,6 +30,9 @@ final class EventRing {
     private final LongAdder dropped = new LongAdder();
     private long head;
 
+    /** The number of the first event of the current batch. */
+    private volatile long batchStart;
+
     /** What has happened. */
     enum Kind {
         /** A visitor's request has to wait. */
@@ -73,15 +76,13 @@ final class EventRing {
         long variant;
         long waitedNanos;
 
+        /** Whether it is among the first of its batch, in all rings. */
+        boolean isEarly;
+
         private long sequence;
 
         private Event(long sequence) {
             this.sequence = sequence;
-        }
-
-        /** Returns its position in the stream of events, between claim and publication. */
-        long number() {
-            return sequence;
         }
     }
 
@@ -119,24 +120,27 @@ final class EventRing {
         return cells[(int) number & (cells.length - 1)];
     }
 
-    void publish(Event claimed) {
-        SEQUENCE.setRelease(claimed, claimed.sequence + 1);
+    /** Returns whether the current batch has just filled half of the ring. */
+    boolean publish(Event claimed) {
+        long number = claimed.sequence;
+        SEQUENCE.setRelease(claimed, number + 1);
+        return number - batchStart == cells.length / 2;
     }
 
-    /** Returns the number of events that were ever claimed. */
-    long claimed() {
-        return tail.get();
+    /** Consumer only, like the following two. */
+    void startBatch() {
+        batchStart = tail.get();
     }
 
-    /** Returns the number of events that were ever removed. Consumer only. */
-    long removed() {
-        return head;
+    /** Returns whether all claimed events have been removed. */
+    boolean isEmpty() {
+        return tail.get() == head;
     }
 
-    /** Returns the oldest event; null if it has not been published. Consumer only. */
+    /** Returns the oldest event from before the batch; null if none has been published. */
     @Nullable Event peek() {
         Event cell = cell(head);
-        return (long) SEQUENCE.getAcquire(cell) == head + 1 ? cell : null;
+        return head < batchStart && (long) SEQUENCE.getAcquire(cell) == head + 1 ? cell : null;
     }
 
     /** Frees the event that {@link #peek} has returned. Consumer only. */

@@ -112,15 +112,14 @@ public final class PredictionService implements AutoCloseable {
 
     /** Handles a batch, and waits for the next one. */
     private void runOnce() {
-        EventRing ring = requests.startBatch();
-        if (ring == null) {
+        if (!requests.hasEvents()) {
             requests.sleep(Long.MAX_VALUE);
             return;
         }
         EdgeWarmer current =
                 warmer == null ? new EdgeWarmer(edge, requests, agent, listener) : warmer;
         warmer = current;
-        boolean isActive = current.runOnce(ring, budget.share());
+        boolean isActive = current.runOnce(budget.share());
         stats = current.stats();
         EvictionAdvisor eviction = advisor;
         if (eviction != null) {

@@ -14,16 +14,24 @@ import io.neurocache.edge.rules.CacheControl;
 import io.neurocache.neurod.prediction.EventRing.Event;
 import io.neurocache.neurod.prediction.EventRing.Kind;
 import io.neurocache.predict.warm.Request;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the edge's events to the prediction thread, and allocates only for those that it passes in
  * full.
+ *
+ * <p>Each stripe of threads has a ring, so event loops share none. The consumer merges them by
+ * time.
  *
  * <p>Waking a thread costs about as much as a hit. So that thread takes events in batches, and is
  * woken only if it has no timer, the ring fills up, or a requested page has stale files.
@@ -35,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RingObserver implements CacheObserver {
     private static final int EVENTS = 4_096;
+    private static final int STRIPES =
+            2 * Integer.highestOneBit(Runtime.getRuntime().availableProcessors());
     private static final int FULL_EVENTS = 16;
     private static final int MORE_EVENTS = 48;
     private static final int SAMPLE = 8;
@@ -58,6 +68,7 @@ public final class RingObserver implements CacheObserver {
     private final AtomicBoolean hasPurgedMany = new AtomicBoolean();
     private final AtomicBoolean hasLostCount = new AtomicBoolean();
 
+    private final AtomicInteger firstEvents = new AtomicInteger();
     private final AtomicInteger moreEvents = new AtomicInteger();
 
     /** From when pages have stale files. */
@@ -66,14 +77,17 @@ public final class RingObserver implements CacheObserver {
     /** Until when hits are only counted. */
     private final KeyTimes quiet = new KeyTimes();
 
-    /** Null before the first request. */
-    private volatile @Nullable EventRing ring;
+    /** By stripe; null before its first event. */
+    private final AtomicReferenceArray<@Nullable EventRing> stripes =
+            new AtomicReferenceArray<>(STRIPES);
+
+    private final List<EventRing> rings = new CopyOnWriteArrayList<>();
 
     private volatile @Nullable Thread consumer;
     private volatile boolean isAsleep;
 
-    /** The number of the first event of the current batch. */
-    private volatile long batchStart;
+    /** The events of all earlier batches. Written by the consumer. */
+    private final AtomicLong taken = new AtomicLong();
 
     /**
      * Creates an observer.
@@ -191,21 +205,24 @@ public final class RingObserver implements CacheObserver {
     }
 
     private boolean isSampled(Event event, RequestRecord response) {
-        long start = batchStart;
-        if (event.number() - start >= FULL_EVENTS) {
+        if (!event.isEarly) {
             if (quiet.compare(event.key, event.nanos) > 0) {
                 return false;
             }
-            boolean hasPlace =
-                    moreEvents.get() < MORE_EVENTS && moreEvents.incrementAndGet() <= MORE_EVENTS;
-            if (!hasPlace
-                    && Hashes.mix(response.visitor().address().hashCode() + start) % SAMPLE != 0) {
+            if (!takePlace(moreEvents, MORE_EVENTS)
+                    && Hashes.mix(response.visitor().address().hashCode() + taken.get()) % SAMPLE
+                            != 0) {
                 return false;
             }
         }
         long quietMillis = Math.min(response.lifetimeMillis() / QUIET_PART, MAX_QUIET_MILLIS);
         quiet.put(event.key, event.nanos, TimeUnit.MILLISECONDS.toNanos(quietMillis));
         return true;
+    }
+
+    /** Only reads the shared count once it is at the limit. */
+    private static boolean takePlace(AtomicInteger count, int max) {
+        return count.get() < max && count.incrementAndGet() <= max;
     }
 
     private static void describe(Event event, Route route, Fields fields, Visitor visitor) {
@@ -224,14 +241,14 @@ public final class RingObserver implements CacheObserver {
     public void purged(Purge purge) {
         if (purge.target() != Purge.Target.KEYS || purge.names().size() > MAX_PURGED_KEYS) {
             purgedMany();
-        } else if (ring != null) {
+        } else if (hasEvents()) {
             purge.names().forEach(name -> add(Kind.PURGED, name));
         }
     }
 
     /** Reports that any object may be gone, as after a change of the routes. */
     public void purgedMany() {
-        if (ring != null && !hasPurgedMany.getAndSet(true)) {
+        if (hasEvents() && !hasPurgedMany.getAndSet(true)) {
             wake();
         }
     }
@@ -249,26 +266,30 @@ public final class RingObserver implements CacheObserver {
             event.kind = kind;
             event.key = key;
             event.nanos = clock.getAsLong();
+            event.isEarly = takePlace(firstEvents, FULL_EVENTS);
         }
         return event;
     }
 
     private EventRing ring() {
-        EventRing made = ring;
-        return made != null ? made : newRing();
+        int stripe = (int) Thread.currentThread().threadId() & (STRIPES - 1);
+        EventRing made = stripes.get(stripe);
+        return made != null ? made : newRing(stripe);
     }
 
-    private synchronized EventRing newRing() {
-        EventRing made = ring == null ? new EventRing(EVENTS) : ring;
-        ring = made;
+    private synchronized EventRing newRing(int stripe) {
+        EventRing made = stripes.get(stripe);
+        if (made == null) {
+            made = new EventRing(EVENTS);
+            rings.add(made);
+            stripes.set(stripe, made);
+        }
         return made;
     }
 
     private void publish(Event event, boolean isUrgent) {
-        boolean isHalfFull = event.number() - batchStart == EVENTS / 2;
-        ring().publish(event);
-        if (isAsleep
-                || isHalfFull
+        if (ring().publish(event)
+                || isAsleep
                 || (isUrgent && wakeUps.getAndUpdate(left -> Math.max(0, left - 1)) > 0)) {
             wake();
         }
@@ -294,14 +315,42 @@ public final class RingObserver implements CacheObserver {
         return clock.getAsLong();
     }
 
-    /** Returns the ring, and starts the next batch; null before the first event. */
-    @Nullable EventRing startBatch() {
-        EventRing made = ring;
-        if (made != null) {
-            batchStart = made.claimed();
-            moreEvents.set(0);
+    /**
+     * Passes on the events so far, oldest first, and returns their number. Later ones wait for the
+     * next batch, because their cause may be in a ring whose part of this batch has already ended.
+     */
+    long takeBatch(Consumer<Event> handler) {
+        long until = nanos();
+        rings.forEach(EventRing::startBatch);
+        firstEvents.set(0);
+        moreEvents.set(0);
+        long count = 0;
+        while (takeOldest(until, handler)) {
+            count++;
         }
-        return made;
+        taken.addAndGet(count);
+        return count;
+    }
+
+    private boolean takeOldest(long untilNanos, Consumer<Event> handler) {
+        EventRing from = null;
+        Event oldest = null;
+        for (EventRing ring : rings) {
+            Event next = ring.peek();
+            if (next != null && (oldest == null || next.nanos - oldest.nanos < 0)) {
+                from = ring;
+                oldest = next;
+            }
+        }
+        if (from == null || oldest == null || oldest.nanos - untilNanos > 0) {
+            return false;
+        }
+        try {
+            handler.accept(oldest);
+        } finally {
+            from.remove();
+        }
+        return true;
     }
 
     /** Returns whether {@link #purgedMany} was called since the last time. */
@@ -316,12 +365,11 @@ public final class RingObserver implements CacheObserver {
 
     /** Returns whether there has ever been an event. Safe from any thread. */
     boolean hasEvents() {
-        return ring != null;
+        return !rings.isEmpty();
     }
 
     long dropped() {
-        EventRing made = ring;
-        return made == null ? 0 : made.dropped();
+        return rings.stream().mapToLong(EventRing::dropped).sum();
     }
 
     void setConsumer(Thread thread) {
@@ -330,12 +378,11 @@ public final class RingObserver implements CacheObserver {
 
     /**
      * Lets the consumer sleep until the next event, or for some time. It writes its flag and reads
-     * the tail, and producers do the opposite, so one of them sees the other.
+     * the tails, and producers do the opposite, so one of them sees the other.
      */
     void sleep(long nanos) {
         isAsleep = true;
-        EventRing made = ring;
-        if (made == null || made.claimed() == made.removed()) {
+        if (rings.stream().allMatch(EventRing::isEmpty)) {
             LockSupport.parkNanos(this, nanos);
         }
         isAsleep = false;

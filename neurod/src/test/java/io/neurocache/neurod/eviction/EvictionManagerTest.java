@@ -10,9 +10,6 @@ import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
-import io.neurocache.predict.eviction.GroupWeights;
-import io.neurocache.predict.eviction.Objective;
-import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.predict.eviction.ValueTables;
 import io.neurocache.predict.model.ValueTablesFile;
@@ -103,15 +100,14 @@ class EvictionManagerTest {
 
     private static int busyObjectsKept(String time) {
         Clock clock = Clock.fixed(Instant.parse("2026-01-01T" + time + ":00Z"), ZoneOffset.UTC);
-        GroupWeights weights = new GroupWeights();
-        PolicyConfig config = new PolicyConfig(SLAB_BYTES, Objective.HITS, 1, weights);
         PolicyEviction policy =
                 new PolicyEviction(
                         new MapWords(),
-                        PolicyKind.LEARNED.create(config),
                         CacheObjective.HITS,
-                        new OriginWeights(weights, clock),
-                        SLAB_BYTES);
+                        SLAB_BYTES,
+                        1,
+                        PolicyKind.LEARNED::create,
+                        clock);
         OriginCost busy = new OriginCost(0, 0, BusyHours.parse("03:00-05:00"));
         return oddObjectsKept(policy, busy, OriginCost.NONE);
     }

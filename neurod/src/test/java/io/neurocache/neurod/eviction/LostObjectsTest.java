@@ -6,14 +6,12 @@ import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The words of objects on a failed disk read as 0, and their removal is never reported. */
 class LostObjectsTest implements ObjectWords {
@@ -30,12 +28,11 @@ class LostObjectsTest implements ObjectWords {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aPolicyNamesAllOtherObjects(Eviction eviction, @TempDir Path folder) {
+    @CsvSource({"LRU, 1", "S3FIFO, 1", "GDSF, 1", "PPO, 1", "LRU, 3", "PPO, 3"})
+    void aPolicyNamesAllOtherObjects(Eviction eviction, int shards) {
         EvictionPolicy policy =
-                new EvictionManager(
-                                eviction, CacheObjective.HITS, 8 << 20, folder.resolve("values"))
-                        .open(this);
+                new PolicyEviction(
+                        this, CacheObjective.HITS, 8 << 20, shards, eviction.kind()::create);
         for (int id = 1; id <= 100; id++) {
             policy.added(id, id, 1000);
         }

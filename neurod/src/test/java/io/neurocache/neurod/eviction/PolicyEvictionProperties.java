@@ -6,11 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.neurod.config.CacheObjective;
-import io.neurocache.predict.eviction.GroupWeights;
-import io.neurocache.predict.eviction.Objective;
-import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
-import java.time.Clock;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,26 +20,24 @@ import org.junit.jupiter.api.Test;
 
 /** Tests every policy behind its lock, with ids like those of a slab: sparse and reused. */
 class PolicyEvictionProperties {
-    private static PolicyEviction eviction(PolicyKind kind, long bytes) {
-        return new PolicyEviction(
-                new MapWords(),
-                kind.create(new PolicyConfig(bytes, Objective.HITS, 1)),
-                CacheObjective.HITS,
-                new OriginWeights(new GroupWeights(), Clock.systemUTC()),
-                bytes);
+    private static PolicyEviction eviction(PolicyKind kind, long bytes, int shards) {
+        return new PolicyEviction(new MapWords(), CacheObjective.HITS, bytes, shards, kind::create);
     }
 
     @Property(tries = 200)
     void everyVictimIsACachedObject(
             @ForAll PolicyKind kind,
+            @ForAll @IntRange(min = 1, max = 5) int shards,
             @ForAll @Size(max = 300) List<@IntRange(min = 0, max = 59) Integer> steps) {
-        PolicyEviction eviction = eviction(kind, 1_000);
+        PolicyEviction eviction = eviction(kind, 1_000, shards);
         Set<Integer> cached = new HashSet<>();
+        long keys = 0;
         for (int step : steps) {
             int id = 1 + (step / 3) * 100_003;
             switch (step % 3) {
                 case 0 -> {
-                    eviction.added(id, id * 0x9E3779B97F4A7C15L, 10 + step);
+                    // An id returns with another key, often in another shard.
+                    eviction.added(id, ++keys * 0x9E3779B97F4A7C15L, 10 + step);
                     cached.add(id);
                 }
                 case 1 -> eviction.hit(id);
@@ -63,7 +57,7 @@ class PolicyEvictionProperties {
 
     @Test
     void ignoresABufferedHitOfARemovedObject() {
-        PolicyEviction eviction = eviction(PolicyKind.LRU, 1_000);
+        PolicyEviction eviction = eviction(PolicyKind.LRU, 1_000, 1);
         eviction.added(1, 1, 10);
         eviction.added(2, 2, 10);
         eviction.hit(1);
@@ -74,17 +68,18 @@ class PolicyEvictionProperties {
     }
 
     @Property(tries = 50)
-    void evictsBeforeTheSlabIsFull(@ForAll PolicyKind kind) {
-        PolicyEviction eviction = eviction(kind, 10_000);
+    void evictsBeforeTheSlabIsFull(
+            @ForAll PolicyKind kind, @ForAll @IntRange(min = 1, max = 3) int shards) {
+        PolicyEviction eviction = eviction(kind, 10_000, shards);
         Map<Integer, Long> cached = new HashMap<>();
         long largest = 0;
         for (int i = 1; i <= 1_000; i++) {
             if (!eviction.admit(i * 0x9E3779B97F4A7C15L, 30, 1, OriginCost.NONE)) {
                 continue;
             }
-            for (int victim = eviction.surplus(30);
+            for (int victim = eviction.surplus(i * 0x9E3779B97F4A7C15L, 30);
                     victim != EvictionPolicy.NONE;
-                    victim = eviction.surplus(30)) {
+                    victim = eviction.surplus(i * 0x9E3779B97F4A7C15L, 30)) {
                 assertTrue(cached.remove(victim) != null, kind + " chose " + victim);
                 eviction.removed(victim);
             }

@@ -175,9 +175,8 @@ class EdgeWarmerTest implements PredictionListener {
     }
 
     private void runOnce() {
-        EventRing ring = requests.startBatch();
-        if (ring != null) {
-            warmer.runOnce(ring, .25);
+        if (requests.hasEvents()) {
+            warmer.runOnce(.25);
         }
         rig.settle();
     }

@@ -1,11 +1,14 @@
 package io.neurocache.neurod.prediction;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.neurocache.neurod.prediction.EventRing.Event;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +24,7 @@ class EventRingTest {
         }
         assertNull(ring.claim());
         ring.remove();
-        assertEquals(64, Objects.requireNonNull(ring.claim()).number());
+        assertNotNull(ring.claim());
         assertEquals(1, ring.dropped());
     }
 
@@ -29,6 +32,7 @@ class EventRingTest {
     void unpublishedEventHidesLaterOnes() {
         Event first = Objects.requireNonNull(ring.claim());
         ring.publish(Objects.requireNonNull(ring.claim()));
+        ring.startBatch();
         assertNull(ring.peek());
         ring.publish(first);
         assertEquals(first, ring.peek());
@@ -41,7 +45,9 @@ class EventRingTest {
                         .mapToObj(id -> Thread.ofPlatform().start(() -> produce(id)))
                         .toList();
         long[] last = {-1, -1, -1};
-        while (producers.stream().anyMatch(Thread::isAlive) || ring.peek() != null) {
+        int removed = 0;
+        while (producers.stream().anyMatch(Thread::isAlive) || !ring.isEmpty()) {
+            ring.startBatch();
             Event event = ring.peek();
             if (event != null) {
                 int id = (int) event.freshMillis;
@@ -49,11 +55,37 @@ class EventRingTest {
                 assertEquals(event.nanos, Math.max(event.nanos, last[id] + 1));
                 last[id] = event.nanos;
                 ring.remove();
+                removed++;
             } else {
                 Thread.onSpinWait();
             }
         }
-        assertEquals(3 * EVENTS, ring.removed() + ring.dropped());
+        assertEquals(3 * EVENTS, removed + ring.dropped());
+    }
+
+    @Test
+    void threadsFillRingsOfTheirOwnWhoseEventsArriveInTheOrderOfTime() throws InterruptedException {
+        AtomicLong nanos = new AtomicLong();
+        RingObserver requests = new RingObserver((_, _, _) -> {}, nanos::incrementAndGet);
+        List<String> sent = new ArrayList<>();
+        // One ring cannot hold them. Threads with odd and even ids never share one.
+        while (sent.size() < 6_000) {
+            Thread thread =
+                    Thread.ofPlatform()
+                            .unstarted(() -> {
+                                for (int i = 0; i < 1_000; i++) {
+                                    sent.add("/" + sent.size());
+                                    requests.forwardedForPeer(sent.getLast());
+                                }
+                            });
+            if (thread.threadId() % 2 == sent.size() / 1_000 % 2) {
+                thread.start();
+                thread.join();
+            }
+        }
+        List<String> received = new ArrayList<>();
+        assertEquals(6_000, requests.takeBatch(event -> received.add(event.key)));
+        assertEquals(sent, received);
     }
 
     private void produce(int id) {

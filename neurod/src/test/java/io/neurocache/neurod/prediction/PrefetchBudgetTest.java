@@ -237,9 +237,8 @@ class PrefetchBudgetTest {
                                 random.nextInt(100) < plan.oddPercent ? plan.oddity : Oddity.NONE);
                     }
                 }
-                EventRing ring = requests.startBatch();
-                if (ring != null) {
-                    warmer.runOnce(ring, budget);
+                if (requests.hasEvents()) {
+                    warmer.runOnce(budget);
                 }
                 rig.pass(STEP);
                 while (calls.size() > MAX_CONNECTIONS) {

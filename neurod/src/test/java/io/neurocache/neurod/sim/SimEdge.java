@@ -368,7 +368,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         }
 
         @Override
-        public int surplus(long bytes) {
+        public int surplus(long keyHash, long bytes) {
             if (life.isCalm() || !random.chance(life.plan().evictPermille())) {
                 return NONE;
             }

@@ -54,6 +54,10 @@ public final class SlabPolicy {
         removed(id, usedBytes / objects);
     }
 
+    public long usedBytes() {
+        return usedBytes;
+    }
+
     /** Returns the object to evict because the slab is full, or {@link Policy#NONE}. */
     public int victim() {
         if (capacity.slabFull(usedBytes)) {
