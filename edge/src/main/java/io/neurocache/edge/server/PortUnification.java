@@ -131,7 +131,7 @@ final class PortUnification extends ByteToMessageDecoder {
                                 guard)
                         : new ServerNameHandler(serverContext, contexts, guard);
 
-        pipeline.addLast(tls, new SafeCopies(guard::reset), new Negotiated());
+        pipeline.addLast(tls, new TlsRecords(pipeline.channel(), guard::reset), new Negotiated());
         return true;
     }
 

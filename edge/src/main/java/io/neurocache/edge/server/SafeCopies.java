@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies {@linkplain MappedBytes#hideFromNativeCode views of the slab} on their way to TLS or QUIC.
- * Netty would do that, but if a page is lost it drops some bytes and sends those that follow, which
- * the client takes for the body.
+ * Copies {@linkplain MappedBytes#hideFromNativeCode views of the slab} on their way to QUIC. Netty
+ * would do that, but if a page is lost it drops some bytes and sends those that follow, which the
+ * client takes for the body.
  */
 final class SafeCopies extends ChannelOutboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(SafeCopies.class);
@@ -35,9 +35,13 @@ final class SafeCopies extends ChannelOutboundHandlerAdapter {
         if (MappedCopy.move(bytes, copy)) {
             var _ = ctx.write(copy, promise);
         } else {
-            LOG.warn("a response is aborted, because a disk has lost its bytes");
-            reset.run();
-            var _ = promise.tryFailure(new IOException("a mapped page is lost"));
+            abort(reset, promise);
         }
+    }
+
+    static void abort(Runnable reset, ChannelPromise promise) {
+        LOG.warn("a response is aborted, because a disk has lost its bytes");
+        reset.run();
+        var _ = promise.tryFailure(new IOException("a mapped page is lost"));
     }
 }
