@@ -239,7 +239,7 @@ public final class Slab implements AutoCloseable {
         return volumes[(int) (handle >>> VOLUME_SHIFT)];
     }
 
-    private ObjectStore store(long handle) {
+    ObjectStore store(long handle) {
         return volumeOf(handle).store;
     }
 
@@ -393,11 +393,6 @@ public final class Slab implements AutoCloseable {
                         store.headSlots.metaOffset(descriptor),
                         store.descriptors.metaLength(descriptor))
                 .asReadOnly();
-    }
-
-    /** Returns the offset of the meta bytes. */
-    public long metaOffset(long handle) {
-        return inVolume(handle, store(handle).headSlots.metaOffset(at(handle)));
     }
 
     /**
@@ -753,11 +748,11 @@ public final class Slab implements AutoCloseable {
         return volumes[0].store;
     }
 
-    private long at(long handle) {
+    long at(long handle) {
         return store(handle).descriptors.offset(handle);
     }
 
-    private static long inVolume(long handle, long number) {
+    static long inVolume(long handle, long number) {
         return (handle & ~OFFSET_MASK) | number;
     }
 

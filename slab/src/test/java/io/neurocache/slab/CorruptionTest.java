@@ -70,7 +70,7 @@ class CorruptionTest {
                 flip(raw, offset);
             }
             assertTrue(slab.verify(small) && slab.verify(large));
-            flip(raw, slab.metaOffset(small));
+            flip(raw, TestSlab.metaOffset(slab, small));
             assertFalse(slab.verify(small));
             assertEquals(Slab.NONE, slab.acquire(bytes("small")), "removed");
             slab.release(small);
@@ -140,7 +140,7 @@ class CorruptionTest {
             slab.forEach(handle -> {
                 long descriptor = store.descriptors.offset(handle);
                 long head = store.descriptors.head(descriptor);
-                long body = slab.metaOffset(handle) + slab.meta(handle).byteSize();
+                long body = TestSlab.metaOffset(slab, handle) + slab.meta(handle).byteSize();
                 addRange(offsets, head + 8, body, 1);
                 for (int i = 0; i < slab.extentCount(handle); i++) {
                     long from = slab.extentOffset(handle, i);

@@ -96,7 +96,7 @@ class PageDrainTest {
         assertTrue(drainUntilDone());
         assertNotEquals(Slab.NONE, reader[0]);
         assertArrayEquals(body(1, 100), TestSlab.read(slab, reader[0]));
-        int headPage = slab.store().geometry.pageOf(slab.metaOffset(reader[0]));
+        int headPage = slab.store().geometry.pageOf(TestSlab.metaOffset(slab, reader[0]));
         int sizeClass = slab.store().pages.classOfPage(headPage);
         long next = slab.store().pages.allocate(sizeClass);
         assertEquals(headPage, slab.store().geometry.pageOf(next), "the room is found");

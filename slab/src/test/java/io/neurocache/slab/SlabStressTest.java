@@ -106,7 +106,7 @@ class SlabStressTest {
     }
 
     private static void checkBody(Slab slab, long handle) {
-        long wanted = slab.buffer(slab.metaOffset(handle), 8).getLong();
+        long wanted = slab.buffer(TestSlab.metaOffset(slab, handle), 8).getLong();
         long seen = 0;
         for (int i = 0; i < slab.extentCount(handle); i++) {
             ByteBuffer run =

@@ -71,7 +71,7 @@ class SlabTest {
                 bytes("meta"), slab.meta(handle).toArray(java.lang.foreign.ValueLayout.JAVA_BYTE));
         assertEquals(4, slab.bodyLength(handle));
         assertTrue(slab.isInline(handle));
-        assertEquals(slab.metaOffset(handle) + 4, slab.extentOffset(handle, 0));
+        assertEquals(TestSlab.metaOffset(slab, handle) + 4, slab.extentOffset(handle, 0));
         assertTrue(slab.storedAtMillis(handle) > 1_700_000_000_000L);
         assertEquals(slab.storedAtMillis(handle) / 1000, slab.lastAccessSeconds(handle));
         slab.release(handle);

@@ -23,6 +23,10 @@ final class TestSlab {
         return Slab.open(SlabConfig.of(file, SMALL_BYTES), Reclaimer.NEVER);
     }
 
+    static long metaOffset(Slab slab, long handle) {
+        return Slab.inVolume(handle, slab.store(handle).headSlots.metaOffset(slab.at(handle)));
+    }
+
     static byte[] bytes(String text) {
         return text.getBytes(UTF_8);
     }
@@ -84,7 +88,7 @@ final class TestSlab {
 
     static byte[] meta(Slab slab, long handle) {
         byte[] meta = new byte[(int) slab.meta(handle).byteSize()];
-        slab.buffer(slab.metaOffset(handle), meta.length).get(meta);
+        slab.buffer(metaOffset(slab, handle), meta.length).get(meta);
         return meta;
     }
 

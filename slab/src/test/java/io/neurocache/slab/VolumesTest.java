@@ -318,7 +318,7 @@ class VolumesTest {
         try (Slab slab = open(large)) {
             assertEquals(1, found(slab, 1));
             long handle = slab.acquire(bytes("k0"));
-            assertTrue(slab.metaOffset(handle) > (1L << 40) - 4 * MIB);
+            assertTrue(TestSlab.metaOffset(slab, handle) > (1L << 40) - 4 * MIB);
             slab.release(handle);
         }
     }

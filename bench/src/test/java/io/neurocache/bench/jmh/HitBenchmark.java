@@ -14,9 +14,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * What does a hit of 1 KB cost over HTTP/1.1? Requests are pipelined on one loopback connection, so
- * that the time is the edge's work rather than a round trip. The client does not allocate: {@code
- * -prof gc} shows the edge's allocation.
+ * What does a hit of 1 KB cost over HTTP/1.1, with a browser's fields? Requests are pipelined on
+ * one loopback connection, so that the time is the edge's work rather than a round trip. The client
+ * does not allocate: {@code -prof gc} shows the edge's allocation.
  */
 public class HitBenchmark extends Measured {
     private static final int PIPELINED = 16;
@@ -26,7 +26,20 @@ public class HitBenchmark extends Measured {
     /** The last byte of the body, which occurs nowhere else in a response. */
     private static final char END = '\0';
 
-    private static final String REQUEST = "GET /1k HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    private static final String REQUEST =
+            FakeOrigin.lines(
+                            "GET /1k HTTP/1.1",
+                            "Host: localhost",
+                            "User-Agent: Mozilla/5.0 (X11; Linux x86_64) Chrome/140.0.0.0"
+                                    + " Safari/537.36",
+                            "Accept: image/avif,image/webp,image/apng,image/*,*/*;q=0.8",
+                            "Accept-Encoding: gzip, deflate, br, zstd",
+                            "Accept-Language: en-US,en;q=0.9",
+                            "Referer: https://localhost/",
+                            "Sec-Fetch-Site: same-origin",
+                            "Sec-Fetch-Mode: no-cors",
+                            "Sec-Fetch-Dest: image")
+                    + "\r\n\r\n";
 
     private final byte[] requests = REQUEST.repeat(PIPELINED).getBytes(US_ASCII);
     private final byte[] received = new byte[64 << 10];

@@ -4,10 +4,10 @@ import io.neurocache.edge.access.AccessTokens.Scope;
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Visitor;
+import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.SessionCookie;
-import io.neurocache.edge.http.UpstreamFields;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -286,14 +286,9 @@ public final class AccessControl {
     /** Returns whether no header shows that a proxy forwarded the request. */
     private static boolean isDirect(RequestHead request) {
         Fields fields = request.fields();
-        for (int i = 0; i < fields.count(); i++) {
-            if (UpstreamFields.isProxyField(fields.name(i))
-                    || fields.name(i).equalsIgnoreCase("Via")
-                    || fields.name(i).equalsIgnoreCase("CDN-Loop")) {
-                return false;
-            }
-        }
-        return true;
+        return fields.findName(line -> line.is(FieldKind.CLAIM)) == null
+                && !fields.contains("Via")
+                && !fields.contains("CDN-Loop");
     }
 
     private static boolean hasForeignOrigin(RequestHead request) {

@@ -236,7 +236,6 @@ final class Responder {
         long total = ByteRanges.multipartLength(boundary, type, multi, selected.length());
         fields.add("Content-Type", ByteRanges.multipartType(boundary));
         fields.add("Content-Length", Long.toString(total));
-        selected.block().release();
         respondAfter(own.toBuilder().remove("Content-Type").build(), 206, true);
         sendParts(parts, ByteRanges.multipartEnd(boundary));
     }
@@ -254,11 +253,10 @@ final class Responder {
         if (selected.head().hasCacheStatus() || cacheRequest.differsFromKey()) {
             // The origin's Cache-Status must precede ours, or URLs may change. So lines are
             // decoded.
-            selected.block().release();
             respondAfter(selected.head().fields(), status, bodyFollows);
         } else {
             ResponseHead head = new ResponseHead(status, fields.build());
-            exchange.respond(head, selected.block(), bodyFollows);
+            exchange.respond(head, selected.head().block(), bodyFollows);
         }
         if (!bodyFollows) {
             selected.body().release();

@@ -99,7 +99,7 @@ final class SlicedBody implements BodyReader {
         StoredHead head = StoredHead.of(meta);
         this.toOrigin = request.inCodingOf(head.fields());
         this.request = request;
-        this.whole = SelectedResponse.growing(head, meta, this, slices.length());
+        this.whole = new SelectedResponse(head, this, slices.length());
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.neurocache.edge.config;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.Tokens;
 import java.util.ArrayList;
@@ -167,7 +167,7 @@ public record FieldChanges(List<String> names, Fields added) {
                 !name.equalsIgnoreCase("Host"),
                 "a route cannot change this field; see preserve-host");
         if (!Tokens.isToken(name)
-                || HopByHop.isHopByHop(name)
+                || FieldKind.HOP_BY_HOP.includes(name)
                 || FIXED.contains(Tokens.lower(name))) {
             throw new IllegalArgumentException("a route cannot change this field");
         }

@@ -126,7 +126,7 @@ public interface Exchange {
      * @param head the status and fields, without connection-specific ones, which the server adds.
      *     It also frames a body without {@code Content-Length}
      * @param storedFields more field lines in HTTP/1.1 syntax, each ending in CRLF, sent after the
-     *     others; ownership passes; may be empty
+     *     others; without {@code Content-Length}; ownership passes; may be empty
      * @param bodyFollows whether {@link #writeBody} and {@link #finish} will be called. If false,
      *     the response is complete, as for HEAD, 204 and 304
      */

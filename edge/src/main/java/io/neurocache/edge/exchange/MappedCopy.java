@@ -13,8 +13,7 @@ public final class MappedCopy {
     public static boolean move(ByteBuf bytes, ByteBuf target) {
         try {
             target.writeBytes(bytes);
-            // Compiled code continues after a SIGBUS, and throws at its next call into the JVM.
-            var _ = Thread.holdsLock(target);
+            throwIfLost();
             return true;
         } catch (InternalError _) {
             target.release();
@@ -22,5 +21,11 @@ public final class MappedCopy {
         } finally {
             bytes.release();
         }
+    }
+
+    /** Throws {@link InternalError} if this thread has just read a lost page. */
+    public static void throwIfLost() {
+        // Compiled code continues after a SIGBUS, and throws at its next call into the JVM.
+        var _ = Thread.holdsLock(MappedCopy.class);
     }
 }

@@ -115,7 +115,7 @@ final class FillResponse {
 
     /** Opens the response for another client, which reads it on the given event loop. */
     SelectedResponse open(EventLoop readersLoop) {
-        return SelectedResponse.growing(StoredHead.of(meta), meta, body.open(readersLoop), length);
+        return new SelectedResponse(StoredHead.of(meta), body.open(readersLoop), length);
     }
 
     /** Returns whether the body outgrew the slab and is only passed on to its readers. */

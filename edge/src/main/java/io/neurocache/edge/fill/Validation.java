@@ -153,13 +153,13 @@ final class Validation implements AutoCloseable {
             return withNewHead(meta, vary);
         }
         shared.recent().record(slab().sequence(renewed), number);
-        return new Validated(renewed, meta, true, vary);
+        return new Validated(renewed, meta, vary);
     }
 
     /** Returns the stored body with a head that is not stored. */
     private Validated withNewHead(byte[] meta, @Nullable VaryKey vary) {
         slab().retain(stale.handle());
-        return new Validated(stale.handle(), meta, false, vary);
+        return new Validated(stale.handle(), meta, vary);
     }
 
     private byte[] encode(ResponseHead head, Freshness freshness) {
@@ -205,20 +205,19 @@ final class Validation implements AutoCloseable {
     final class Validated implements AutoCloseable {
         private final long handle;
         private final byte[] meta;
-        private final boolean isStored;
+
         private final @Nullable VaryKey vary;
 
         /**
          * Takes over a reference.
          *
          * @param meta its new head, encoded
-         * @param isStored whether that head is in the slab
          * @param vary which joined requests may get it; null if none may
          */
-        private Validated(long handle, byte[] meta, boolean isStored, @Nullable VaryKey vary) {
+        private Validated(long handle, byte[] meta, @Nullable VaryKey vary) {
             this.handle = handle;
             this.meta = meta;
-            this.isStored = isStored;
+
             this.vary = vary;
         }
 
@@ -246,10 +245,7 @@ final class Validation implements AutoCloseable {
             slab().retain(handle);
             StoredHead head = StoredHead.of(meta);
             SelectedResponse response =
-                    isStored
-                            ? SelectedResponse.published(shared.store(), handle, head, request)
-                            : SelectedResponse.published(
-                                    shared.store(), handle, head, meta, request);
+                    SelectedResponse.published(shared.store(), handle, head, request);
             CacheStatus status =
                     new CacheStatus.Forwarded(
                             CacheStatus.Reason.STALE, 304, sharing, source.detail());

@@ -8,6 +8,7 @@ public final class AcceptEncoding {
     /** The result for a coding that a request names neither itself nor by {@code *}. */
     public static final int NOT_LISTED = -1;
 
+    private static final String NAME = "Accept-Encoding";
     private static final int FULL = 1000;
 
     private AcceptEncoding() {}
@@ -18,10 +19,7 @@ public final class AcceptEncoding {
      */
     public static int weight(Fields request, String coding) {
         int byStar = NOT_LISTED;
-        for (int i = 0; i < request.count(); i++) {
-            if (!request.name(i).equalsIgnoreCase("Accept-Encoding")) {
-                continue;
-            }
+        for (int i = request.find(NAME, 0); i < request.count(); i = request.find(NAME, i + 1)) {
             String value = request.value(i);
             int end;
             for (int start = 0; start < value.length(); start = end + 1) {

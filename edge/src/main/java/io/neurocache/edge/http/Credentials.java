@@ -8,28 +8,6 @@ import org.jspecify.annotations.Nullable;
  * is not known to be harmless. Does not allocate.
  */
 public final class Credentials {
-    /** What browsers, crawlers, package managers and proxies send on their own. */
-    private static final FieldNames HARMLESS_FIELDS =
-            FieldNames.of(
-                    """
-                    Accept Accept-Charset Accept-Encoding Accept-Language Cache-Control Pragma
-                    User-Agent Referer Origin Priority From A-IM Max-Forwards Early-Data Alt-Used
-
-                    Sec-Fetch-* Sec-CH-* Sec-GPC Sec-Purpose Sec-Speculation-Tags DNT Purpose
-                    X-Purpose X-Moz Upgrade-Insecure-Requests Save-Data Device-Memory Downlink DPR
-                    ECT RTT Viewport-Width Width Service-Worker Available-Dictionary Dictionary-ID
-                    X-Playback-Session-Id Icy-MetaData
-
-                    Npm-Auth-Type Npm-Command Npm-In-CI Npm-Scope Npm-Session Pacote-* Cache-Store
-                    Expires Git-Protocol Docker-Distribution-Api-Version
-
-                    Via CDN-Loop X-Varnish X-Timer X-Request-ID X-Request-Start X-Correlation-ID
-                    Traceparent Tracestate Baggage Sentry-Trace B3 X-B3-* X-Amzn-Trace-Id
-                    X-Amz-Cf-Id X-Cloud-Trace-Context X-Azure-Ref X-Azure-ClientIP X-Azure-SocketIP
-                    X-Azure-RequestChain Akamai-Origin-Hop X-Envoy-Attempt-Count
-                    X-Envoy-Expected-Rq-Timeout-Ms X-Envoy-External-Address
-                    """);
-
     /** Cookies of analytics, advertising and consent scripts, and of proxies. No server's own. */
     private static final FieldNames HARMLESS_COOKIES =
             FieldNames.of(
@@ -46,17 +24,10 @@ public final class Credentials {
 
     /** Returns the name of the first field that could be a credential; null if all are harmless. */
     public static @Nullable String find(Fields request) {
-        for (int i = 0; i < request.count(); i++) {
-            String name = request.name(i);
-            boolean isHarmless =
-                    name.equalsIgnoreCase("Cookie")
-                            ? areHarmless(request.value(i))
-                            : HARMLESS_FIELDS.contains(name) || !UpstreamFields.isShared(name);
-            if (!isHarmless) {
-                return name;
-            }
-        }
-        return null;
+        return request.findName(line ->
+                line.isNamed("Cookie")
+                        ? !areHarmless(line.value())
+                        : !line.is(FieldKind.HARMLESS) && UpstreamFields.isShared(line));
     }
 
     private static boolean areHarmless(String cookies) {

@@ -20,16 +20,15 @@ final class FieldCheck {
 
     static @Nullable String syntax(HttpVersion httpVersion, Fields fields) {
         for (int i = 0; i < fields.count(); i++) {
-            String name = fields.name(i);
-            String value = fields.value(i);
-            if (!Tokens.isToken(name)) {
+            Field line = fields.line(i);
+            if (!line.is(FieldKind.TOKEN)) {
                 return "a field name is not a token";
             }
-            if (!Tokens.isFieldValue(value)) {
+            if (!line.hasValidValue()) {
                 return "a field value contains control characters";
             }
             if (httpVersion.isMultiplexed()) {
-                String wrong = multiplexed(name, value);
+                String wrong = multiplexed(line);
                 if (wrong != null) {
                     return wrong;
                 }
@@ -39,12 +38,11 @@ final class FieldCheck {
     }
 
     /** Checks a field of HTTP/2 or HTTP/3 (RFC 9113 §8.2.1 and §8.2.2, RFC 9114 §4.2). */
-    private static @Nullable String multiplexed(String name, String value) {
-        for (int i = 0; i < name.length(); i++) {
-            if (name.charAt(i) >= 'A' && name.charAt(i) <= 'Z') {
-                return "a field name contains upper-case letters";
-            }
+    private static @Nullable String multiplexed(Field line) {
+        if (!line.is(FieldKind.LOWER_CASE)) {
+            return "a field name contains upper-case letters";
         }
+        String value = line.value();
         boolean padded =
                 !value.isEmpty()
                         && (Tokens.isBlank(value.charAt(0))
@@ -52,12 +50,12 @@ final class FieldCheck {
         if (padded) {
             return "a field value begins or ends with white space";
         }
-        return switch (name) {
-            case "connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade" ->
-                    "connection-specific fields are not allowed in HTTP/2 and HTTP/3";
-            case "te" -> value.equalsIgnoreCase("trailers") ? null : "TE may only be \"trailers\"";
-            default -> null;
-        };
+        if (line.is(FieldKind.CONNECTION)) {
+            return "connection-specific fields are not allowed in HTTP/2 and HTTP/3";
+        }
+        return line.isNamed("TE") && !value.equalsIgnoreCase("trailers")
+                ? "TE may only be \"trailers\""
+                : null;
     }
 
     /**

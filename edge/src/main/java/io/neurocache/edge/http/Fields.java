@@ -9,35 +9,43 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * HTTP field lines in the order received, with names as spelled by the sender. Immutable.
  *
- * <p>Names are found by a linear, case-insensitive search. A head has about twenty lines, for which
- * building a hash table would cost more than it saves.
+ * <p>Names are compared in any case. Most of those that the edge looks for are absent, which one
+ * bit shows. The others are found by a linear search, as a head has about twenty lines.
  */
 public final class Fields {
-
-    public static final Fields EMPTY = new Fields(new String[0], 0);
+    public static final Fields EMPTY = new Fields(new Field[0], 0, 0);
 
     /** The size of a line beyond its name and value: colon, space and CR LF. */
     private static final int LINE_OVERHEAD_BYTES = 4;
 
-    /** Names and values, alternating; slots from {@code 2 * count} on are unused. */
-    private final String[] lines;
+    /** The elements from {@link #count} on belong to the builder. */
+    private final Field[] lines;
 
     private final int count;
 
-    private Fields(String[] lines, int count) {
+    /** A bit for the {@link Field#slot} of each line. */
+    private final long slots;
+
+    private Fields(Field[] lines, int count, long slots) {
         this.lines = lines;
         this.count = count;
+        this.slots = slots;
     }
 
     /** Creates fields from names and values, alternating. */
     public static Fields of(String... namesAndValues) {
         Check.argument(namesAndValues.length % 2 == 0, "each name needs a value");
-        return new Fields(namesAndValues.clone(), namesAndValues.length / 2);
+        Builder all = builder(namesAndValues.length / 2);
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            all.add(namesAndValues[i], namesAndValues[i + 1]);
+        }
+        return all.build();
     }
 
     /** Copies the lines of another library's type. */
@@ -57,27 +65,29 @@ public final class Fields {
 
     /** Creates an empty builder with space for a number of lines; it grows as needed. */
     public static Builder builder(int lines) {
-        return new Builder(new String[2 * lines], 0);
+        return new Builder(lines);
     }
 
     /** Returns a builder that starts with these lines. */
     public Builder toBuilder() {
-        int room = Math.max(2 * count + 8, 16);
-        return new Builder(Arrays.copyOf(lines, room), count);
+        return builder(count + 4).addAll(this);
     }
 
     public int count() {
         return count;
     }
 
-    /** Returns the name of the line at an index below {@link #count()}, as received. */
-    public String name(int index) {
-        return lines[2 * Objects.checkIndex(index, count)];
+    /** Returns the line at an index below {@link #count()}. */
+    public Field line(int index) {
+        return lines[Objects.checkIndex(index, count)];
     }
 
-    /** Returns the value of the line at an index below {@link #count()}. */
+    public String name(int index) {
+        return line(index).name();
+    }
+
     public String value(int index) {
-        return lines[2 * Objects.checkIndex(index, count) + 1];
+        return line(index).value();
     }
 
     /** Returns whether at least one line has this name. */
@@ -88,7 +98,7 @@ public final class Fields {
     /** Returns the value of the first line with this name, or null. */
     public @Nullable String first(String name) {
         int at = find(name, 0);
-        return at < count ? lines[2 * at + 1] : null;
+        return at < count ? lines[at].value() : null;
     }
 
     /** Returns the values of all lines with this name, in order. */
@@ -99,26 +109,14 @@ public final class Fields {
         }
         List<String> values = new ArrayList<>(4);
         for (; at < count; at = find(name, at + 1)) {
-            values.add(lines[2 * at + 1]);
+            values.add(lines[at].value());
         }
         return values;
     }
 
     /** Returns all values with this name, joined by comma and space (RFC 9110 §5.3), or null. */
     public @Nullable String combined(String name) {
-        int at = find(name, 0);
-        if (at == count) {
-            return null;
-        }
-        int next = find(name, at + 1);
-        if (next == count) {
-            return lines[2 * at + 1];
-        }
-        StringBuilder all = new StringBuilder(lines[2 * at + 1]);
-        for (; next < count; next = find(name, next + 1)) {
-            all.append(", ").append(lines[2 * next + 1]);
-        }
-        return all.toString();
+        return count(name) > 1 ? String.join(", ", all(name)) : first(name);
     }
 
     /** Returns the number of lines with this name. */
@@ -130,30 +128,45 @@ public final class Fields {
         return found;
     }
 
+    /** Returns the name of the first line that meets a condition, or null. */
+    public @Nullable String findName(Predicate<Field> condition) {
+        for (int i = 0; i < count; i++) {
+            if (condition.test(lines[i])) {
+                return lines[i].name();
+            }
+        }
+        return null;
+    }
+
+    /** Returns the lines that do not meet a condition; the same instance if none does. */
+    public Fields without(Predicate<Field> condition) {
+        return findName(condition) == null ? this : toBuilder().removeIf(condition).build();
+    }
+
     /** Calls the visitor with the name and value of each line, in order. */
     public void forEach(BiConsumer<String, String> visitor) {
         for (int i = 0; i < count; i++) {
-            visitor.accept(lines[2 * i], lines[2 * i + 1]);
+            visitor.accept(lines[i].name(), lines[i].value());
         }
     }
 
     /** Returns the lines with a function of name and value as their value; null removes one. */
     public Fields map(BiFunction<String, String, @Nullable String> change) {
-        Builder lines = builder(count());
-        forEach((name, value) -> {
-            String changed = change.apply(name, value);
-            if (changed != null) {
-                lines.add(name, changed);
+        Builder changed = builder(count);
+        for (int i = 0; i < count; i++) {
+            String value = change.apply(name(i), value(i));
+            if (value != null) {
+                changed.add(value.equals(value(i)) ? lines[i] : new Field(name(i), value));
             }
-        });
-        return lines.build();
+        }
+        return changed.build();
     }
 
     /** Returns the size of the lines in an HTTP/1.1 head, in bytes. */
     public long sizeBytes() {
         long size = (long) count * LINE_OVERHEAD_BYTES;
-        for (int i = 0; i < 2 * count; i++) {
-            size += lines[i].length();
+        for (int i = 0; i < count; i++) {
+            size += lines[i].name().length() + lines[i].value().length();
         }
         return size;
     }
@@ -161,9 +174,9 @@ public final class Fields {
     /**
      * Returns the index of the first line with this name at or after {@code from}, or the count.
      */
-    private int find(String name, int from) {
-        int at = from;
-        while (at < count && !lines[2 * at].equalsIgnoreCase(name)) {
+    int find(String name, int from) {
+        int at = (slots & 1L << Field.slot(name)) == 0 ? count : from;
+        while (at < count && !lines[at].isNamed(name)) {
             at++;
         }
         return at;
@@ -173,66 +186,67 @@ public final class Fields {
     public boolean equals(@Nullable Object other) {
         return this == other
                 || (other instanceof Fields that
-                        && Arrays.equals(lines, 0, 2 * count, that.lines, 0, 2 * that.count));
+                        && Arrays.equals(lines, 0, count, that.lines, 0, that.count));
     }
 
     @Override
     public int hashCode() {
-        int hash = 1;
-        for (int i = 0; i < 2 * count; i++) {
-            hash = 31 * hash + lines[i].hashCode();
-        }
-        return hash;
+        return Arrays.hashCode(Arrays.copyOf(lines, count));
     }
 
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder("Fields[");
-        for (int i = 0; i < count; i++) {
-            text.append(i == 0 ? "" : ", ").append(name(i)).append(": ").append(value(i));
-        }
-        return text.append(']').toString();
+        return "Fields" + Arrays.toString(Arrays.copyOf(lines, count));
     }
 
     /** Builds {@link Fields}. Confined to one thread. */
     public static final class Builder {
-        private String[] lines;
-        private int count;
+        /** Results share it, so an element below the count never changes. */
+        private Field[] lines;
 
-        private Builder(String[] lines, int count) {
-            this.lines = lines;
-            this.count = count;
+        private int count;
+        private long slots;
+
+        private Builder(int capacity) {
+            this.lines = new Field[capacity];
         }
 
         public Builder add(String name, String value) {
-            if (2 * count == lines.length) {
-                lines = Arrays.copyOf(lines, Math.max(16, 2 * lines.length));
+            return add(new Field(name, value));
+        }
+
+        public Builder add(Field line) {
+            if (count == lines.length) {
+                lines = Arrays.copyOf(lines, Math.max(8, 2 * count));
             }
-            lines[2 * count] = name;
-            lines[2 * count + 1] = value;
-            count++;
+            lines[count++] = line;
+            slots |= 1L << line.slot;
             return this;
         }
 
         /** Appends all lines of another instance. */
         public Builder addAll(Fields more) {
             for (int i = 0; i < more.count; i++) {
-                add(more.lines[2 * i], more.lines[2 * i + 1]);
+                add(more.lines[i]);
             }
             return this;
         }
 
         /** Removes every line with this name. */
         public Builder remove(String name) {
-            int kept = 0;
-            for (int i = 0; i < count; i++) {
-                if (!lines[2 * i].equalsIgnoreCase(name)) {
-                    lines[2 * kept] = lines[2 * i];
-                    lines[2 * kept + 1] = lines[2 * i + 1];
-                    kept++;
+            return build().contains(name) ? removeIf(line -> line.isNamed(name)) : this;
+        }
+
+        private Builder removeIf(Predicate<Field> condition) {
+            Fields before = build();
+            lines = new Field[lines.length];
+            count = 0;
+            slots = 0;
+            for (int i = 0; i < before.count; i++) {
+                if (!condition.test(before.lines[i])) {
+                    add(before.lines[i]);
                 }
             }
-            count = kept;
             return this;
         }
 
@@ -243,20 +257,12 @@ public final class Fields {
 
         /** Replaces the lines that have the names of other lines by those. */
         public Builder setAll(Fields others) {
-            others.forEach((name, _) -> remove(name));
-            return addAll(others);
-        }
-
-        /** Removes all lines but keeps the allocated space. */
-        public Builder clear() {
-            Arrays.fill(lines, 0, 2 * count, null);
-            count = 0;
-            return this;
+            return removeIf(line -> others.contains(line.name())).addAll(others);
         }
 
         /** Returns the lines. The builder may be used further and does not affect the result. */
         public Fields build() {
-            return count == 0 ? EMPTY : new Fields(Arrays.copyOf(lines, 2 * count), count);
+            return count == 0 ? EMPTY : new Fields(lines, count, slots);
         }
     }
 }

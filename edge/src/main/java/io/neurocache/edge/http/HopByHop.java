@@ -8,22 +8,7 @@ import java.util.Set;
  */
 public final class HopByHop {
 
-    private static final FieldNames NAMES =
-            FieldNames.of(
-                    """
-                    Connection HTTP2-Settings Keep-Alive Proxy-Authenticate Proxy-Authentication-Info
-                    Proxy-Authorization Proxy-Connection TE Trailer Transfer-Encoding Upgrade
-                    """);
-
-    /** Removing these would change the message, so Connection cannot list them. */
-    private static final Set<String> FRAMING = Set.of("content-length", "host");
-
     private HopByHop() {}
-
-    /** Returns whether a field is always hop-by-hop, whether or not Connection lists it. */
-    public static boolean isHopByHop(String name) {
-        return NAMES.contains(name);
-    }
 
     /**
      * Returns the lines that may be forwarded or stored: without hop-by-hop fields and those that
@@ -31,10 +16,8 @@ public final class HopByHop {
      */
     public static Fields endToEnd(Fields fields) {
         Set<String> listed = connectionOptions(fields);
-        return fields.map((name, value) -> {
-            boolean isListed = !listed.isEmpty() && listed.contains(Tokens.lower(name));
-            return isHopByHop(name) || (isListed && !name.equalsIgnoreCase("Host")) ? null : value;
-        });
+        return fields.without(line ->
+                line.is(FieldKind.HOP_BY_HOP) || (isListed(line, listed) && !line.isNamed("Host")));
     }
 
     /**
@@ -47,8 +30,8 @@ public final class HopByHop {
     /**
      * Returns the lines of a client request without those that Connection lists. Called first, so
      * that the request that selects a stored response equals the one that the origin receives.
-     * Hop-by-hop fields stay, and so do fields in which a proxy describes the client, because the
-     * edge must see them to distrust them.
+     * Host, Content-Length and hop-by-hop fields stay, and so do fields in which a proxy describes
+     * the client, because the edge must see them to distrust them.
      */
     static Fields withoutConnectionOptions(Fields request) {
         String connection = request.combined("Connection");
@@ -56,13 +39,14 @@ public final class HopByHop {
             return request;
         }
         Set<String> listed = connectionOptions(request);
-        return request.map((name, value) -> {
-            String lower = Tokens.lower(name);
-            boolean isRemoved = listed.contains(lower) && !FRAMING.contains(lower);
-            return isRemoved && !isHopByHop(lower) && !UpstreamFields.isProxyField(lower)
-                    ? null
-                    : value;
-        });
+        return request.without(line ->
+                isListed(line, listed)
+                        && !line.is(FieldKind.FRAMING)
+                        && UpstreamFields.isEndToEnd(line));
+    }
+
+    private static boolean isListed(Field line, Set<String> listed) {
+        return !listed.isEmpty() && listed.contains(Tokens.lower(line.name()));
     }
 
     /** Returns the names that Connection lists, in lower case. */

@@ -241,12 +241,11 @@ public final class RequestCheck {
                         site,
                         path,
                         HopByHop.withoutConnectionOptions(all));
-        long length = FieldCheck.contentLength(fields);
-        boolean framedOnly =
-                fields.contains("Transfer-Encoding") || received.protocol().isMultiplexed();
-        if (length == FieldCheck.NO_LENGTH) {
-            length = framedOnly ? UNTIL_END : 0;
+        if (fields.contains("Content-Length")) {
+            return new Accepted(head, FieldCheck.contentLength(fields));
         }
-        return new Accepted(head, length);
+        boolean isFramed =
+                fields.contains("Transfer-Encoding") || received.protocol().isMultiplexed();
+        return new Accepted(head, isFramed ? UNTIL_END : 0);
     }
 }

@@ -208,10 +208,8 @@ public final class Tokens {
     /** Returns the non-empty list elements of all lines with this name, in order. */
     public static List<String> list(Fields fields, String name) {
         List<String> elements = new ArrayList<>(4);
-        for (int i = 0; i < fields.count(); i++) {
-            if (fields.name(i).equalsIgnoreCase(name)) {
-                split(fields.value(i), elements);
-            }
+        for (int i = fields.find(name, 0); i < fields.count(); i = fields.find(name, i + 1)) {
+            split(fields.value(i), elements);
         }
         return elements;
     }

@@ -19,60 +19,6 @@ public final class UpstreamFields {
      */
     private static final List<String> CODINGS = List.of("br", "gzip");
 
-    /**
-     * Fields in which a proxy reports to an application what was requested, how and by whom.
-     * Applications trust them without listing them in Vary. Here the edge is that proxy.
-     */
-    private static final FieldNames CLAIMS =
-            FieldNames.of(
-                    """
-                    Client-IP Forwarded Front-End-Https Proxy Proxy-Client-IP Remote-User
-                    Surrogate-Capability True-Client-IP WL-Proxy-Client-IP X-Client-IP
-                    X-Cluster-Client-IP X-Host X-Originating-IP X-ProxyUser-IP X-Real-IP
-                    X-Remote-Addr X-Remote-IP X-Remote-User X-Scheme X-Url-Scheme
-                    CF-* CloudFront-* Fastly-* SSL-Client-* X-Client-Cert* X-Forwarded* X-HTTP-Host-*
-                    X-Original-* X-Override-* X-Rewrite-* X-SSL-*
-                    """);
-
-    /**
-     * Fields that make a request more than a GET of the whole object: they turn it into another
-     * method, describe a body, or are evaluated by the edge itself.
-     */
-    private static final FieldNames NOT_SHARED =
-            FieldNames.of(
-                    """
-                    X-HTTP-Method X-HTTP-Method-Override X-Method-Override
-                    Content-* Digest Repr-Digest Expect
-                    If-Match If-None-Match If-Modified-Since If-Unmodified-Since If-Range Range
-                    Request-Range Host
-                    """
-                            + PeerRequestInfo.NAME);
-
-    /**
-     * Fields for which applications respond with part of a page, or with data of one API key, often
-     * with a lifetime and without listing them in Vary.
-     */
-    private static final FieldNames SELECTORS =
-            FieldNames.of(
-                    """
-                    HX-* Next-Router-* RSC Turbo-Frame X-Inertia X-Nextjs-Data X-PJAX
-                    X-Requested-With API-Key APIKey X-Access-Token X-API-Key X-Auth-Token
-                    """);
-
-    /** The claims in which a proxy says who has signed in. */
-    private static final FieldNames USER =
-            FieldNames.of(
-                    """
-                    Remote-User X-Remote-User X-Forwarded-User* X-Forwarded-Email X-Forwarded-Group*
-                    X-Forwarded-Preferred-Username X-Forwarded-Access-Token X-Forwarded-Client-Cert*
-                    X-Forwarded-TLS-Client-Cert* CF-Access-* CF-Client-Cert-* SSL-Client-* X-Client-Cert*
-                    X-SSL-Client-*
-                    """);
-
-    /** The claims in which it describes the client. None of them can replace the URL. */
-    private static final FieldNames CLIENT =
-            FieldNames.of("X-Real-IP True-Client-IP CF-* CloudFront-* Fastly-*");
-
     /** Who has sent a request to the edge. */
     public enum Sender {
         CLIENT,
@@ -83,31 +29,15 @@ public final class UpstreamFields {
 
     /** Returns whether a request has a field in which a proxy says who has signed in. */
     public static boolean namesUser(Fields request) {
-        for (int i = 0; i < request.count(); i++) {
-            if (USER.contains(request.name(i)) && !request.value(i).isEmpty()) {
-                return true;
-            }
-        }
-        return false;
+        return request.findName(line -> line.is(FieldKind.ABOUT_USER) && !line.value().isEmpty())
+                != null;
     }
 
     /** Returns whether a request would lose a field of its own if the response could be shared. */
     public static boolean hasUnsharedField(Fields request) {
-        for (int i = 0; i < request.count(); i++) {
-            String name = request.name(i);
-            if (isEndToEnd(name) && !isShared(name) && !name.equalsIgnoreCase("Host")) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * Returns whether a field is normally set only by a proxy in front of an application, or looks
-     * like such a field to some applications.
-     */
-    public static boolean isProxyField(String name) {
-        return CLAIMS.contains(name);
+        return request.findName(
+                        line -> isEndToEnd(line) && !isShared(line) && !line.isNamed("Host"))
+                != null;
     }
 
     /**
@@ -117,13 +47,10 @@ public final class UpstreamFields {
      * @param vary the names in Vary, in lower case
      */
     public static @Nullable String unlistedSelector(Fields request, Set<String> vary) {
-        for (int i = 0; i < request.count(); i++) {
-            String name = request.name(i);
-            if (SELECTORS.contains(name) && isShared(name) && !vary.contains(Tokens.lower(name))) {
-                return name;
-            }
-        }
-        return null;
+        return request.findName(line ->
+                line.is(FieldKind.SELECTOR)
+                        && isShared(line)
+                        && !vary.contains(Tokens.lower(line.name())));
     }
 
     /**
@@ -134,26 +61,27 @@ public final class UpstreamFields {
      *     applications are removed
      */
     public static Fields forPassThrough(Fields client, List<String> changed, Sender sender) {
-        Fields.Builder kept = Fields.builder(client.count() + 4);
-        for (int i = 0; i < client.count(); i++) {
-            String name = client.name(i);
-            if ((isEndToEnd(name) || (sender == Sender.TRUSTED_PROXY && isAboutVisitor(name)))
-                    && (changed.isEmpty()
-                            || changed.stream()
-                                    .noneMatch(other -> FieldNames.areAlike(name, other)))) {
-                kept.add(name, client.value(i));
-            }
-        }
-        return (HopByHop.acceptsTrailers(client) ? kept.add("TE", "trailers") : kept).build();
+        Fields kept =
+                client.without(line ->
+                        !(isEndToEnd(line)
+                                        || (sender == Sender.TRUSTED_PROXY && isAboutVisitor(line)))
+                                || (!changed.isEmpty()
+                                        && changed.stream()
+                                                .anyMatch(other ->
+                                                        FieldNames.areAlike(line.name(), other))));
+        return HopByHop.acceptsTrailers(client)
+                ? kept.toBuilder().add("TE", "trailers").build()
+                : kept;
     }
 
     /** A proxy removes only the plain spelling from what its own clients send. */
-    private static boolean isAboutVisitor(String name) {
-        return (USER.contains(name) || CLIENT.contains(name)) && FieldNames.isPlain(name);
+    private static boolean isAboutVisitor(Field line) {
+        return (line.is(FieldKind.ABOUT_USER) || line.is(FieldKind.ABOUT_CLIENT))
+                && line.is(FieldKind.PLAIN);
     }
 
-    private static boolean isEndToEnd(String name) {
-        return !HopByHop.isHopByHop(name) && !isProxyField(name);
+    static boolean isEndToEnd(Field line) {
+        return !line.is(FieldKind.HOP_BY_HOP) && !line.is(FieldKind.CLAIM);
     }
 
     /**
@@ -161,21 +89,29 @@ public final class UpstreamFields {
      * others could replace a field that selects the stored response.
      */
     public static boolean isShared(String name) {
-        return !NOT_SHARED.contains(name) && isEndToEnd(name) && FieldNames.isPlain(name);
+        return isShared(new Field(name, ""));
+    }
+
+    static boolean isShared(Field line) {
+        return !line.is(FieldKind.NOT_SHARED) && isEndToEnd(line) && line.is(FieldKind.PLAIN);
     }
 
     /** Returns the fields to forward when the response may be shared: one line for each name. */
     public static Fields forSharedResponse(Fields client) {
         Map<String, Fields.Builder> byName = new LinkedHashMap<>();
-        client.forEach((name, value) ->
-                byName.computeIfAbsent(Tokens.lower(name), _ -> Fields.builder(1))
-                        .add(name, value));
-        Fields.Builder kept = Fields.builder(byName.size() + 4);
+        for (int i = 0; i < client.count(); i++) {
+            byName.computeIfAbsent(Tokens.lower(client.name(i)), _ -> Fields.builder(1))
+                    .add(client.line(i));
+        }
+        Fields.Builder kept = Fields.builder(byName.size());
         for (Fields.Builder each : byName.values()) {
             Fields lines = each.build();
             String value = sharedValue(lines, lines.name(0));
             if (value != null) {
-                kept.add(lines.name(0), value);
+                kept.add(
+                        value.equals(lines.value(0))
+                                ? lines.line(0)
+                                : new Field(lines.name(0), value));
             }
         }
         return kept.build();

@@ -72,24 +72,11 @@ public final class Freshening {
     }
 
     private static Fields merge(Fields stored, Fields received) {
-        Fields fresh = HopByHop.endToEnd(received);
+        Fields fresh =
+                HopByHop.endToEnd(received)
+                        .without(line -> KEPT.contains(Tokens.lower(line.name())));
         // Without a Date the response was generated now: the stored Date would make it look old.
-        Fields.Builder merged = stored.toBuilder().remove("Date");
-        for (int i = 0; i < fresh.count(); i++) {
-            if (replaces(fresh.name(i))) {
-                merged.remove(fresh.name(i));
-            }
-        }
-        for (int i = 0; i < fresh.count(); i++) {
-            if (replaces(fresh.name(i))) {
-                merged.add(fresh.name(i), fresh.value(i));
-            }
-        }
-        return merged.build();
-    }
-
-    private static boolean replaces(String name) {
-        return !KEPT.contains(Tokens.lower(name));
+        return stored.toBuilder().remove("Date").setAll(fresh).build();
     }
 
     private static ResponseHead withoutAge(ResponseHead head) {

@@ -23,6 +23,7 @@ import io.neurocache.edge.http.MappedBytes;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.server.codec.FieldBlockReader;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
@@ -332,7 +333,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
             return;
         }
         boolean tunnel = head.status() == 101 && bodyFollows && !upgrade().isEmpty();
-        long length = tunnel ? UNKNOWN : contentLength(head, storedFields);
+        long length = tunnel ? UNKNOWN : contentLength(head);
         boolean bodyless = isBodyless(head.status());
         if ((head.status() < 200 && !tunnel)
                 || head.status() > 999
@@ -354,7 +355,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
                 cookies.count() == 0
                         ? head
                         : head.withFields(head.fields().toBuilder().addAll(cookies).build()),
-                guarded(storedFields),
+                storedFields,
                 tunnel ? BodyKind.TUNNEL : kind(bodyless, bodyFollows, length));
         if (!bodyFollows && phase == Phase.STREAMING) {
             end(true);
@@ -623,11 +624,11 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
         return bodyFollows ? BodyKind.OPEN : BodyKind.EMPTY;
     }
 
-    private static long contentLength(ResponseHead head, ByteBuf storedFields) {
-        String own = head.fields().first("Content-Length");
-        return own == null
-                ? FieldBlockReader.contentLength(storedFields)
-                : FieldBlockReader.parseLength(own);
+    /** Returns less than {@link #UNKNOWN} if the field is not a number. */
+    private static long contentLength(ResponseHead head) {
+        String text = head.fields().first("Content-Length");
+        long length = text == null ? UNKNOWN : Tokens.length(text);
+        return text != null && length < 0 ? UNKNOWN - 1 : length;
     }
 
     private void abortInvalidResponse(String problem) {

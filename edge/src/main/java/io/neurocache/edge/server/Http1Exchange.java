@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.server.codec.FieldBlockReader;
 import io.neurocache.edge.server.codec.HeadBuffer;
 import io.neurocache.edge.server.codec.Http1Head;
 import io.neurocache.edge.server.codec.Http1Message.Request;
@@ -150,8 +151,9 @@ final class Http1Exchange extends BaseExchange {
             bytes.add("Connection", "Upgrade")
                     .add(
                             "Upgrade",
-                            Objects.requireNonNullElse(
-                                    head.fields().combined("Upgrade"), upgrade()));
+                            FieldBlockReader.oneLine(
+                                    Objects.requireNonNullElse(
+                                            head.fields().combined("Upgrade"), upgrade())));
         } else if (!keepAlive) {
             bytes.add("Connection", "close");
         } else if (!request.version11()) {

@@ -4,10 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
-import io.neurocache.edge.server.codec.Http1Head;
 import io.neurocache.edge.server.codec.StreamHead;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
@@ -324,7 +324,7 @@ final class StreamInput extends DeadlineCheck {
         byte[] text = (reason + "\n").getBytes(StandardCharsets.ISO_8859_1);
         Fields fields =
                 Fields.of(
-                        "date", Http1Head.date(),
+                        "date", HttpDate.format(System.currentTimeMillis()),
                         "content-type", "text/plain",
                         "content-length", Integer.toString(text.length));
         var _ = output.head(status, fields, Unpooled.EMPTY_BUFFER, false);

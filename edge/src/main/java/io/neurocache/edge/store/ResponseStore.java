@@ -252,11 +252,6 @@ public final class ResponseStore implements AutoCloseable {
         return new SlabBuffer(this, handle, slab.bodyLength(handle), slab.buffer(offset, length));
     }
 
-    /** Returns the field lines of a stored response as a buffer on the slab. */
-    public ByteBuf fieldBlock(long handle, StoredHead head) {
-        return buffer(handle, slab.metaOffset(handle) + head.blockOffset(), head.blockLength());
-    }
-
     /**
      * Starts to write an object.
      *

@@ -1,8 +1,11 @@
 package io.neurocache.edge.store;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.neurocache.base.Check;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.TagHashes;
+import io.neurocache.edge.exchange.MappedCopy;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.CacheTag;
@@ -336,8 +339,17 @@ public final class StoredHead {
         return new ResponseHead(status, fields());
     }
 
+    /** Returns a copy of the field lines in HTTP/1.1 syntax, which the caller must release. */
+    public ByteBuf block() {
+        MemorySegment lines = meta.asSlice(blockOffset(), blockLength());
+        ByteBuf copy = ByteBufAllocator.DEFAULT.ioBuffer((int) lines.byteSize());
+        copy.writeBytes(lines.asByteBuffer());
+        MappedCopy.throwIfLost();
+        return copy;
+    }
+
     /** Returns the offset of the field lines in the encoded head. */
-    public int blockOffset() {
+    int blockOffset() {
         int offset = copyAt(copyCount(meta));
         if (copy != ORIGINAL) {
             offset += originalBlockLength();

@@ -31,8 +31,10 @@ public final class DigestVerifier implements OriginListener {
     private final String method;
     private final String source;
     private final OriginListener listener;
-    private final MessageDigest digest = Sha256.newDigest();
-    private boolean compared;
+
+    /** Null unless the body is compared with a digest. */
+    private @Nullable MessageDigest digest;
+
     private @Nullable ReprDigest announced;
 
     /** The bytes that have yet to arrive; negative if the length is unknown. */
@@ -85,17 +87,18 @@ public final class DigestVerifier implements OriginListener {
             // The checksum is that of the stored body.
             peerMismatches = null;
         }
-        compared =
+        boolean compared =
                 head.status() == 200
                         && method.equals("GET")
                         && (announced != null
                                 || Tokens.has(head.fields(), "Trailer", ReprDigest.NAME));
+        digest = compared ? Sha256.newDigest() : null;
         listener.head(head, bodyLength);
     }
 
     @Override
     public void data(ByteBuf data) {
-        if (compared) {
+        if (digest != null) {
             for (ByteBuffer each : data.nioBuffers()) {
                 digest.update(each);
             }
@@ -105,7 +108,7 @@ public final class DigestVerifier implements OriginListener {
                 crc.update(each);
             }
         }
-        if ((compared || peerMismatches != null) && data.isReadable()) {
+        if ((digest != null || peerMismatches != null) && data.isReadable()) {
             remainingBytes -= data.readableBytes();
             if (remainingBytes == 0) {
                 int last = data.writerIndex() - 1;
@@ -127,7 +130,7 @@ public final class DigestVerifier implements OriginListener {
                 && checksum.getAsInt() != (int) crc.getValue()) {
             peerMismatches.increment();
             fail("the body does not match its checksum");
-        } else if (compared && differsFromDigest(trailers)) {
+        } else if (digest != null && differs(digest, trailers)) {
             fail("the body does not match its digest");
         } else {
             if (withheld != null) {
@@ -141,8 +144,8 @@ public final class DigestVerifier implements OriginListener {
         listener.failed(new OriginFailure(Kind.MALFORMED, source, detail));
     }
 
-    private boolean differsFromDigest(Fields trailers) {
-        ReprDigest actual = ReprDigest.ofSha256(digest.digest());
+    private boolean differs(MessageDigest received, Fields trailers) {
+        ReprDigest actual = ReprDigest.ofSha256(received.digest());
         return differs(announced, actual) || differs(ReprDigest.of(trailers), actual);
     }
 

@@ -155,12 +155,10 @@ public final class EchoHandler implements ExchangeHandler {
 
     private static void begin(Exchange exchange, int status, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
-        String block =
-                "Content-Type: text/plain\r\nX-Stored: yes\r\nContent-Length: "
-                        + bytes.length
-                        + "\r\n";
+        String block = "Content-Type: text/plain\r\nX-Stored: yes\r\n";
         exchange.respond(
-                new ResponseHead(status, Fields.of("Server", "test")),
+                new ResponseHead(
+                        status, Fields.of("Server", "test", "Content-Length", "" + bytes.length)),
                 Unpooled.copiedBuffer(block, StandardCharsets.ISO_8859_1),
                 true);
         if (!exchange.request().method().equals("HEAD")) {

@@ -34,8 +34,8 @@ final class Http1IT {
                 server.exchange(
                         "GET /x?y HTTP/1.1\r\nHost: example.test:81\r\nConnection: close\r\n\r\n");
         assertEquals(
-                "HTTP/1.1 200 OK\r\nServer: test\r\nConnection: close\r\n"
-                        + "Content-Type: text/plain\r\nX-Stored: yes\r\nContent-Length: 38\r\n\r\n"
+                "HTTP/1.1 200 OK\r\nServer: test\r\nContent-Length: 38\r\nConnection: close\r\n"
+                        + "Content-Type: text/plain\r\nX-Stored: yes\r\n\r\n"
                         + "GET HTTP_1_1 http example.test:81 /x?y",
                 response);
     }

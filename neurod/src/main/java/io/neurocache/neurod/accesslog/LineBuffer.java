@@ -18,6 +18,15 @@ final class LineBuffer {
 
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
+    /** Which bytes need no escaping. */
+    private static final boolean[] PLAIN = new boolean[256];
+
+    static {
+        Arrays.fill(PLAIN, ' ', 0x7f, true);
+        PLAIN['"'] = false;
+        PLAIN['\\'] = false;
+    }
+
     /** How characters are written that would end a text or be shown as something else. */
     enum Escaping {
         /** {@code \}{@code u00e4}. */
@@ -57,16 +66,16 @@ final class LineBuffer {
 
     /** Appends ASCII characters that need no escaping. */
     LineBuffer add(String ascii) {
-        reserve(ascii.length());
-        copy(ascii, 0, ascii.length());
+        copy(ascii, ascii.length());
         length += ascii.length();
         return this;
     }
 
     /** Copies the low byte of each character to the end; nothing else is as fast. */
     @SuppressWarnings("deprecation") // Only because it ignores the high byte, which is zero here.
-    private void copy(String latin1, int start, int end) {
-        latin1.getBytes(start, end, bytes, length);
+    private void copy(String latin1, int count) {
+        reserve(count);
+        latin1.getBytes(0, count, bytes, length);
     }
 
     /** Appends a number that is not negative, with leading zeros up to a width. */
@@ -87,46 +96,27 @@ final class LineBuffer {
     }
 
     /** Appends an ISO-8859-1 text from a client, escaped. */
-    LineBuffer add(String text, int start, int end, Escaping escaping) {
-        int stop = Math.min(end, start + MAX_TEXT);
-        reserve(stop - start);
-        copy(text, start, stop);
-        if (isPlain(stop - start)) {
-            length += stop - start;
-        } else {
-            addEscaped(text, start, stop, escaping);
+    LineBuffer add(String text, Escaping escaping) {
+        int count = Math.min(text.length(), MAX_TEXT);
+        copy(text, count);
+        int plain = 0;
+        while (plain < count && PLAIN[bytes[length + plain] & 0xff]) {
+            plain++;
         }
-        return this;
-    }
-
-    /** Returns whether none of the bytes after the end needs to be escaped. */
-    private boolean isPlain(int count) {
-        byte[] text = bytes;
-        for (int index = length; index < length + count; index++) {
-            if (!isPlain((char) text[index])) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean isPlain(char c) {
-        return c >= ' ' && c < 0x7f && c != '"' && c != '\\';
-    }
-
-    private void addEscaped(String text, int start, int end, Escaping escaping) {
-        for (int index = start; index < end; index++) {
-            char c = text.charAt(index);
-            if (isPlain(c)) {
+        length += plain;
+        for (int index = plain; index < count; index++) {
+            int c = text.charAt(index) & 0xff;
+            if (PLAIN[c]) {
                 reserve(1);
                 bytes[length++] = (byte) c;
             } else {
                 add(escaping.prefix);
                 reserve(2);
-                bytes[length++] = HEX[c >> 4 & 0xf];
+                bytes[length++] = HEX[c >> 4];
                 bytes[length++] = HEX[c & 0xf];
             }
         }
+        return this;
     }
 
     /** Appends a time in UTC to the second. A buffer must be used with one formatter. */

@@ -96,7 +96,7 @@ enum LineFormat {
     }
 
     private static void text(LineBuffer to, String text, Escaping escaping) {
-        to.add(text, 0, text.length(), escaping);
+        to.add(text, escaping);
     }
 
     private static void uri(LineBuffer to, String uri, Escaping escaping) {

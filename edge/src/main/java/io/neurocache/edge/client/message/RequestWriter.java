@@ -3,11 +3,14 @@ package io.neurocache.edge.client.message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.neurocache.base.Check;
+import io.neurocache.edge.http.Field;
+import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Encodes requests in HTTP/1.1 syntax (RFC 9112 §3).
@@ -18,17 +21,6 @@ import java.util.List;
  * can produce CR LF (U+010D, U+010A).
  */
 public final class RequestWriter {
-    /** Fields that control framing or the connection; only this class writes them. */
-    private static final List<String> OURS =
-            List.of(
-                    "host",
-                    "content-length",
-                    "transfer-encoding",
-                    "connection",
-                    "keep-alive",
-                    "proxy-connection",
-                    "te",
-                    "upgrade");
 
     /** Fields that could change the meaning of the message and are not allowed in trailers. */
     static final List<String> NOT_IN_TRAILERS =
@@ -59,10 +51,9 @@ public final class RequestWriter {
     /** Throws {@link IllegalArgumentException} if a field could be read as more than one line. */
     public static void checkFields(Fields fields) {
         for (int i = 0; i < fields.count(); i++) {
-            Check.argument(Tokens.isToken(fields.name(i)), "a field name is not a token");
+            Check.argument(fields.line(i).is(FieldKind.TOKEN), "a field name is not a token");
             Check.argument(
-                    Tokens.isFieldValue(fields.value(i)),
-                    "a field value contains control characters");
+                    fields.line(i).hasValidValue(), "a field value contains control characters");
         }
     }
 
@@ -85,7 +76,10 @@ public final class RequestWriter {
                 .append(" HTTP/1.1\r\nHost: ")
                 .append(head.authority())
                 .append("\r\n");
-        addLines(out, head.fields(), OURS);
+        addLines(
+                out,
+                head.fields(),
+                line -> line.is(FieldKind.CONNECTION) || line.is(FieldKind.FRAMING));
         if (bodyLength < 0) {
             out.append("Transfer-Encoding: chunked\r\n");
         } else if (bodyLength > 0 || statesLength(head)) {
@@ -115,13 +109,13 @@ public final class RequestWriter {
     /** Encodes the last chunk with trailers that passed {@link #checkFields}. */
     static ByteBuf lastChunk(ByteBufAllocator allocator, Fields trailers) {
         StringBuilder out = new StringBuilder("0\r\n");
-        addLines(out, trailers, NOT_IN_TRAILERS);
+        addLines(out, trailers, line -> Tokens.isAmong(line.name(), NOT_IN_TRAILERS));
         return latin1(allocator, out.append("\r\n").toString());
     }
 
-    private static void addLines(StringBuilder out, Fields fields, List<String> skipped) {
+    private static void addLines(StringBuilder out, Fields fields, Predicate<Field> isSkipped) {
         for (int i = 0; i < fields.count(); i++) {
-            if (!Tokens.isAmong(fields.name(i), skipped)) {
+            if (!isSkipped.test(fields.line(i))) {
                 out.append(fields.name(i)).append(": ").append(fields.value(i)).append("\r\n");
             }
         }

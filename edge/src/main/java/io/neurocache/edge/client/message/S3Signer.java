@@ -41,14 +41,14 @@ public final class S3Signer {
      */
     public static RequestHead sign(
             S3Access access, RequestHead head, String bucketPath, Instant now) {
-        Fields.Builder fields = Fields.builder(head.fields().count() + 4);
-        for (int i = 0; i < head.fields().count(); i++) {
-            String name = Tokens.lower(head.fields().name(i));
-            // Servers reject requests with fields of this kind that are not signed.
-            if (!name.startsWith("x-amz-") && !name.equals("authorization")) {
-                fields.add(head.fields().name(i), head.fields().value(i));
-            }
-        }
+        // Servers reject requests with fields of this kind that are not signed.
+        Fields.Builder fields =
+                head
+                        .fields()
+                        .without(line ->
+                                Tokens.lower(line.name()).startsWith("x-amz-")
+                                        || line.isNamed("Authorization"))
+                        .toBuilder();
         int query = head.target().indexOf('?');
         String raw = query < 0 ? head.target() : head.target().substring(0, query);
         String path = encode(ESCAPE.matcher(raw).replaceAll(S3Signer::decode));

@@ -160,14 +160,16 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
 
     /** Returns whether it has the server name of a call, and cannot fail it by being closed now. */
     boolean suits(PooledCall next) {
-        if (!serverName.equals(next.serverName()) || !ConnectionPool.isEstablished(channel)) {
+        if (!serverName.equals(next.serverName())) {
             return false;
         }
         if (closesEarly.get() && !isEarly()) {
             closesEarly.set(false);
         }
         boolean isSurelyOpen = !closesEarly.get() && idleForNanos() < surelyOpenNanos;
-        return next.isRepeatable() || isLogin() || isSurelyOpen;
+        // A system call for each request would cost more than the rare repetition.
+        return (next.isRepeatable() && !isLogin())
+                || ((isLogin() || isSurelyOpen) && ConnectionPool.isEstablished(channel));
     }
 
     private long idleForNanos() {

@@ -3,6 +3,7 @@ package io.neurocache.edge.server.codec;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.AsciiString;
 import io.netty.util.concurrent.FastThreadLocal;
+import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -52,7 +53,7 @@ public final class FieldSectionEncoder {
         size = 0;
         for (int i = 0; i < fields.count(); i++) {
             String name = fields.name(i);
-            if (!Http1Head.isConnectionSpecific(name)) {
+            if (!fields.line(i).is(FieldKind.CONNECTION)) {
                 add(lowerCase(name), new AsciiString(FieldBlockReader.oneLine(fields.value(i))));
             }
         }
@@ -106,7 +107,7 @@ public final class FieldSectionEncoder {
         return new Line(
                 lowerCase(name),
                 new AsciiString(FieldBlockReader.oneLine(value.trim())),
-                !Http1Head.isConnectionSpecific(name));
+                !FieldKind.CONNECTION.includes(name));
     }
 
     private static AsciiString lowerCase(String name) {

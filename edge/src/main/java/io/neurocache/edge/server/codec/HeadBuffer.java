@@ -2,6 +2,8 @@ package io.neurocache.edge.server.codec;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.FastThreadLocal;
+import io.neurocache.edge.http.Field;
+import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import java.util.Arrays;
 
@@ -69,16 +71,24 @@ public final class HeadBuffer {
         return this;
     }
 
-    /** Adds field lines, without connection-specific ones. */
+    /** Adds field lines, without connection-specific ones, and none that splits the response. */
     public HeadBuffer add(Fields fields) {
         for (int i = 0; i < fields.count(); i++) {
-            if (!Http1Head.isConnectionSpecific(fields.name(i))) {
-                add(fields.name(i), fields.value(i));
+            Field line = fields.line(i);
+            if (!line.is(FieldKind.CONNECTION)) {
+                add(
+                        line.is(FieldKind.TOKEN)
+                                ? line.name()
+                                : FieldBlockReader.oneLine(line.name()),
+                        line.hasValidValue()
+                                ? line.value()
+                                : FieldBlockReader.oneLine(line.value()));
             }
         }
         return this;
     }
 
+    /** Adds a line that is known to be valid. */
     public HeadBuffer add(String name, String value) {
         text(name);
         reserve(2);
@@ -88,22 +98,14 @@ public final class HeadBuffer {
         return crlf();
     }
 
-    /**
-     * Adds text. CR and LF in a value would split the response, so they become spaces (RFC 9110
-     * §5.5). Each char is one byte, as everywhere in a head.
-     */
+    /** Adds text. Each char is one byte, as everywhere in a head. */
     // The deprecated method drops the upper half of each char, which is 0 here.
     @SuppressWarnings("deprecation")
     private void text(String text) {
         int size = text.length();
         reserve(size);
         text.getBytes(0, size, bytes, length);
-        for (int i = length; i < length + size; i++) {
-            byte b = bytes[i];
-            if (b == '\r' || b == '\n' || b == 0) {
-                bytes[i] = ' ';
-            }
-        }
+
         length += size;
     }
 

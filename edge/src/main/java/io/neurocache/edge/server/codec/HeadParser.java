@@ -2,6 +2,7 @@ package io.neurocache.edge.server.codec;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.FastThreadLocal;
+import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestCheck;
 import io.neurocache.edge.http.Tokens;
@@ -42,11 +43,8 @@ final class HeadParser {
                 }
             };
 
-    /** A field line with valid syntax. */
-    private record Field(String name, String value) {}
-
     private final ServerLimits limits;
-    private final Fields.Builder fields = Fields.builder();
+    private Fields.Builder fields = Fields.builder();
     private String method = "";
     private String target = "";
     private boolean version11 = true;
@@ -76,7 +74,7 @@ final class HeadParser {
         method = "";
         target = "";
         version11 = true;
-        fields.clear();
+        fields = Fields.builder();
         fieldCount = 0;
         emptyLines = 0;
         lineSeen = false;
@@ -259,7 +257,7 @@ final class HeadParser {
             if (field == null) {
                 return;
             }
-            if (!isPersonal(field.name())) {
+            if (!isPersonal(field)) {
                 known.add(line, 0, length, field);
             }
         }
@@ -268,17 +266,17 @@ final class HeadParser {
             reject(431, "too many fields");
             return;
         }
-        fields.add(field.name(), field.value());
+        fields.add(field);
     }
 
     /**
      * Returns whether a field holds credentials, which no other client sends and which are not
      * cached.
      */
-    private static boolean isPersonal(String name) {
-        return name.equalsIgnoreCase("Cookie")
-                || name.equalsIgnoreCase("Authorization")
-                || name.equalsIgnoreCase("Proxy-Authorization");
+    private static boolean isPersonal(Field field) {
+        return field.isNamed("Cookie")
+                || field.isNamed("Authorization")
+                || field.isNamed("Proxy-Authorization");
     }
 
     /** Parses a field line; returns null if it is rejected. */
@@ -299,13 +297,12 @@ final class HeadParser {
         while (end > start && Tokens.isBlank(line[end - 1])) {
             end--;
         }
-        for (int i = start; i < end; i++) {
-            if (!Tokens.isFieldChar(line[i] & 0xff)) {
-                reject(400, "a field value contains a control character");
-                return null;
-            }
+        Field field = new Field(text(line, 0, nameEnd), text(line, start, end - start));
+        if (!field.hasValidValue()) {
+            reject(400, "a field value contains a control character");
+            return null;
         }
-        return new Field(text(line, 0, nameEnd), text(line, start, end - start));
+        return field;
     }
 
     private static String text(byte[] line, int start, int length) {

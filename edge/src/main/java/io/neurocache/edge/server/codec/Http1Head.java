@@ -3,11 +3,9 @@ package io.neurocache.edge.server.codec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.neurocache.edge.http.HttpDate;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.util.Date;
 
 /** Writes HTTP/1.1 response heads as bytes. */
 public final class Http1Head {
@@ -36,22 +34,6 @@ public final class Http1Head {
                 : ("HTTP/1.1 " + status + " \r\n").getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** Returns whether a field belongs to a connection instead of a message (RFC 9110 §7.6.1). */
-    static boolean isConnectionSpecific(String name) {
-        return switch (name.length()) {
-            case 7 -> name.equalsIgnoreCase("Upgrade");
-            case 10 -> name.equalsIgnoreCase("Connection") || name.equalsIgnoreCase("Keep-Alive");
-            case 16 -> name.equalsIgnoreCase("Proxy-Connection");
-            case 17 -> name.equalsIgnoreCase("Transfer-Encoding");
-            default -> false;
-        };
-    }
-
-    /** Returns the current time in the format of a Date field. */
-    public static String date() {
-        return DateFormatter.format(Date.from(Instant.now()));
-    }
-
     /** Returns a complete error response, for a request that does not reach the handler. */
     public static ByteBuf errorResponse(ByteBufAllocator alloc, int status, String reason) {
         ByteBuf out = alloc.ioBuffer(256);
@@ -59,7 +41,7 @@ public final class Http1Head {
         ByteBufUtil.writeAscii(
                 out,
                 "Date: "
-                        + date()
+                        + HttpDate.format(System.currentTimeMillis())
                         + "\r\nContent-Type: text/plain\r\nConnection: close\r\nContent-Length: "
                         + (reason.length() + 1)
                         + "\r\n\r\n"

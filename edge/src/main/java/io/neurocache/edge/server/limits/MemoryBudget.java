@@ -56,8 +56,8 @@ public final class MemoryBudget {
     /** The objects of an exchange and its handler. */
     private static final int EXCHANGE_BYTES = 2 << 10;
 
-    /** The two strings of a field line, without their text. */
-    public static final int FIELD_BYTES = 96;
+    /** The objects of a field line, without their text. */
+    public static final int FIELD_BYTES = 120;
 
     private final long capacityBytes;
     private final IdentityHashMap<EventExecutor, Loop> loops = new IdentityHashMap<>();
