@@ -39,7 +39,7 @@ test("link: the search and the theme are in the URL", { fixture: "short" }, asyn
     const found = await page.locator(".urls tbody th").allInnerTexts();
     assert(found.length > 3 && found.every((url) => url.endsWith(".webp")), `found ${found}`);
     await page.getByLabel("Search URLs").fill("/shoes");
-    await page.waitForSelector("text=No stored or recent URL matches “/shoes”.");
+    await page.waitForSelector("text=None of them matches “/shoes”.");
     await page.getByRole("button", { name: /Switch to light/ }).click();
     assert(page.url().includes("theme=light"), "theme=light");
     assertEqual(

@@ -66,8 +66,8 @@ async function captureMoments(page) {
     await seek(page, DOWN + 40);
     for (const [path, first] of [
         ["/cluster?node=n2", ".node.selected"],
-        ["/", ".hot li"],
-        ["/cache", ".urls tbody tr"],
+        ["/", ".outcomes"],
+        ["/cache", "[data-origin]"],
         ["/events", ".event-row"],
     ]) {
         await follow(page, path);

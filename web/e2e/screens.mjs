@@ -1,8 +1,15 @@
 // All screens, each with a selector for its main content. Some are empty in recordings.
 export const SCREENS = [
-    { name: "overview", path: "/", first: ".hot li" },
+    { name: "overview", path: "/", first: ".hot li, [data-testid=past]" },
+    { name: "sites", path: "/sites", first: ".top tbody tr", isLiveOnly: true },
+    {
+        name: "site",
+        path: "/sites?site=shop.example&status=200",
+        first: ".chips a",
+        isLiveOnly: true,
+    },
     { name: "cluster", path: "/cluster?node=n2", first: ".node.selected" },
-    { name: "cache", path: "/cache", first: ".urls tbody tr" },
+    { name: "cache", path: "/cache", first: "[data-origin]" },
     {
         name: "key",
         path: `/cache/key/${encodeURIComponent("shop.example/app.js")}`,

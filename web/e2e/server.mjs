@@ -9,6 +9,7 @@ import { gunzipSync } from "node:zlib";
 import { fixtures, recordingOf } from "../scripts/fixtures.mjs";
 import { answerAdmin, json } from "./serverAdmin.mjs";
 import { snapshotAfter } from "./serverSnapshot.mjs";
+import { REQUESTS, traffic } from "./serverTraffic.mjs";
 
 const DIST = fileURLToPath(new URL("../dist/", import.meta.url));
 
@@ -68,6 +69,8 @@ export class FixtureServer {
         /** Changes applied to the next snapshots, such as `{ version }`. */
         this.snapshotChange = {};
         this.calls = [];
+        /** Returns the response of /admin/traffic. */
+        this.traffic = (query, now) => traffic(REQUESTS, query, now);
         /** The response of /metrics/history. */
         this.past = { step: 10, columns: ["hit"], nodes: [], annotations: [] };
     }

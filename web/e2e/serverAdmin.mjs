@@ -1,5 +1,7 @@
 // The admin API of the fake node.
 
+import { traffic } from "./serverTraffic.mjs";
+
 export function json(response, status, body) {
     response.writeHead(status, { "content-type": "application/json" });
     response.end(JSON.stringify(body));
@@ -8,8 +10,7 @@ export function json(response, status, body) {
 function topObjects(journal) {
     const counts = new Map();
     for (const line of journal) {
-        if (line.type !== "hit" && line.type !== "miss") continue;
-        for (const { key, count } of line.top) counts.set(key, (counts.get(key) ?? 0) + count);
+        if (line.type === "fill") counts.set(line.key, (counts.get(line.key) ?? 0) + 40);
     }
     return [...counts]
         .sort((a, b) => b[1] - a[1])
@@ -118,6 +119,14 @@ export function answerAdmin(server, request, url, response) {
     const top = isZero ? [] : topObjects(server.journal);
     if (url.pathname === "/admin/origins") json(response, 200, { routes: ROUTES });
     else if (url.pathname === "/admin/top") json(response, 200, { objects: top.slice(0, 50) });
+    else if (url.pathname === "/admin/traffic")
+        json(
+            response,
+            200,
+            isZero
+                ? traffic([], url.searchParams, 0)
+                : server.traffic(url.searchParams, server.journal.at(-1).t),
+        );
     else if (url.pathname === "/admin/slab")
         json(response, 200, isZero ? { ...SLAB, classes: [] } : SLAB);
     else if (url.pathname === "/admin/explain") {

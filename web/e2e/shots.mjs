@@ -18,6 +18,8 @@ const SIZES = {
 };
 const SCREENS = {
     overview: "/",
+    sites: "/sites",
+    site: "/sites?site=shop.example&by=origin",
     cluster: "/cluster?node=n2",
     cache: "/cache",
     explain: `/explain?url=${encodeURIComponent("https://shop.example/cart")}`,

@@ -43,7 +43,7 @@ test("state: without requests, metrics show dashes instead of NaN or 0 %", {
     assert(!/NaN|0 %/.test(all), all);
     await inBothThemes(page, "zero requests");
     await page.getByRole("link", { name: "Cache", exact: true }).click();
-    await page.waitForSelector("text=No requests in the last minute");
+    await page.waitForSelector("text=Objects appear here after their first hits.");
     await inBothThemes(page, "empty");
 });
 
@@ -63,7 +63,8 @@ test("state: an origin that fails is named, with what visitors get", {
     await open(page, server);
     await page.waitForSelector("h1 >> text=/Origin app:9001 failing since .*, \\d+ failed fetch/");
     await page.waitForSelector(".problem >> text=app:9001 does not respond: connection refused");
-    await page.waitForSelector(".hot li >> text=errors");
+    await page.waitForSelector("[aria-label='Failing paths'] li >> text=/cart");
+    await page.waitForSelector("a[href$='cart'] >> text=Explain a failing URL");
     await inBothThemes(page, "an outage");
     await page.getByRole("link", { name: "Origin app:9001" }).press("Enter");
     await page.waitForSelector("[data-origin='app:9001'] >> text=/connection refused since/");
@@ -222,7 +223,7 @@ test("state: an error in one panel does not affect the others", {
     await open(page, server, "/cache");
     await page.waitForSelector("text=Cannot display this panel.");
     assert(
-        await page.locator("text=Why requests reach an origin").isVisible(),
+        await page.locator("text=Most requested objects").isVisible(),
         "the other panels are visible",
     );
     await inBothThemes(page, "a panel with an error");

@@ -8,6 +8,7 @@ import "./memoryTests.mjs";
 import "./pictureTests.mjs";
 import "./replayTests.mjs";
 import "./safetyTests.mjs";
+import "./siteTests.mjs";
 import "./stateTests.mjs";
 import "./streamTests.mjs";
 import "./timeTests.mjs";

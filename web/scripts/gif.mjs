@@ -31,11 +31,10 @@ if (still === undefined) {
     console.error("usage: node scripts/gif.mjs RECORDING.ndjson.gz OUT.gif OUT.png");
     process.exit(2);
 }
-const events = gunzipSync(readFileSync(recording))
+const [header, ...events] = gunzipSync(readFileSync(recording))
     .toString()
     .trim()
     .split("\n")
-    .slice(1)
     .map((line) => JSON.parse(line));
 
 /** Returns the time of the first event that matches, from a time on. */
@@ -184,6 +183,8 @@ const folder = mkdtempSync(join(tmpdir(), "neurocache-gif-"));
 const browser = await launch(browserOrExit());
 const server = new FixtureServer(events.slice(0, countUntil(begin)));
 try {
+    server.traffic = (query, now) =>
+        header.lists.findLast(({ t, by }) => t <= now && by === query.get("by")).body;
     await server.listen();
     const page = await browser.newPage({
         viewport: SIZE,

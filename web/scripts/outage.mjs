@@ -102,6 +102,15 @@ class Recorder {
     #stop = new AbortController();
     #text = "";
     #failure = null;
+    /** Responses of /admin/traffic, for the overview's top paths. */
+    #lists = [];
+    #timer = setInterval(
+        () =>
+            this.#poll().catch((error) => {
+                this.#failure = error;
+            }),
+        4_000,
+    ).unref();
 
     constructor(id) {
         this.id = id;
@@ -118,8 +127,18 @@ class Recorder {
         throw new Error("the stream of events has ended");
     }
 
+    async #poll() {
+        for (const by of ["requests", "errors"]) {
+            const response = await fetch(
+                `${edgeOf(this.id)}/admin/traffic?window=5m&limit=6&by=${by}`,
+            );
+            this.#lists.push({ t: Date.now(), by, body: await response.json() });
+        }
+    }
+
     /** Returns the recording (docs/reference/events.md). */
     async end() {
+        clearInterval(this.#timer);
         this.#stop.abort();
         await this.done;
         if (this.#failure !== null) throw this.#failure;
@@ -137,6 +156,7 @@ class Recorder {
             version: events[0].version,
             from: events[0].seq,
             to: events.at(-1).seq,
+            lists: this.#lists,
         };
         return [header, ...events].map((line) => `${JSON.stringify(line)}\n`).join("");
     }

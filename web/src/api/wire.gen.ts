@@ -285,13 +285,6 @@ export interface HitLine {
     src?: number;
     count: number;
     bytes: number;
-    /**
-     * @maxItems 8
-     */
-    top: {
-        key: string;
-        count: number;
-    }[];
     p99_ms: number | null;
 }
 /**
@@ -317,13 +310,6 @@ export interface MissLine {
     src?: number;
     count: number;
     bytes: number;
-    /**
-     * @maxItems 8
-     */
-    top: {
-        key: string;
-        count: number;
-    }[];
     p99_ms: number | null;
 }
 /**
@@ -732,8 +718,8 @@ export const requiredFields: Readonly<Record<string, Readonly<Record<string, str
     "member": { seq: "number", t: "number", node: "number", op: "string", id: "number", addr: "string" },
     "node-up": { seq: "number", t: "number", node: "number", id: "number", addr: "string", version: "string" },
     "node-down": { seq: "number", t: "number", node: "number", id: "number", reason: "string" },
-    "hit": { seq: "number", t: "number", node: "number", count: "number", bytes: "number", top: "array", p99_ms: "number?" },
-    "miss": { seq: "number", t: "number", node: "number", count: "number", bytes: "number", top: "array", p99_ms: "number?" },
+    "hit": { seq: "number", t: "number", node: "number", count: "number", bytes: "number", p99_ms: "number?" },
+    "miss": { seq: "number", t: "number", node: "number", count: "number", bytes: "number", p99_ms: "number?" },
     "fill": { seq: "number", t: "number", node: "number", key: "string", from: "string", bytes: "number", ms: "number", sample: "number" },
     "evict": { seq: "number", t: "number", node: "number", key: "string", bytes: "number", policy: "string", sample: "number" },
     "purge": { seq: "number", t: "number", node: "number", scope: "string", names: "array", soft: "boolean", count: "number", index: "number", by: "number" },

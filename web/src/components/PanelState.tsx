@@ -47,6 +47,11 @@ export function Empty({ children, command }: { children: ReactNode; command?: st
     );
 }
 
+/** Shown in the past instead of what nodes know only for the present. */
+export function OnlyLive() {
+    return <p className="calm">Known only for the present. Press L to go back to live.</p>;
+}
+
 type Failure = Exclude<Outcome<unknown>, { ok: true }>;
 
 export function Failed({ what, failure }: { what: string; failure: Failure }) {

@@ -1,7 +1,7 @@
-import { scaleLinear } from "d3-scale";
 import { useMemo, useRef } from "react";
 import { warmingCounts } from "../domain/prediction";
 import { samplesIn } from "../domain/samples";
+import { scaleLinear } from "../domain/scale";
 import { tickLabel, timeTicks } from "../domain/timeAxis";
 import { ratesOver } from "../domain/trafficSeries";
 import { useDashboard, useDisplayedSecond, useView } from "../store/hooks";

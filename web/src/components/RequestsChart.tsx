@@ -1,8 +1,8 @@
-import { scaleLinear } from "d3-scale";
 import { area, line } from "d3-shape";
 import { type KeyboardEvent, memo, type PointerEvent, useMemo, useRef, useState } from "react";
 import { clock, duration, perSecond } from "../domain/format";
 import type { Happening } from "../domain/originChanges";
+import { roundTicks, type Scale, scaleLinear } from "../domain/scale";
 import { type Layer, layersOf, topOf } from "../domain/stack";
 import { tickLabel, timeTicks } from "../domain/timeAxis";
 import { OUTCOME_NAMES, OUTCOMES } from "../domain/traffic";
@@ -84,7 +84,8 @@ function Plot({ series, happenings, withHits }: RequestsChartProps & { withHits:
     const layers = useMemo(() => layersOf(points, withHits), [points, withHits]);
     const left = width < 500 ? 30 : 38;
     const x = scaleLinear([end - windowMs, end], [left, Math.max(left + 1, width - 2)]);
-    const y = scaleLinear([0, Math.max(1, topOf(layers))], [HEIGHT - BOTTOM, TOP]).nice(3);
+    const levels = roundTicks(Math.max(1, topOf(layers)));
+    const y = scaleLinear([0, Math.max(...levels)], [HEIGHT - BOTTOM, TOP]);
     const ticks = timeTicks(end - windowMs, end, width - left);
     const label = tickLabel(ticks);
     const flagged = [...happenings, ...series.annotations].filter(({ t }) => t > end - windowMs);
@@ -117,7 +118,7 @@ function Plot({ series, happenings, withHits }: RequestsChartProps & { withHits:
             onKeyDown={onKey}
         >
             <svg width={width} height={HEIGHT} aria-hidden="true">
-                {y.ticks(3).map((value) => (
+                {levels.map((value) => (
                     <g key={value}>
                         <path className="grid-line" d={`M${left} ${y(value)}H${width}`} />
                         <text className="tick" x={left - 8} y={y(value) + 4} textAnchor="end">
@@ -150,8 +151,6 @@ function Plot({ series, happenings, withHits }: RequestsChartProps & { withHits:
 function short(value: number): string {
     return value < 1_000 ? String(value) : `${value / 1000}k`;
 }
-
-type Scale = ReturnType<typeof scaleLinear<number, number>>;
 
 interface LayerPathsProps {
     layer: Layer;

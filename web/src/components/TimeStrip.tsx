@@ -1,10 +1,10 @@
-import { scaleLinear } from "d3-scale";
 import { area } from "d3-shape";
 import { memo, useMemo, useRef } from "react";
 import { clock } from "../domain/format";
 import { happenings } from "../domain/happenings";
 import type { Happening } from "../domain/originChanges";
 import { samplesIn } from "../domain/samples";
+import { scaleLinear } from "../domain/scale";
 import { tickLabel, timeTicks } from "../domain/timeAxis";
 import { outcomeCounts } from "../domain/traffic";
 import { type Point, ratesOver } from "../domain/trafficSeries";

@@ -1,53 +1,31 @@
-import { useMemo } from "react";
 import { isObject } from "../api/wire";
-import { bytes, freshness, NO_DATA, percent, perSecond } from "../domain/format";
-import type { HotUrl } from "../domain/hotUrls";
+import { bytes, count, freshness, nodeName } from "../domain/format";
 import { type CachedObject, readObjects } from "../domain/objects";
 import { urlMatches } from "../domain/routes";
-import type { Traffic } from "../domain/trafficNow";
 import { explainQuery } from "../screens/screens";
-import { useDisplayedTime, useLocation, useResource, useView } from "../store/hooks";
+import { useDisplayedTime, useIsPresent, useLocation, useResource } from "../store/hooks";
 import { linkTo, replaceQuery } from "../store/location";
-import { useHotUrls } from "../store/traffic";
 import { Icon } from "./Icons";
 import { Link } from "./Link";
-import { Sparkline } from "./Sparkline";
+import { Failed, Loading, OnlyLive } from "./PanelState";
 import { TableScroll } from "./TableScroll";
 
 const REFRESH_MS = 5_000;
-const LISTED = 50;
+const LISTED = 20;
 
-interface Row {
-    key: string;
-    /** Null if it was not requested in the last minutes. */
-    hot: HotUrl | null;
-    object: CachedObject | null;
-}
-
-/** Combines the requests of the last minutes with the catalog, which is known only while live. */
-function useRows(traffic: Traffic): Row[] {
-    const { source, isLive } = useView();
-    const hot = useHotUrls(traffic, LISTED);
-    const hasCatalog = source.kind === "live" && isLive;
-    const top = useResource(hasCatalog ? "/admin/top?limit=200" : null, REFRESH_MS);
-    return useMemo(() => {
-        const objects = hasCatalog && isObject(top.data) ? readObjects(top.data) : [];
-        const known = new Map(objects.map((object) => [object.key, object]));
-        const requested = new Set(hot.map(({ key }) => key));
-        return [
-            ...hot.map((url) => ({ key: url.key, hot: url, object: known.get(url.key) ?? null })),
-            ...objects
-                .filter(({ key }) => !requested.has(key))
-                .map((object) => ({ key: object.key, hot: null, object })),
-        ];
-    }, [hot, top.data, hasCatalog]);
-}
-
-/** The requested and the stored URLs, with a search that knows `*`. */
-export function UrlTable({ traffic }: { traffic: Traffic }) {
-    const rows = useRows(traffic);
+/** The objects of the catalog, with a search that knows `*`. */
+export function UrlTable() {
+    const isPresent = useIsPresent();
+    const top = useResource(isPresent ? "/admin/top?limit=200" : null, REFRESH_MS);
     const search = useLocation().query.get("q") ?? "";
-    const found = rows.filter(({ key }) => urlMatches(search, key));
+    if (!isPresent) return <OnlyLive />;
+    if (!isObject(top.data))
+        return top.failure === null ? (
+            <Loading what="Loading the objects" />
+        ) : (
+            <Failed what="the objects" failure={top.failure} />
+        );
+    const found = readObjects(top.data).filter(({ key }) => urlMatches(search, key));
     return (
         <>
             <label className="search">
@@ -69,26 +47,21 @@ export function UrlTable({ traffic }: { traffic: Traffic }) {
                         <thead>
                             <tr>
                                 <th scope="col">URL</th>
-                                <th scope="col" className="wide-only">
-                                    Trend
-                                </th>
                                 <th scope="col" className="number">
-                                    req/s
-                                </th>
-                                <th scope="col" className="number">
-                                    From cache
+                                    Hits
                                 </th>
                                 <th scope="col" className="number wide-only">
                                     Size
                                 </th>
                                 <th scope="col" className="wide-only">
-                                    State
+                                    Nodes
                                 </th>
+                                <th scope="col"> State</th>
                             </tr>
                         </thead>
                         <tbody>
                             {found.slice(0, LISTED).map((row) => (
-                                <UrlRow key={row.key} row={row} />
+                                <UrlRow key={row.key} object={row} />
                             ))}
                         </tbody>
                     </table>
@@ -100,20 +73,19 @@ export function UrlTable({ traffic }: { traffic: Traffic }) {
 
 function NoResult({ search }: { search: string }) {
     if (search === "") {
-        return <p className="calm">No requests in the last minute. Requested URLs appear here.</p>;
+        return <p className="calm">Objects appear here after their first hits.</p>;
     }
     return (
         <p className="calm">
-            No stored or recent URL matches “{search}”.{" "}
+            None of them matches “{search}”.{" "}
             <Link href={linkTo("/explain", explainQuery(search))}>Explain it</Link> to see what
             would happen.
         </p>
     );
 }
 
-function UrlRow({ row: { key, hot, object } }: { row: Row }) {
+function UrlRow({ object: { key, requests, size, edges, expiresAt } }: { object: CachedObject }) {
     const now = useDisplayedTime();
-    const size = object?.size ?? hot?.bytes ?? null;
     return (
         <tr>
             <th scope="row" className="url">
@@ -121,29 +93,12 @@ function UrlRow({ row: { key, hot, object } }: { row: Row }) {
                     <code>{key}</code>
                 </Link>
             </th>
-            <td className="wide-only">{hot === null ? null : <Sparkline values={hot.trend} />}</td>
-            <td className="number">{perSecond(hot?.perSecond ?? 0)}</td>
-            <td className="number">
-                {hot === null ? (
-                    NO_DATA
-                ) : (
-                    <>
-                        <span className="ratio wide-only" aria-hidden="true">
-                            <i style={{ width: `${hot.hitRatio * 100}%` }} />
-                        </span>
-                        <span>{percent(hot.hitRatio, 0)}</span>
-                    </>
-                )}
-            </td>
+            <td className="number">{count(requests)}</td>
             <td className="number wide-only">{bytes(size)}</td>
-            <td className="wide-only no-break">{stateOf(hot, object, now)}</td>
+            <td className="wide-only">{edges.map(nodeName).join(", ")}</td>
+            <td className="no-break">
+                {expiresAt === null ? "stored" : freshness(expiresAt - now)}
+            </td>
         </tr>
     );
-}
-
-function stateOf(hot: HotUrl | null, object: CachedObject | null, now: number) {
-    if (hot?.isFailing) return <span className="bad">errors</span>;
-    if (object?.expiresAt != null) return freshness(object.expiresAt - now);
-    if (object !== null) return "stored";
-    return hot?.hitRatio === 0 ? <span className="warn">never from cache</span> : NO_DATA;
 }

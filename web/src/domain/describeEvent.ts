@@ -116,9 +116,8 @@ function member(event: EventOf<"member">): string {
 
 function served(event: EventOf<"hit" | "miss">): string {
     const word = event.type === "hit" ? "hits" : "misses";
-    const top = event.top[0];
-    const most = top === undefined ? "" : `, mostly ${top.key}`;
-    return `${count(event.count)} ${word}, ${bytes(event.bytes)}, p99 ${millis(event.p99_ms)}${most}`;
+
+    return `${count(event.count)} ${word}, ${bytes(event.bytes)}, p99 ${millis(event.p99_ms)}`;
 }
 
 function purge(event: EventOf<"purge">): string {

@@ -1,8 +1,7 @@
 import { expect, test } from "vitest";
 import { event } from "../testing/events";
 import { ago, bytes, duration, NO_DATA, percent, rate, waitingTime } from "./format";
-import { hotKeys } from "./hotKeys";
-import { missReasons } from "./missReasons";
+
 import {
     evictionRules,
     extraShare,
@@ -10,23 +9,6 @@ import {
     warmingByOrigin,
     warmingIn,
 } from "./prediction";
-
-test("hot keys are ordered by requests, weighted toward recent ones", () => {
-    const top = (key: string, count: number) => ({
-        count,
-        bytes: 0,
-        top: [{ key, count }],
-        p99_ms: null,
-    });
-    const events = [
-        event("hit", { t: 1_000, ...top("old", 100) }),
-        event("hit", { t: 61_000, ...top("new", 20) }),
-        event("miss", { t: 61_000, ...top("new", 20) }),
-    ];
-    const [first, second] = hotKeys(events, 2);
-    expect(first).toMatchObject({ key: "new", hitRatio: 0.5 });
-    expect(second?.perSecond).toBeLessThan(first?.perSecond ?? 0);
-});
 
 test("warming is the difference that prefetching makes in the time range", () => {
     const stats = (t: number, n: number) =>
@@ -80,18 +62,6 @@ test("eviction rules are compared once something was evicted", () => {
     expect(evictionRules([{ predict, storage: { evictions: 1 } }, null])).toEqual([
         { name: "Learned", isLive: false, hitRatio: 0.9 },
         { name: "LRU", isLive: true, hitRatio: 0.8 },
-    ]);
-});
-
-test("reasons of misses are shares of the time range", () => {
-    const events = [
-        event("stats", { t: 1_000, stats: { misses: { expired: 10, first: 5 } } }),
-        event("stats", { t: 2_000, stats: { misses: { expired: 13, first: 6 } } }),
-    ];
-    const reasons = missReasons(events, 1, 60_000);
-    expect(reasons.map(({ name, share }) => [name, share])).toEqual([
-        ["Expired", 0.75],
-        ["First request", 0.25],
     ]);
 });
 

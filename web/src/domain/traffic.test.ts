@@ -3,7 +3,7 @@ import { event, eventsOf, foldAll } from "../testing/events";
 import { happenings } from "./happenings";
 import { headline } from "./headline";
 import { beginOf, filled, readHistory } from "./history";
-import { hotUrls } from "./hotUrls";
+
 import { effectOf, problemsAt } from "./problems";
 import { samplesIn } from "./samples";
 import { layersOf, topOf } from "./stack";
@@ -164,21 +164,6 @@ test("events are told once, and repetitions are counted", () => {
     expect(happenings(once, 1, 5)).toMatchObject([{ note: "3 objects on 2 edges", times: 1 }]);
     const twice = [...once, event("purge", { ...purge, index: 2 })];
     expect(happenings(twice, 2, 5)).toMatchObject([{ text: "Purged tag home", times: 2 }]);
-});
-
-test("URLs that fail come first, without the host that all share", () => {
-    const traffic = trafficAt(outage, END, OUTAGE);
-    const urls = hotUrls(outage, END, OUTAGE, traffic, 4);
-    expect(urls.map(({ label, isFailing }) => [label, isFailing])).toEqual([
-        ["/cart", true],
-        ["/checkout", true],
-        ["/", false],
-        [urls[3]?.label, false],
-    ]);
-    // An origin with one broken page still serves the others.
-    const origins = traffic.origins.map((each) => ({ ...each, ok: each.errors + 1 }));
-    const mixed = hotUrls(outage, END, OUTAGE, { ...traffic, origins }, 4);
-    expect(mixed.every(({ isFailing }) => !isFailing)).toBe(true);
 });
 
 test("labels of the time axis are round and have room", () => {

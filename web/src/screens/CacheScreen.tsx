@@ -2,7 +2,7 @@ import { useState } from "react";
 import type { Action } from "../api/actions";
 import { ActionDialog } from "../components/ActionDialog";
 import { Block } from "../components/Block";
-import { MissReasons } from "../components/MissReasons";
+
 import { OriginsTable } from "../components/OriginsTable";
 import { PurgeDialog } from "../components/PurgeDialog";
 import { SlabPanel } from "../components/SlabPanel";
@@ -11,7 +11,7 @@ import { useCanModify } from "../store/hooks";
 import { useService } from "../store/traffic";
 import "../styles/cache.css";
 
-/** Which origins are slow or failing, what is cached, and why requests still reach an origin. */
+/** Which origins are slow or failing, and what is cached. */
 export function CacheScreen() {
     const canModify = useCanModify();
     const { traffic } = useService();
@@ -32,14 +32,9 @@ export function CacheScreen() {
             <Block title="Origins">
                 <OriginsTable traffic={traffic} />
             </Block>
-            <div className="uneven">
-                <Block title="URLs">
-                    <UrlTable traffic={traffic} />
-                </Block>
-                <Block title="Why requests reach an origin">
-                    <MissReasons />
-                </Block>
-            </div>
+            <Block title="Most requested objects">
+                <UrlTable />
+            </Block>
             <SlabPanel />
             <PurgeDialog
                 isOpen={isPurging}

@@ -10,10 +10,11 @@ import {
     readExplanation,
 } from "../domain/explanation";
 import { ago, bytes, count, nodeName } from "../domain/format";
-import { hotKeys } from "../domain/hotKeys";
 import { shortOrigin } from "../domain/routes";
-import { useDisplayedTime, useEvents, useLocation, useResource, useView } from "../store/hooks";
+import { shortNames } from "../domain/siteTraffic";
+import { useDisplayedTime, useLocation, useResource, useView } from "../store/hooks";
 import { linkTo, navigate } from "../store/location";
+import { useSiteTraffic } from "../store/siteTraffic";
 import { explainQuery, keyPath } from "./screens";
 import "../styles/explain.css";
 
@@ -78,14 +79,15 @@ function Question({ url }: { url: string }) {
 
 /** Links to the URLs that are requested most. */
 function Examples() {
-    const keys = useEvents((events, end) => hotKeys(events, end, SHOWN_EXAMPLES));
-    if (keys.length === 0) return null;
+    const paths = useSiteTraffic({ limit: String(SHOWN_EXAMPLES) }).traffic?.paths ?? [];
+    const labels = shortNames(paths);
+    if (paths.length === 0) return null;
     return (
         <p>
             Try
-            {keys.map(({ key }) => (
-                <Link key={key} href={linkTo("/explain", explainQuery(key))}>
-                    {key.replace(/^https?:\/\/[^/]+/, "")}
+            {paths.map(({ name }, i) => (
+                <Link key={name} href={linkTo("/explain", explainQuery(name))}>
+                    {labels[i]}
                 </Link>
             ))}
         </p>

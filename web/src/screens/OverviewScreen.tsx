@@ -2,26 +2,28 @@ import { lazy, useEffect, useMemo, useState } from "react";
 import { ErrorBoundary } from "../components/ErrorBoundary";
 import { EventSign } from "../components/EventSign";
 import { FlowLegend } from "../components/FlowLegend";
-import { HotUrls } from "../components/HotUrls";
 import { LatestEvents } from "../components/LatestEvents";
 import { Link } from "../components/Link";
 import { Problems } from "../components/Problems";
 import { RequestsChart } from "../components/RequestsChart";
 import { SavePicture } from "../components/SavePicture";
 import { StatusSign } from "../components/StatusSign";
+import { TopPaths } from "../components/TopPaths";
 import { TrafficFlow } from "../components/TrafficFlow";
 import { firstSteps } from "../domain/firstRun";
 import { clock } from "../domain/format";
 import { happenings } from "../domain/happenings";
 import type { Headline } from "../domain/headline";
 import type { Happening } from "../domain/originChanges";
+import { kindOf } from "../domain/problems";
 import { useDashboard, useDelay, useDisplayedSecond, useIsCurrent, useView } from "../store/hooks";
 import { linkTo } from "../store/location";
-import { peakOf, scaleOf, useHotUrls, useRequestSeries, useService } from "../store/traffic";
+import { useSiteTraffic } from "../store/siteTraffic";
+import { peakOf, scaleOf, useRequestSeries, useService } from "../store/traffic";
 
 const FirstRunPage = lazy(async () => ({ default: (await import("./FirstRun")).FirstRun }));
 
-const URLS = 6;
+const PATHS = 6;
 const LISTED = 4;
 const FLAGGED = 40;
 /** Before, dashes say enough. */
@@ -44,7 +46,9 @@ export function OverviewScreen() {
 function Overview() {
     const isCurrent = useIsCurrent();
     const { traffic, problems, headline } = useService();
-    const urls = useHotUrls(traffic, URLS);
+    const isFailing = problems.some((problem) => kindOf(problem) === "origin-failing");
+    const by = isFailing ? "errors" : "requests";
+    const top = useSiteTraffic({ window: "5m", by, limit: String(PATHS) });
     const series = useRequestSeries();
     const peak = scaleOf(Math.max(peakOf(series), traffic.total));
     const happened = useHappenings();
@@ -73,22 +77,19 @@ function Overview() {
                         {isCurrent ? (
                             <Problems
                                 problems={problems}
-                                failing={urls.find(({ isFailing }) => isFailing)?.key ?? null}
+                                failing={
+                                    top.traffic?.paths.find(({ errors }) => errors > 0)?.name ??
+                                    null
+                                }
                                 lastEndedAt={happened.find(({ kind }) => kind === "up")?.t ?? null}
                             />
                         ) : (
                             <p className="calm">Unknown while the node does not answer.</p>
                         )}
                     </section>
-                    <section aria-label="Hot URLs">
-                        <h2>
-                            Hot URLs<span>req/s</span>
-                            <span>cached</span>
-                        </h2>
-                        <ErrorBoundary what="the URLs">
-                            <HotUrls urls={urls} />
-                        </ErrorBoundary>
-                    </section>
+                    <ErrorBoundary what="the paths">
+                        <TopPaths top={top} by={by} />
+                    </ErrorBoundary>
                     <section aria-label="Events">
                         <h2>
                             <Link href={linkTo("/events")}>Events</Link>

@@ -7,6 +7,7 @@ function onDemand(load: () => Promise<ComponentType>) {
 
 /** The components of all screens except the overview, which are loaded when they are opened. */
 export const PAGES: Readonly<Record<Exclude<ScreenName, "Overview">, ComponentType>> = {
+    Sites: onDemand(async () => (await import("./SiteScreen")).SiteScreen),
     Explain: onDemand(async () => (await import("./ExplainScreen")).ExplainScreen),
     Cache: onDemand(async () => (await import("./CacheScreen")).CacheScreen),
     Prediction: onDemand(async () => (await import("./PredictScreen")).PredictScreen),

@@ -1,6 +1,7 @@
 /** The screens in navigation order; `key` is the letter after `g` in the keyboard shortcut. */
 export const SCREENS = [
     { path: "/", name: "Overview", key: "o" },
+    { path: "/sites", name: "Sites", key: "s" },
     { path: "/explain", name: "Explain", key: "x" },
     { path: "/cache", name: "Cache", key: "a" },
     { path: "/predict", name: "Prediction", key: "p" },

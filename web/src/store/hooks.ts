@@ -33,6 +33,12 @@ export function useLinkTo(): typeof linkTo {
     return linkTo;
 }
 
+/** Returns whether the page shows a node's present, and not the past or a recording. */
+export function useIsPresent(): boolean {
+    const { source, isLive } = useView();
+    return source.kind === "live" && isLive;
+}
+
 /** Actions are available only while live, connected and permitted. */
 export function useCanModify(): boolean {
     const view = useView();

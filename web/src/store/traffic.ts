@@ -2,7 +2,7 @@ import { useEffect, useMemo, useState } from "react";
 import { call } from "../api/http";
 import { type Headline, headline } from "../domain/headline";
 import { beginOf, filled, type History, NO_HISTORY, readHistory } from "../domain/history";
-import { type HotUrl, hotUrls } from "../domain/hotUrls";
+
 import type { Happening } from "../domain/originChanges";
 import { effectOf, type Problem, problemsAt } from "../domain/problems";
 import { samplesIn } from "../domain/samples";
@@ -45,17 +45,6 @@ export function useService(): Service {
         const isKnown = traffic.isKnown && (isMinuteKnown || minute.requests > 0);
         return { traffic, problems, headline: headline({ ...traffic, isKnown }, minute, problems) };
     }, [dashboard, second, reportedAt, state.leader]);
-}
-
-/** Returns the most requested URLs at the displayed moment. */
-export function useHotUrls(traffic: Traffic, limit: number): readonly HotUrl[] {
-    const dashboard = useDashboard();
-    const { position, state } = useView();
-    // biome-ignore lint/correctness/useExhaustiveDependencies: the traffic changes once per second.
-    return useMemo(
-        () => hotUrls(dashboard.log.events, position, state, traffic, limit),
-        [dashboard, traffic, limit],
-    );
 }
 
 const QUARTER_MS = 900_000;

@@ -6,7 +6,6 @@ import io.neurocache.edge.Edge;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.insight.RouteTraffic;
 import io.neurocache.neurod.events.journal.EventBody;
-import io.neurocache.neurod.events.journal.EventBody.KeyCount;
 import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.predict.eviction.Expert;
 import io.neurocache.predict.eviction.GuardStats;
@@ -17,7 +16,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class CacheEvents {
-    private static final int MAX_TOP = 8;
 
     /** Cells of the slab map: enough for a screen, few enough for a snapshot event. */
     private static final int MAX_CELLS = 1_024;
@@ -68,30 +65,17 @@ final class CacheEvents {
     private int[] classes = {};
     private int nextCell;
 
-    /** Counts the keys of hits and of misses. */
-    record Keys(TopKeys hits, TopKeys misses) {}
-
     CacheEvents(
             Edge edge,
             Supplier<ObjectNode> metrics,
             EvictionManager eviction,
-            Keys keys,
-            ObjIntConsumer<String> hitCounts,
             Consumer<EventBody> publisher) {
         this.edge = edge;
         this.metrics = metrics;
 
         this.eviction = eviction;
-        this.hits =
-                new Summary(
-                        EventBody.Hits::new,
-                        Outcome.HITS,
-                        keys.hits,
-                        (key, count) -> {
-                            edge.addHits(key, count);
-                            hitCounts.accept(key, count);
-                        });
-        this.misses = new Summary(EventBody.Misses::new, Outcome.MISSES, keys.misses, (_, _) -> {});
+        this.hits = new Summary(EventBody.Hits::new, Outcome.HITS);
+        this.misses = new Summary(EventBody.Misses::new, Outcome.MISSES);
         this.publisher = publisher;
     }
 
@@ -103,42 +87,31 @@ final class CacheEvents {
     }
 
     private interface SummaryType {
-        EventBody create(long count, long bytes, List<KeyCount> top, double p99Millis);
+        EventBody create(long count, long bytes, double p99Millis);
     }
 
     /** Summarizes the requests with some outcomes, and remembers how many were published. */
     private final class Summary {
         private final SummaryType type;
         private final List<Outcome> outcomes;
-        private final TopKeys keys;
-        private final ObjIntConsumer<String> keyCounts;
+
         private long requests;
         private long bytes;
         private Histogram times = new Histogram();
 
-        Summary(
-                SummaryType type,
-                List<Outcome> outcomes,
-                TopKeys keys,
-                ObjIntConsumer<String> keyCounts) {
+        Summary(SummaryType type, List<Outcome> outcomes) {
             this.type = type;
             this.outcomes = outcomes;
-            this.keys = keys;
-            this.keyCounts = keyCounts;
         }
 
         void publish(RouteTraffic total) {
-            List<KeyCount> top = keys.drain(MAX_TOP, keyCounts);
+
             long count = total.requests(outcomes) - requests;
             if (count > 0) {
                 Histogram now = edge.traffic().firstBytes(outcomes);
                 double p99 = now.since(times).quantileMillis(P99);
-                List<KeyCount> shown =
-                        top.stream()
-                                .map(each ->
-                                        new KeyCount(ObjectEvents.shown(each.key()), each.count()))
-                                .toList();
-                publisher.accept(type.create(count, total.bytes(outcomes) - bytes, shown, p99));
+
+                publisher.accept(type.create(count, total.bytes(outcomes) - bytes, p99));
                 requests += count;
                 bytes = total.bytes(outcomes);
                 times = now;

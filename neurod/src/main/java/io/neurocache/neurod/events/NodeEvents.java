@@ -202,20 +202,25 @@ public final class NodeEvents implements AutoCloseable {
      */
     public void start(Edge edge, Supplier<ObjectNode> metrics, ObjIntConsumer<String> hitCounts) {
         isStarted = true;
-        CacheEvents cache =
-                new CacheEvents(
-                        edge, metrics, eviction, objects.keys, hitCounts, eventBus::publish);
-        eventBus.start(new Ticker(cache)::tick);
+        CacheEvents cache = new CacheEvents(edge, metrics, eviction, eventBus::publish);
+        ObjIntConsumer<String> both =
+                (key, count) -> {
+                    edge.addHits(key, count);
+                    hitCounts.accept(key, count);
+                };
+        eventBus.start(new Ticker(cache, both)::tick);
     }
 
     /** Calls the periodic publishers when they are due. Confined to the event bus thread. */
     private final class Ticker {
         private final CacheEvents cache;
+        private final ObjIntConsumer<String> hitCounts;
         private long summaryNanos = System.nanoTime();
         private long stateNanos = summaryNanos - STATE_NANOS;
 
-        Ticker(CacheEvents cache) {
+        Ticker(CacheEvents cache, ObjIntConsumer<String> hitCounts) {
             this.cache = cache;
+            this.hitCounts = hitCounts;
         }
 
         void tick(long nowNanos) {
@@ -225,6 +230,7 @@ public final class NodeEvents implements AutoCloseable {
             if (nowNanos - summaryNanos >= SUMMARY_NANOS) {
                 summaryNanos = nowNanos;
                 raft.tick(nowNanos, cluster.status());
+                objects.hits.drain(hitCounts);
                 cache.publishRequests();
             }
             if (nowNanos - stateNanos >= STATE_NANOS) {

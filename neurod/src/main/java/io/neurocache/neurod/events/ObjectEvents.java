@@ -19,7 +19,7 @@ public final class ObjectEvents implements CacheObserver, EvictionListener, Pred
 
     private static final double MICROS_PER_MILLI = 1_000;
 
-    final CacheEvents.Keys keys = new CacheEvents.Keys(new TopKeys(), new TopKeys());
+    final HitCounts hits = new HitCounts();
 
     private final Consumer<EventBody> publisher;
     private final String policy;
@@ -68,7 +68,9 @@ public final class ObjectEvents implements CacheObserver, EvictionListener, Pred
 
     @Override
     public void served(String key, boolean isHit) {
-        (isHit ? keys.hits() : keys.misses()).add(key);
+        if (isHit) {
+            hits.add(key);
+        }
     }
 
     @Override
@@ -96,7 +98,7 @@ public final class ObjectEvents implements CacheObserver, EvictionListener, Pred
     }
 
     /** Returns a cache key without secrets. A long one is cut and ends in an ellipsis. */
-    static String shown(String key) {
+    private static String shown(String key) {
         String text = UrlText.of(key);
         return text.length() <= MAX_KEY_CHARS ? text : text.substring(0, MAX_KEY_CHARS - 1) + "…";
     }

@@ -1,7 +1,6 @@
 package io.neurocache.neurod.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.exchange.Outcome;
@@ -12,7 +11,6 @@ import io.neurocache.neurod.eviction.EvictionManager;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,8 +20,7 @@ class CacheEventsTest {
     @TempDir Path folder;
 
     private final EventRecorder recorder = new EventRecorder();
-    private final TopKeys hits = new TopKeys();
-    private final TopKeys misses = new TopKeys();
+
     private String metrics = "{\"node\":1,\"kv\":{\"a\":1},\"process\":{\"up\":1}}";
 
     private Edge edge;
@@ -38,14 +35,7 @@ class CacheEventsTest {
                         TestEdge.SLAB_BYTES,
                         folder.resolve("values"));
         edge = TestEdge.open(folder, eviction);
-        events =
-                new CacheEvents(
-                        edge,
-                        () -> TestEdge.metrics(metrics),
-                        eviction,
-                        new CacheEvents.Keys(hits, misses),
-                        (_, _) -> {},
-                        recorder);
+        events = new CacheEvents(edge, () -> TestEdge.metrics(metrics), eviction, recorder);
     }
 
     @AfterEach
@@ -60,19 +50,17 @@ class CacheEventsTest {
     }
 
     @Test
-    void summarizesHitsAndMissesWithTheirKeys() {
+    void summarizesHitsAndMisses() {
         events.publishRequests();
         assertEquals(List.of(), recorder.drainText());
 
         serve(Outcome.HIT, 2);
         serve(Outcome.STALE, 1);
-        hits.add("<img src=x onerror=1>");
-        hits.add("<img src=x onerror=1>");
-        hits.add("b");
+
         serve(Outcome.MISS, 1);
         serve(Outcome.PEER, 1);
         serve(Outcome.LOCAL, 1);
-        misses.add("c");
+
         events.publishRequests();
 
         List<EventRecorder.Event> both = recorder.drain();
@@ -80,27 +68,13 @@ class CacheEventsTest {
         assertEquals(List.of("hit", "miss"), both.stream().map(EventRecorder.Event::type).toList());
         assertEquals(3L, hit.get("count"));
         assertEquals(3 * 2326L, hit.get("bytes"));
-        assertEquals(
-                List.of(
-                        Map.of("key", "<img src=x onerror=1>", "count", 2L),
-                        Map.of("key", "b", "count", 1L)),
-                hit.get("top"));
+
         assertEquals(2.0, (double) hit.get("p99_ms"), .25);
         assertEquals(2 * 2326L, both.getLast().get("bytes"));
         assertEquals(2L, both.getLast().get("count"));
 
         events.publishRequests();
         assertEquals(List.of(), recorder.drainText());
-    }
-
-    @Test
-    void publishesAtMostEightKeys() {
-        for (int i = 0; i < 20; i++) {
-            hits.add("k" + i);
-        }
-        serve(Outcome.HIT, 20);
-        events.publishRequests();
-        assertTrue(recorder.drainOne().get("top") instanceof List<?> top && top.size() == 8);
     }
 
     @Test

@@ -33,7 +33,7 @@ class WireSchemaTest {
                 "prefetch|\"key\":\"a\",\"sample\":1",
                 "prefetch|\"key\":\"a\",\"sample\":1,\"score\":1,\"reason\":\"page\",\"used\":true,"
                         + "\"late\":true,\"lead_ms\":1",
-                "hit|\"count\":0,\"bytes\":1,\"top\":[],\"p99_ms\":null",
+                "hit|\"count\":0,\"bytes\":1,\"p99_ms\":null",
                 "slab|\"cells\":1,\"base\":0,\"occ\":[256],\"cls\":[1]",
                 "slab|\"cells\":1,\"base\":0,\"occ\":[1],\"cls\":[-2]",
                 "stats|\"stats\":null",

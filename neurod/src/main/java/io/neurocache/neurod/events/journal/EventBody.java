@@ -68,24 +68,13 @@ public sealed interface EventBody {
 
     /** A summary of recent hits. */
     @JsonTypeName("hit")
-    record Hits(
-            long count,
-            long bytes,
-            List<KeyCount> top,
-            @JsonProperty("p99_ms") @Measured double p99Millis)
+    record Hits(long count, long bytes, @JsonProperty("p99_ms") @Measured double p99Millis)
             implements EventBody {}
 
     /** A summary of recent misses. */
     @JsonTypeName("miss")
-    record Misses(
-            long count,
-            long bytes,
-            List<KeyCount> top,
-            @JsonProperty("p99_ms") @Measured double p99Millis)
+    record Misses(long count, long bytes, @JsonProperty("p99_ms") @Measured double p99Millis)
             implements EventBody {}
-
-    /** A key and its number of requests. */
-    record KeyCount(String key, int count) {}
 
     /** An object was stored. */
     @JsonTypeName("fill")

@@ -1,19 +1,15 @@
 package io.neurocache.neurod.events;
 
-import io.neurocache.neurod.events.journal.EventBody.KeyCount;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Counts the most requested keys between two calls of {@link #drain}. Tracks at most {@value
+ * Counts the hits of each key between two calls of {@link #drain}. Tracks at most {@value
  * #MAX_KEYS} keys, which covers nearly all keys of a quarter of a second; frequent ones appear
  * early.
  */
-final class TopKeys {
+final class HitCounts {
     private static final int MAX_KEYS = 1_024;
 
     /** The limit that matters if keys are long. */
@@ -35,19 +31,9 @@ final class TopKeys {
         }
     }
 
-    /**
-     * Returns the most requested keys and starts over.
-     *
-     * @param consumer gets the counts of all keys
-     */
-    List<KeyCount> drain(int max, ObjIntConsumer<String> consumer) {
-        List<KeyCount> all = new ArrayList<>();
-        swap().forEach((key, count) -> {
-            all.add(new KeyCount(key, count[0]));
-            consumer.accept(key, count[0]);
-        });
-        all.sort(Comparator.comparingInt(KeyCount::count).reversed().thenComparing(KeyCount::key));
-        return all.subList(0, Math.min(max, all.size()));
+    /** Passes on the counts and starts over. */
+    void drain(ObjIntConsumer<String> consumer) {
+        swap().forEach((key, count) -> consumer.accept(key, count[0]));
     }
 
     private synchronized Map<String, int[]> swap() {

@@ -1,0 +1,112 @@
+import { isObject } from "../api/wire";
+import { bytes, count, counted, waitingTime } from "./format";
+
+interface Counts {
+    requests: number;
+    cached: number;
+    origin: number;
+    errors: number;
+    bytes: number;
+}
+
+/** The requests with one path, client or other value. A visitor chose the name. */
+export interface TopEntry extends Counts {
+    name: string;
+    origin_ms: number;
+}
+
+export interface Savings extends Counts {
+    saved_bytes: number;
+    saved_ms: number;
+}
+
+export interface Host {
+    host: string;
+    origins: readonly string[];
+    certificate: string;
+    /** 0 if browsers do not trust the certificate. */
+    expires_ms: number;
+}
+
+export interface Site extends Savings {
+    site: string;
+    hosts: readonly Host[];
+}
+
+const LISTS = ["paths", "clients", "agents", "statuses", "reasons"] as const;
+export type ListName = (typeof LISTS)[number];
+
+/** GET /admin/traffic. */
+export interface SiteTraffic extends Record<ListName, readonly TopEntry[]> {
+    seconds: number;
+    estimated: boolean;
+    missing_nodes: readonly number[];
+    sites: readonly Site[];
+}
+
+export function isSiteTraffic(value: unknown): value is SiteTraffic {
+    const lists = [...LISTS, "sites", "missing_nodes"];
+    return isObject(value) && lists.every((name) => Array.isArray(value[name]));
+}
+
+/** What lists can be ranked by, under the names that the node knows. */
+export const MEASURES = {
+    requests: { title: "Requests", field: "requests", format: count },
+    origin: { title: "To origin", field: "origin", format: count },
+    errors: { title: "Errors", field: "errors", format: count },
+    bytes: { title: "Bytes", field: "bytes", format: bytes },
+    time: { title: "Origin time", field: "origin_ms", format: originTime },
+} as const;
+export type Measure = keyof typeof MEASURES;
+
+function originTime(ms: number): string {
+    return ms < 1000 ? `${count(ms)} ms` : waitingTime(ms / 1000);
+}
+
+/** Returns the share from the cache, rounded down so that 100 % means all; null without requests. */
+export function cachedShare({ cached, requests }: Counts): number | null {
+    return requests === 0 ? null : Math.floor((100 * cached) / requests) / 100;
+}
+
+export function totalOf(sites: readonly Savings[]): Savings {
+    const sum = (field: keyof Savings) => sites.reduce((all, site) => all + site[field], 0);
+    return {
+        requests: sum("requests"),
+        cached: sum("cached"),
+        origin: sum("origin"),
+        errors: sum("errors"),
+        bytes: sum("bytes"),
+        saved_bytes: sum("saved_bytes"),
+        saved_ms: sum("saved_ms"),
+    };
+}
+
+export function describeSavings({ cached, saved_bytes, saved_ms }: Savings): string {
+    const requests = counted(cached, "request");
+    return saved_ms === 0
+        ? `${requests} and ${bytes(saved_bytes)}`
+        : `${requests}, ${bytes(saved_bytes)} and about ${originTime(saved_ms)} of work`;
+}
+
+/** Returns URLs without their scheme, and without their host if all have the same. */
+export function shortNames(paths: readonly { name: string }[]): string[] {
+    const urls = paths.map(({ name }) => name.replace(/^https?:\/\//, ""));
+    const hosts = new Set(urls.map((url) => url.split("/", 1)[0]));
+    return hosts.size === 1 ? urls.map((url) => url.replace(/^[^/]*/, "")) : urls;
+}
+
+const DAY_MS = 86_400_000;
+/** Certificates are renewed long before. */
+const SOON_DAYS = 14;
+
+/** Describes the certificate of a site that needs attention first; null if it has no host. */
+export function certificateOf(hosts: readonly Host[], now: number) {
+    const [first] = [...hosts].sort((a, b) => a.expires_ms - b.expires_ms);
+    if (first === undefined) return null;
+    const detail = `${first.host}: ${first.certificate}`;
+    if (first.expires_ms === 0) return { text: "not trusted by browsers", tone: "", detail };
+    if (first.expires_ms < now) return { text: "expired", tone: "bad", detail };
+    const days = Math.floor((first.expires_ms - now) / DAY_MS);
+    const text = days === 0 ? "expires within a day" : `expires in ${counted(days, "day")}`;
+    return { text, tone: days < SOON_DAYS ? "warn" : "", detail };
+}

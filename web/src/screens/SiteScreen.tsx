@@ -1,0 +1,307 @@
+import type { ReactNode } from "react";
+import { Link } from "../components/Link";
+import { Empty, Failed, Loading, OnlyLive } from "../components/PanelState";
+import { TableScroll } from "../components/TableScroll";
+import { TopList } from "../components/TopList";
+import { bytes, count, duration, NO_DATA, nodeName, percent } from "../domain/format";
+import { shortOrigin } from "../domain/routes";
+import {
+    cachedShare,
+    certificateOf,
+    describeSavings,
+    type ListName,
+    MEASURES,
+    type Measure,
+    type Site,
+    type SiteTraffic,
+    shortNames,
+    totalOf,
+} from "../domain/siteTraffic";
+import { useDisplayedTime, useLocation } from "../store/hooks";
+import { linkTo, pushQuery } from "../store/location";
+import { useSiteTraffic } from "../store/siteTraffic";
+import { explainQuery } from "./screens";
+import "../styles/site.css";
+
+const WINDOWS = { "5m": "5 min", "1h": "1 h", "24h": "24 h" };
+const LIMITS = { "10": "Top 10", "100": "Top 100" };
+
+/** Each list has a parameter, which narrows all lists to one of its rows. */
+const LISTS = [
+    { name: "paths", title: "Paths", filter: "url" },
+    { name: "clients", title: "Clients", filter: "client" },
+    { name: "agents", title: "User agents", filter: "agent" },
+    { name: "statuses", title: "Statuses", filter: "status" },
+    { name: "reasons", title: "Why requests reach the origin", filter: "reason" },
+] as const;
+
+const REASONS = new Map([
+    ["expired", "Expired"],
+    ["uncacheable", "Not cacheable"],
+    ["first", "First request for the URL"],
+    ["variant", "First request for a variant"],
+    ["purged", "Purged"],
+    ["evicted", "Evicted"],
+]);
+
+/** Returns a parameter if it is one of some choices, or else the default. */
+function chosen<T extends string>(value: string | null, choices: Record<T, unknown>, usual: T): T {
+    return value !== null && Object.hasOwn(choices, value) ? (value as T) : usual;
+}
+
+/** The site "*" serves all hosts that have no site of their own. */
+function siteName(site: string): string {
+    return site === "*" ? "Any host" : site;
+}
+
+/** What the cache saved for one site or for all, and who requests what. */
+export function SiteScreen() {
+    const { query } = useLocation();
+    const site = query.get("site") ?? "";
+    const last = chosen(query.get("last"), WINDOWS, "1h");
+    const by = chosen(query.get("by"), MEASURES, "requests");
+    const limit = chosen(query.get("top"), LIMITS, "10");
+    const filters = Object.fromEntries(
+        [...query].filter(([name]) => LISTS.some(({ filter }) => filter === name)),
+    );
+    const polled = useSiteTraffic({ site, window: last, by, limit, ...filters });
+    const { traffic, failure } = polled;
+    const only = traffic?.sites.length === 1 ? traffic.sites[0] : undefined;
+    return (
+        <>
+            <div className="title-row">
+                <h1>{only === undefined ? "Sites" : siteName(only.site)}</h1>
+                {site === "" ? null : <Link href={linkTo("/sites", { last })}>All sites</Link>}
+                <div className="end">
+                    <Choice label="Period" name="last" value={last} choices={WINDOWS} />
+                </div>
+            </div>
+            {!polled.isPresent ? (
+                <OnlyLive />
+            ) : failure?.status === 404 && site !== "" ? (
+                <Empty>No site has the host {site}.</Empty>
+            ) : failure !== null ? (
+                <Failed what="the traffic" failure={failure} />
+            ) : traffic === null ? (
+                <Loading what="Loading the traffic" />
+            ) : null}
+            {traffic === null ? null : (
+                <div className="site" aria-busy={polled.isLoading}>
+                    <Saved traffic={traffic} only={only} />
+                    {/* findings */}
+                    {traffic.sites.length > 1 ? <Sites sites={traffic.sites} last={last} /> : null}
+                    <div className="title-row">
+                        <Choice label="Rank by" name="by" value={by} choices={TITLES} />
+                        <Filters filters={filters} />
+                        <div className="end wide-only">
+                            {" "}
+                            <Choice label="Rows" name="top" value={limit} choices={LIMITS} />
+                        </div>
+                    </div>
+                    <Lists traffic={traffic} by={by} />
+                </div>
+            )}
+        </>
+    );
+}
+
+const TITLES = Object.fromEntries(Object.entries(MEASURES).map(([by, { title }]) => [by, title]));
+
+interface ChoiceProps {
+    label: string;
+    /** Of the parameter that keeps the value. */
+    name: string;
+    value: string;
+    choices: Record<string, string>;
+}
+
+function Choice({ label, name, value, choices }: ChoiceProps) {
+    return (
+        <fieldset className="plain choice" aria-label={label}>
+            {Object.entries(choices).map(([each, text]) => (
+                <button
+                    key={each}
+                    type="button"
+                    aria-pressed={each === value}
+                    onClick={() => pushQuery({ [name]: each })}
+                >
+                    {text}
+                </button>
+            ))}
+        </fieldset>
+    );
+}
+
+function Saved({ traffic, only }: { traffic: SiteTraffic; only: Site | undefined }) {
+    const total = totalOf(traffic.sites);
+    const period = `in the last ${duration(traffic.seconds * 1000)}`;
+    const origins = new Set(only?.hosts.flatMap((host) => host.origins.map(shortOrigin)));
+    const missing = traffic.missing_nodes.map(nodeName).join(", ");
+    return (
+        <div className="saved">
+            <p className="figure" data-testid="cached">
+                {percent(cachedShare(total), 0)} <span>from the cache</span>
+            </p>
+            <div>
+                <p data-testid="saved">
+                    {total.requests === 0
+                        ? `No requests ${period}.`
+                        : `The cache saved the origin ${describeSavings(total)} ${period}.`}
+                    {missing === "" ? null : (
+                        <span className="warn">
+                            {" "}
+                            No reply from {missing}, whose traffic is missing.
+                        </span>
+                    )}
+                </p>
+                <dl className="facts-list">
+                    <Fact name="Requests">{count(total.requests)}</Fact>
+                    <Fact name="To origin">{count(total.origin)}</Fact>
+                    <Fact name="Errors">{count(total.errors)}</Fact>
+                    {origins.size === 0 ? null : (
+                        <Fact name="Origin">{[...origins].join(", ")}</Fact>
+                    )}
+                    {only === undefined ? null : (
+                        <Fact name="Certificate">
+                            <Certificate site={only} />
+                        </Fact>
+                    )}
+                </dl>
+            </div>
+        </div>
+    );
+}
+
+function Fact({ name, children }: { name: string; children: ReactNode }) {
+    return (
+        <div>
+            <dt>{name}</dt>
+            <dd>{children}</dd>
+        </div>
+    );
+}
+
+function Certificate({ site }: { site: Site }) {
+    const certificate = certificateOf(site.hosts, useDisplayedTime());
+    if (certificate === null) return NO_DATA;
+    return (
+        <span className={certificate.tone} title={certificate.detail}>
+            {certificate.text}
+        </span>
+    );
+}
+
+function Sites({ sites, last }: { sites: readonly Site[]; last: string }) {
+    return (
+        <TableScroll label="Sites table">
+            <table className="sites">
+                <thead>
+                    <tr>
+                        <th scope="col">Site</th>
+                        <th scope="col" className="number">
+                            Cached
+                        </th>
+                        <th scope="col" className="number wide-only">
+                            Saved
+                        </th>
+                        <th scope="col" className="number wide-only">
+                            Requests
+                        </th>
+                        <th scope="col" className="number wide-only">
+                            Errors
+                        </th>
+                        <th scope="col">Certificate</th>
+                    </tr>
+                </thead>
+                <tbody>
+                    {sites.map((each) => (
+                        <tr key={each.site} className="no-break">
+                            <th scope="row">
+                                <Link href={linkTo("/sites", { site: each.site, last })}>
+                                    {siteName(each.site)}
+                                </Link>
+                            </th>
+                            <td className="number">{percent(cachedShare(each), 0)}</td>
+                            <td className="number wide-only">{bytes(each.saved_bytes)}</td>
+                            <td className="number wide-only">{count(each.requests)}</td>
+                            <td className="number wide-only">{count(each.errors)}</td>
+                            <td>
+                                <Certificate site={each} />
+                            </td>
+                        </tr>
+                    ))}
+                </tbody>
+            </table>
+        </TableScroll>
+    );
+}
+
+/** Returns the link to this page with one filter set, or removed by null. */
+function filtered(query: URLSearchParams, name: string, value: string | null): string {
+    const others = Object.fromEntries([...query].filter(([each]) => each !== name));
+    return linkTo("/sites", value === null ? others : { ...others, [name]: value });
+}
+
+function Filters({ filters }: { filters: Record<string, string> }) {
+    const { query } = useLocation();
+    return (
+        <div className="chips">
+            {Object.entries(filters).map(([name, value]) => (
+                <Link key={name} className="button" href={filtered(query, name, null)}>
+                    <span className="visually-hidden">Remove the filter </span>
+                    {name} <code>{value || "none"}</code> <span aria-hidden="true">✕</span>
+                </Link>
+            ))}
+        </div>
+    );
+}
+
+function textOf(list: ListName, name: string): string {
+    if (list === "reasons") return REASONS.get(name) ?? name;
+    return list === "statuses" && name === "0" ? "The client left" : name || "None";
+}
+
+function Lists({ traffic, by }: { traffic: SiteTraffic; by: Measure }) {
+    const { query } = useLocation();
+    // Each request has one status, and there are few of them.
+    const total = traffic.statuses.reduce((sum, each) => sum + each[MEASURES[by].field], 0);
+    const paths = shortNames(traffic.paths);
+    const lists = LISTS.map(({ name: list, title, filter }) => (
+        <TopList
+            key={list}
+            title={title}
+            entries={traffic[list]}
+            by={by}
+            total={total}
+            label={({ name }, i) => (
+                <>
+                    <Link href={filtered(query, filter, name)} title={name}>
+                        {list === "paths" ? <code>{paths[i]}</code> : textOf(list, name)}
+                    </Link>
+                    {list === "paths" ? (
+                        <Link href={linkTo("/explain", explainQuery(name))}>
+                            Explain<span className="visually-hidden"> {paths[i]}</span>
+                        </Link>
+                    ) : null}
+                </>
+            )}
+        />
+    ));
+    return (
+        <>
+            <div className="two">{lists.slice(0, 2)}</div>
+            <div className="two">
+                {lists[2]}
+                <div>{lists.slice(3)}</div>
+            </div>
+            <p className="chips soft">
+                <i className="key hit" /> cache <i className="key origin" /> origin
+                <i className="key error" /> error <i className="key local" /> redirected or rejected
+                <span className="end">
+                    Click a row to see only its requests.
+                    {traffic.estimated ? " The lists are estimated from a sample." : null}
+                </span>
+            </p>
+        </>
+    );
+}
