@@ -75,22 +75,32 @@ final class Commands {
     static final List<Section> SECTIONS =
             List.of(
                     new Section(
-                            "Keys and values",
+                            "Sites",
                             List.of(
-                                    GetCommand.class,
-                                    PutCommand.class,
-                                    DelCommand.class,
-                                    CasCommand.class,
-                                    ScanCommand.class,
-                                    WatchCommand.class)),
+                                    StatusCommand.class,
+                                    TopCommand.class,
+                                    ExplainCommand.class,
+                                    CachePurgeCommand.class,
+                                    EventsCommand.class,
+                                    UiCommand.class,
+                                    SiteAddCommand.class,
+                                    SiteListCommand.class,
+                                    SiteSetCommand.class,
+                                    SiteRemoveCommand.class)),
+                    new Section(
+                            "Configuration of all nodes",
+                            List.of(
+                                    ConfigCheckCommand.class,
+                                    ConfigApplyCommand.class,
+                                    ConfigViewCommand.class,
+                                    ConfigHistoryCommand.class,
+                                    ConfigRollbackCommand.class,
+                                    ConfigReloadCommand.class)),
                     new Section(
                             "Cached objects",
                             List.of(
-                                    TopCommand.class,
-                                    ExplainCommand.class,
                                     CacheGetCommand.class,
                                     CachePutCommand.class,
-                                    CachePurgeCommand.class,
                                     CachePrefetchCommand.class,
                                     CacheWarmCommand.class,
                                     CacheLsCommand.class,
@@ -98,19 +108,8 @@ final class Commands {
                                     CacheOriginsCommand.class,
                                     CacheSlabsCommand.class)),
                     new Section(
-                            "Prediction",
-                            List.of(
-                                    PredictStatusCommand.class,
-                                    PredictOnCommand.class,
-                                    PredictOffCommand.class,
-                                    PredictActivateCommand.class,
-                                    PredictDeactivateCommand.class)),
-                    new Section(
                             "Cluster",
                             List.of(
-                                    StatusCommand.class,
-                                    UiCommand.class,
-                                    EventsCommand.class,
                                     LogsCommand.class,
                                     DoctorCommand.class,
                                     InviteCommand.class,
@@ -128,18 +127,13 @@ final class Commands {
                                     SnapshotSaveCommand.class,
                                     SnapshotRestoreCommand.class)),
                     new Section(
-                            "Sites and origins of all nodes",
+                            "Prediction",
                             List.of(
-                                    SiteAddCommand.class,
-                                    SiteListCommand.class,
-                                    SiteSetCommand.class,
-                                    SiteRemoveCommand.class,
-                                    ConfigCheckCommand.class,
-                                    ConfigApplyCommand.class,
-                                    ConfigViewCommand.class,
-                                    ConfigHistoryCommand.class,
-                                    ConfigRollbackCommand.class,
-                                    ConfigReloadCommand.class)),
+                                    PredictStatusCommand.class,
+                                    PredictOnCommand.class,
+                                    PredictOffCommand.class,
+                                    PredictActivateCommand.class,
+                                    PredictDeactivateCommand.class)),
                     new Section(
                             "Access",
                             List.of(
@@ -147,6 +141,15 @@ final class Commands {
                                     TokenListCommand.class,
                                     TokenRevokeCommand.class,
                                     CertShowCommand.class)),
+                    new Section(
+                            "Keys and values",
+                            List.of(
+                                    GetCommand.class,
+                                    PutCommand.class,
+                                    DelCommand.class,
+                                    CasCommand.class,
+                                    ScanCommand.class,
+                                    WatchCommand.class)),
                     new Section(
                             "Settings of neuroctl",
                             List.of(

@@ -5,6 +5,8 @@ import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.GlobalOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -21,11 +23,11 @@ final class Help {
             Usage: neuroctl COMMAND [ARGUMENT...] [OPTION...]
 
             Examples:
-              neuroctl status                                Is everything well?
-              neuroctl explain http://127.0.0.1:8080/        Why is this page cached, or not?
-              neuroctl cache origins                         Which origin is slow?
-              neuroctl events --since 14:00 --until 14:10    What happened then?
+              neuroctl site add shop.example localhost:3000  Serve a website.
+              neuroctl top                                   Who requests what?
+              neuroctl explain https://shop.example/         Why is this page cached, or not?
               neuroctl cache purge --tag product-7           Purge all pages of a product.
+              neuroctl events --since 14:00 --until 14:10    What happened then?
             """;
 
     private static final String SETTINGS =
@@ -39,13 +41,25 @@ final class Help {
             Exit codes:
             """;
 
+    /** The names of a list that fit on a line. */
+    private static final Pattern NAMES = Pattern.compile("\\S.{0,75}(,|$)");
+
     private Help() {}
 
-    /** Returns the help of the program. */
+    /** Returns the help of the program. It describes the everyday commands, and names the rest. */
     static String overview() {
+        Commands.Section first = Commands.SECTIONS.getFirst();
         StringBuilder text = new StringBuilder(INTRODUCTION);
-        for (Commands.Section section : Commands.SECTIONS) {
-            text.append(block(section.heading(), section.commands().stream().map(Help::summary)));
+        text.append(block(first.heading(), first.commands().stream().map(Help::summary)));
+        for (Commands.Section section : Commands.SECTIONS.subList(1, Commands.SECTIONS.size())) {
+            String names =
+                    section.commands().stream()
+                            .map(Commands::name)
+                            .collect(Collectors.joining(", "));
+            text.append(
+                    block(
+                            section.heading(),
+                            NAMES.matcher(names).results().map(MatchResult::group)));
         }
         return text + SETTINGS + ExitCode.table();
     }

@@ -7,6 +7,7 @@ import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.cluster.client.RaftClientException.Reason;
 import io.neurocache.cluster.client.Relay;
 import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.Color;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.ExitCode;
@@ -201,8 +202,9 @@ public final class Neuroctl {
             config = NodeRelay.config(settings);
         }
         try (RaftClient client = new RaftClient(config)) {
+            Color ofOut = Color.of(args, environment, terminals.out());
             line.<Action>getCommand()
-                    .run(new Io(in, out, err, terminals, settings, config, client));
+                    .run(new Io(in, out, err, terminals, ofOut, settings, config, client));
         }
     }
 

@@ -444,7 +444,7 @@ class NodeCommandsIT {
 
         out.reset();
         assertEquals(0, run("cache", "slabs"));
-        assertTrue(out.toString(UTF_8).endsWith("64             1      9      2\n"), out::toString);
+        assertTrue(out.toString(UTF_8).endsWith("64 B           1      9      2\n"), out::toString);
         out.reset();
         assertEquals(0, run("ui"));
         assertEquals("http://" + address() + "/ui/\n", out.toString(UTF_8));

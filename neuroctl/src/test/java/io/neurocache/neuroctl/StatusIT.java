@@ -77,6 +77,32 @@ class StatusIT {
         return out.toString(UTF_8).lines().toList().getLast();
     }
 
+    @Test
+    void theTableFitsATerminalAndTheSummaryHasAColor() throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Map<String, String> environment =
+                Map.of("XDG_CONFIG_HOME", folder.toString(), "CLICOLOR_FORCE", "1");
+        try (FakeServer node = restored()) {
+            new Neuroctl(
+                            InputStream.nullInputStream(),
+                            out,
+                            new PrintStream(out, true, UTF_8),
+                            Io.Terminals.NONE,
+                            environment)
+                    .run(List.of("status", "--endpoints", node.endpoint().toString()));
+        }
+
+        assertEquals(
+                List.of(
+                        "NODE ADDR ROLE LAG HIT% RPS SLAB UPTIME VERSION",
+                        "n1 ADDR leader 0 - - - 5 s 1", "\u001b[32mSingle node\u001b[0m"),
+                out.toString(UTF_8)
+                        .replaceAll("127\\S+", "ADDR")
+                        .replaceAll(" +", " ")
+                        .lines()
+                        .toList());
+    }
+
     /** The old node has the role "joins" now, so it does not know the addresses of its members. */
     @Test
     void anOldNodeBesideARestoredOneIsASplitInAnyOrder() throws IOException {

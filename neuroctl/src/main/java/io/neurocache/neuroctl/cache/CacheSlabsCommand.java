@@ -4,6 +4,7 @@ import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Output;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -28,7 +29,7 @@ public final class CacheSlabsCommand implements Action {
                             slab.classes(),
                             each ->
                                     List.of(
-                                            each.classBytes(),
+                                            Output.size(each.classBytes()),
                                             each.pages(),
                                             each.slots(),
                                             each.usedSlots()));

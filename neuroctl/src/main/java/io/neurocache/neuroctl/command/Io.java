@@ -24,6 +24,7 @@ import java.util.function.Function;
  * @param out stdout, for data only
  * @param err stderr, for messages
  * @param terminals which of the three are terminals
+ * @param color that of stdout
  * @param settings the global options and where they come from
  */
 public record Io(
@@ -31,6 +32,7 @@ public record Io(
         Output out,
         PrintStream err,
         Terminals terminals,
+        Color color,
         Settings settings,
         ClientConfig config,
         RaftClient client) {

@@ -59,18 +59,15 @@ record Health(List<Node> nodes, List<String> behind, Map<String, String> zones) 
                     name(s),
                     address,
                     s.role(),
-                    String.valueOf(s.term()),
-                    String.valueOf(s.commit()),
-                    String.valueOf(s.applied()),
                     String.valueOf(Math.max(0, commit - s.applied())),
                     Output.number("%.1f%%", 100 * edge.hitRatio()),
                     Output.number("%.1f", edge.requestsSince(earlier)),
                     Output.number("%.1f%%", 100 * edge.usedRatio()),
-                    s.uptimeSeconds() + "s",
-                    s.version(),
-                    s.clusterVersion()
+                    Output.duration(s.uptimeSeconds() * 1000),
+                    s.version()
                             + (s.maxClusterVersion() > s.clusterVersion()
-                                    ? " (up to " + s.maxClusterVersion() + ")"
+                                    ? " (formats %d of %d)"
+                                            .formatted(s.clusterVersion(), s.maxClusterVersion())
                                     : ""));
         }
 

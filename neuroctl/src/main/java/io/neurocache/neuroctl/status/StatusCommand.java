@@ -1,8 +1,10 @@
 package io.neurocache.neuroctl.status;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
@@ -10,13 +12,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "status",
         aliases = {"info", "endpoint status", "endpoint health"},
-        header = "Show the status of all members and the health of the cluster.",
+        header = "Show the nodes, the sites, and whether everything is well.",
         footer = {
             "neuroctl status",
             "neuroctl status --check > /dev/null && echo healthy",
@@ -24,9 +27,9 @@ import picocli.CommandLine.Option;
         })
 public final class StatusCommand implements Action {
     private static final List<String> HEADER =
-            List.of(
-                    "NODE", "ADDR", "ROLE", "TERM", "COMMIT", "APPLIED", "LAG", "HIT%", "RPS",
-                    "SLAB", "UPTIME", "VERSION", "FORMATS");
+            List.of("NODE", "ADDR", "ROLE", "LAG", "HIT%", "RPS", "SLAB", "UPTIME", "VERSION");
+
+    private static final int MAX_SITES = 5;
 
     @Option(
             names = "--check",
@@ -93,9 +96,39 @@ public final class StatusCommand implements Action {
             rows.sort(Comparator.comparing(row -> row.get(1)));
         }
         io.out().table(header, rows, row -> row);
-        io.out().line(health.summary());
+        printSites(health, io);
+        String summary = health.summary();
+        io.out().line(health.isHealthy() ? io.color().green(summary) : io.color().red(summary));
         for (EdgeMetrics.Problem problem : health.problems()) {
             io.out().line(problem.severity() + ": " + problem.message() + " " + problem.hint());
+        }
+    }
+
+    private static void printSites(Health health, Io io) throws IOException {
+        if (health.nodes().stream().allMatch(node -> Double.isNaN(node.edge().requests()))) {
+            return;
+        }
+        String line;
+        try {
+            List<AdminReply.Site> sites =
+                    new EdgeOption()
+                            .client(io)
+                            .json("/admin/sites", AdminReply.Sites.class)
+                            .sites();
+            line =
+                    sites.stream()
+                                    .limit(MAX_SITES)
+                                    .map(AdminReply.Site::host)
+                                    .collect(Collectors.joining(", "))
+                            + (sites.size() > MAX_SITES
+                                    ? " and " + (sites.size() - MAX_SITES) + " more"
+                                    : "");
+        } catch (IOException e) {
+            // The health of the nodes matters more.
+            line = "unknown (" + e.getMessage() + ")";
+        }
+        if (!line.isEmpty()) {
+            io.out().line("Sites: " + line);
         }
     }
 }

@@ -155,9 +155,7 @@ public class HealthTest {
         Health.Node node =
                 new Health.Node("n1", "h:1", true, Optional.of(status(1, "leader")), edge, "");
         assertEquals(
-                List.of(
-                        "n1", "h:1", "leader", "7", "9", "9", "0", "80.0%", "7.5", "25.0%", "5s",
-                        "1", "1"),
+                List.of("n1", "h:1", "leader", "0", "80.0%", "7.5", "25.0%", "5 s", "1"),
                 node.row(9, EdgeMetrics.NONE));
         EdgeMetrics earlier = new EdgeMetrics(60, 8, 1, 0.5, 0.1, List.of());
         assertEquals(20.0, edge.requestsSince(earlier));

@@ -1,10 +1,10 @@
-package io.neurocache.neuroctl;
+package io.neurocache.neuroctl.command;
 
 import java.util.List;
 import java.util.Map;
 
-/** Whether messages on stderr are colored. */
-enum Color {
+/** Whether the text of a stream is colored. */
+public enum Color {
     ALWAYS,
     NEVER;
 
@@ -15,7 +15,7 @@ enum Color {
      * which wins over the terminal. Reads the raw arguments, because errors in them are colored
      * too.
      */
-    static Color of(List<String> args, Map<String, String> environment, boolean isTerminal) {
+    public static Color of(List<String> args, Map<String, String> environment, boolean isTerminal) {
         String mode = "auto";
         for (int i = 0; i < args.size(); i++) {
             if (args.get(i).startsWith(FLAG + "=")) {
@@ -33,7 +33,15 @@ enum Color {
         return forced || (isTerminal && !disabled) ? ALWAYS : NEVER;
     }
 
-    String red(String text) {
-        return this == ALWAYS ? "\u001b[31m" + text + "\u001b[0m" : text;
+    public String red(String text) {
+        return paint(31, text);
+    }
+
+    public String green(String text) {
+        return paint(32, text);
+    }
+
+    private String paint(int code, String text) {
+        return this == ALWAYS ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
     }
 }
