@@ -79,13 +79,14 @@ stop_one() {
 
 stop_all() {
   local node
+  stop_one visitors
   for node in $nodes; do stop_one "neurod-$node"; done
   stop_one origin
 }
 
 any_running() {
   local name
-  for name in origin neurod-1 neurod-2 neurod-3; do
+  for name in visitors origin neurod-1 neurod-2 neurod-3; do
     running_pid "$name" >/dev/null && return 0
   done
   return 1
@@ -221,6 +222,27 @@ expect_header() {
   fi
 }
 
+# A write gets 202 if a node is too slow to confirm it, as on a busy machine. Its Location says when all nodes have it.
+await_confirmation() {
+  local url
+  url=$edge$(header Location)
+  for _ in $(seq $((start_deadline_seconds * 5))); do
+    if curl "$url" | grep -q '"pending":\[\]'; then break; fi
+    sleep 0.2
+  done
+  request "$url"
+}
+
+# expect_confirmed WHAT PATTERN: like expect_status, for a write that may be pending at first.
+expect_confirmed() {
+  if grep -q '^HTTP/1.1 202' "$work/head"; then
+    await_confirmation
+    expect_status "$1" "HTTP/1.1 200"
+  else
+    expect_status "$1" "$2"
+  fi
+}
+
 header() { sed -n "s/^$1: *//Ip" "$work/head" | head -n 1; }
 
 # ---- the demo
@@ -267,11 +289,11 @@ demo_revalidation() {
 demo_objects() {
   step "Your own objects: PUT, GET, DELETE"
   request -X PUT -H 'Content-Type: text/plain' -d 'hello from the playground' "$edge/cache/hello"
-  expect_status "it is stored" "HTTP/1.1 201"
+  expect_confirmed "it is stored" "HTTP/1.1 201"
   request "$edge/cache/hello"
   expect "it is returned" "hello from the playground" "$(cat "$work/body")"
   request -X DELETE "$edge/cache/hello"
-  expect_status "it is purged" "HTTP/1.1 204"
+  expect_confirmed "it is purged" "HTTP/1.1 204"
   request "$edge/cache/hello"
   expect_status "it is no longer cached" "HTTP/1.1 404"
 }
@@ -330,7 +352,7 @@ kill_node() {
 demo_edges() {
   local path="/slow?ms=1000&edges=$$" node pids=() succeeded=0
   step "One request to each edge for an uncached page: one edge fetches it for all"
-  show_line "for edge in$(for node in $nodes; do printf ' %s' "$(edge_of "$node")"; done); do curl \"\$edge$path\" & done; wait"
+  show_line "for edge in$(for node in $nodes; do printf ' %s' "$(edge_of "$node")"; done); do curl -H 'Host: site.example.com' \"\$edge$path\" & done; wait"
   for node in $nodes; do
     curl -f -H 'Host: site.example.com' "$(edge_of "$node")$path" >"$work/edge-$node" 2>&1 &
     pids+=($!)
@@ -347,7 +369,7 @@ demo_edges() {
 }
 
 demo_purge() {
-  local node first index
+  local node first
   step "Purge by tag: three edges cache the news for an hour, then a new edition is published and purged on one edge"
   first=$(curl "$origin/news")
   for node in $nodes; do
@@ -356,7 +378,7 @@ demo_purge() {
   done
   request "$origin/publish"
   request -X POST -d '{"tags":["news"]}' "$(edge_of 2)/purge"
-  expect_status "edge 2 confirms the purge" "HTTP/1.1 200"
+  expect_confirmed "edge 2 confirms the purge" "HTTP/1.1 200"
   for node in $nodes; do
     request "$(edge_of "$node")/news"
     expect "edge $node serves the new edition" "$(curl "$origin/news")" "$(cat "$work/body")"
@@ -368,14 +390,9 @@ demo_purge() {
   curl -o /dev/null "$origin/publish"
   request -X POST -d '{"tags":["news"]}' "$edge/purge"
   expect_status "the purge is accepted, and names the edge" "HTTP/1.1 202"
-  index=$(sed -n 's/.*"index":\([0-9]*\).*/\1/p' "$work/body")
   show kill -CONT "$(running_pid neurod-3)"
   kill -CONT "$(running_pid neurod-3)"
-  for _ in $(seq 100); do
-    if curl "$edge/purge/$index" | grep -q '"pending":\[\]'; then break; fi
-    sleep 0.2
-  done
-  request "$edge/purge/$index"
+  await_confirmation
   expect_status "the purge is confirmed once the edge is back" "HTTP/1.1 200"
   request "$(edge_of 3)/news"
   expect "edge 3 serves the new edition" "$(curl "$origin/news")" "$(cat "$work/body")"
@@ -457,12 +474,33 @@ demo() {
   demo_leader
 }
 
+# One visitor, at one node: a product and its files, and now and then the cart or a dead link.
+visit() {
+  local shop product=$((RANDOM % (1 + RANDOM % 20) + 1)) agents=(Firefox/140.0 Chrome/140.0 Safari/605.1) more=(private missing news news news)
+  shop=$(edge_of "$1")
+  curl -H 'Host: shop.example' -H "X-Forwarded-For: 198.51.100.$((RANDOM % 250 + 1))" -A "Mozilla/5.0 ${agents[RANDOM % 3]}" \
+    "$shop/"{"shop/warm/$product","shop/warm/$product.svg",style.css,app.js,logo.svg,picture.png,"${more[RANDOM % 5]}"}
+}
+
+# Gives the dashboard something to show, until the origin stops. A node may be down: that is part of the play.
+keep_visiting() {
+  (
+    trap '' HUP
+    while running_pid origin; do
+      for node in $nodes; do visit "$node" || true; done
+      sleep 0.7
+    done
+  ) >/dev/null 2>&1 </dev/null &
+  echo $! >"$state/visitors.pid"
+  disown
+}
+
 next_steps() {
   cat <<TXT
 
 ${bold}The cluster is still running.${plain} What to try next:
    open $edge/ in a browser: a page that shows how each resource was loaded
-   open $edge/ui/: the dashboard, live and back in time
+   open $edge/ui/: the dashboard, where simulated visitors use shop.example
    bin/neuroctl status --endpoints $raft_nodes
    bin/neuroctl predict status --endpoints $raft_nodes
    curl -i '$edge/slow?ms=1500'        twice: 1.5 s, then immediately
@@ -518,6 +556,7 @@ prepare() {
 trusted-proxies: [127.0.0.1]
 listen: []
 sites:
+  shop.example: $origin
   "*":
     origin: $origin
     routes:
@@ -579,6 +618,7 @@ main() {
   fi
   if [ "$once" = no ]; then
     trap - INT TERM EXIT
+    keep_visiting
     next_steps
     make_aot_cache
   fi
