@@ -24,19 +24,8 @@ function topObjects(journal) {
         }));
 }
 
-const ROUTES = [
-    {
-        pattern: "shop.example/**",
-        host: "shop.example",
-        origins: ["http://10.0.0.21:9000"],
-        keys: { health: "/ping", "default-ttl": "10m" },
-    },
-    {
-        pattern: "**",
-        host: null,
-        origins: ["http://10.0.0.22:9000", "http://10.0.0.23:9000"],
-        keys: { "default-ttl": "1m" },
-    },
+const SITES = [
+    { host: "shop.example", url: "https://shop.example/", origins: ["http://10.0.0.21:9000"] },
 ];
 
 const SLAB = {
@@ -117,7 +106,7 @@ export function answerAdmin(server, request, url, response) {
     }
     const isZero = !server.journal.some((line) => line.type === "hit");
     const top = isZero ? [] : topObjects(server.journal);
-    if (url.pathname === "/admin/origins") json(response, 200, { routes: ROUTES });
+    if (url.pathname === "/admin/sites") json(response, 200, { sites: SITES });
     else if (url.pathname === "/admin/top") json(response, 200, { objects: top.slice(0, 50) });
     else if (url.pathname === "/admin/traffic")
         json(

@@ -36,6 +36,7 @@ test("state: without requests, metrics show dashes instead of NaN or 0 %", {
 }, async ({ page, server }) => {
     await open(page, server);
     await page.waitForSelector("text=Three steps to the first hit.");
+    await page.waitForSelector('a[href="https://shop.example/"] >> text=Open it');
     await inBothThemes(page, "first run");
     await page.getByRole("button", { name: "Skip" }).click();
     await page.waitForSelector("text=/No requests in the last minute.*reaches this node/");

@@ -93,16 +93,15 @@ export function describeRemoval(value: unknown): string {
     return `Removes ${about} ${what}, ${bytes(numberOrNull(value.bytes))}, on ${where}.${missing}`;
 }
 
-/** A route with the origins of its requests (GET /admin/origins). */
-export interface Route {
-    origins: readonly string[];
-}
-
-export function readRoutes(value: unknown): Route[] {
-    const list = isObject(value) && Array.isArray(value.routes) ? value.routes : [];
-    return list.filter(isObject).map((route) => ({
-        origins: Array.isArray(route.origins) ? route.origins.map(String) : [],
-    }));
+/** Returns the first site that has an origin (GET /admin/sites); null if there is none. */
+export function readFirstSite(value: unknown): { url: string; origin: string } | null {
+    const list = isObject(value) && Array.isArray(value.sites) ? value.sites : [];
+    for (const { url, origins } of list.filter(isObject)) {
+        if (/^https?:\/\//.test(String(url)) && Array.isArray(origins) && origins.length > 0) {
+            return { url: String(url), origin: String(origins[0]) };
+        }
+    }
+    return null;
 }
 
 /** A size class of the slab (GET /admin/slab). */

@@ -1,77 +1,64 @@
-import { type ReactNode, useState } from "react";
-import { Command, CopyButton } from "../components/CopyButton";
+import type { ReactNode } from "react";
+import { Command } from "../components/CopyButton";
 import { firstSteps } from "../domain/firstRun";
-import { millis, nodeName } from "../domain/format";
-import { readRoutes } from "../domain/objects";
+import { nodeName } from "../domain/format";
+import { readFirstSite } from "../domain/objects";
 import { shortOrigin } from "../domain/routes";
 import { useResource, useView } from "../store/hooks";
 import "../styles/first-run.css";
 
 const REFRESH_MS = 2_000;
 
-const ORIGINS = `origins:
-  - { pattern: "**", origin: "http://127.0.0.1:9000", default-ttl: 10m }`;
-
 /** Three steps to the first hit, in the order in which they have to happen. The node ticks them. */
 export function FirstRun({ onEnd }: { onEnd: () => void }) {
     const { state } = useView();
-    const { data } = useResource("/admin/origins", REFRESH_MS);
-    const routes = data === null ? state.origins : readRoutes(data);
-    const origin = routes[0]?.origins[0] ?? null;
+    const site = readFirstSite(useResource("/admin/sites", REFRESH_MS).data);
+    const origin = site?.origin ?? state.origins[0]?.origins[0] ?? null;
     const { hasRequest, hasHit } = firstSteps(state);
-    const [responses, setResponses] = useState<readonly string[]>([]);
+
     const done = hasHit ? 3 : hasRequest ? 2 : origin === null ? 0 : 1;
-    const url = `${window.location.origin}/`;
-    const again = (
-        <SendRequest url={url} onResponse={(text) => setResponses([...responses, text])} />
-    );
+    // Routes without a site are served at this port.
+    const url = site?.url ?? `${window.location.origin.replace("//neurocache-ui.", "//")}/`;
     return (
         <div className="first-run">
             <h1 className="headline">
                 <span>
                     {hasHit ? "That was a hit." : "Your cache is running."}{" "}
-                    <em>
-                        {hasHit
-                            ? `Point your site's traffic at port ${window.location.port || 443}.`
-                            : "Three steps to the first hit."}
-                    </em>
+                    <em>{hasHit ? "Your site is cached." : "Three steps to the first hit."}</em>
                 </span>
             </h1>
             <ol>
                 <Step
                     number={1}
                     done={done}
-                    title="Add an origin"
-                    text="The server that has your site."
+                    title="Name your server"
+                    text="The one that has your site."
                     result={`${origin ?? "An origin"} is configured`}
                 >
-                    <p>
-                        Save these lines as <code>origins.yaml</code> with its address, and apply
-                        them:
-                    </p>
-                    <div className="lines">
-                        <pre>{ORIGINS}</pre>
-                        <CopyButton text={ORIGINS} />
-                    </div>
-                    <Command line="neuroctl config apply origins.yaml" />
+                    <p>Stop this node, and start it with that address:</p>
+                    <Command line="neurod localhost:3000" />
+                    <p>Or let the running nodes serve a public site, on ports 80 and 443:</p>
+                    <Command line="neuroctl site add shop.example localhost:3000" />
                 </Step>
                 <Step
                     number={2}
                     done={done}
                     title="Send a request"
-                    text="Any page of your site will do. The first one comes from the origin."
-                    result={responses[0] ?? "The origin answered"}
+                    text="Any page of your site will do."
+                    result="A request has arrived"
                 >
-                    {again}
+                    <OpenSite url={url} />
                 </Step>
                 <Step
                     number={3}
                     done={done}
                     title="See the hit"
                     text="Send the same request again. This time the origin is not asked."
-                    result={responses[1] ?? "Served without the origin"}
+                    result="Served without the origin"
                 >
-                    {again}
+                    <OpenSite url={url} />
+                    <p>Still no hit? This says why, and what to change:</p>
+                    <Command line={`neuroctl explain ${url}`} />
                 </Step>
                 <li className="last">
                     <button type="button" className={hasHit ? "primary" : "quiet"} onClick={onEnd}>
@@ -116,40 +103,15 @@ function Step({ number, done, title, text, result, children }: StepProps) {
     );
 }
 
-interface SendRequestProps {
-    url: string;
-    onResponse: (text: string) => void;
-}
-
-function SendRequest({ url, onResponse }: SendRequestProps) {
-    const [failure, setFailure] = useState("");
-    const send = async () => {
-        const begin = performance.now();
-        // The browser's own cache must not respond, nor make the edge ask the origin again.
-        const headers = { "cache-control": "max-age=86400", pragma: "none" };
-        const response = await fetch(url, { cache: "no-store", headers }).catch(() => null);
-        const ms = millis(performance.now() - begin);
-        if (response?.ok) onResponse(`${response.status} in ${ms}`);
-        setFailure(
-            response === null
-                ? "The node did not answer."
-                : response.ok
-                  ? ""
-                  : `The answer was ${response.status}. Does the origin run?`,
-        );
-    };
+/** A site has a host or port of its own, which this page's scripts may not request. */
+function OpenSite({ url }: { url: string }) {
     return (
-        <>
-            <div className="lines">
-                <code>curl -i {url.replace("//neurocache-ui.", "//")}</code>
-                <button type="button" onClick={() => void send()}>
-                    Send it
-                </button>
-            </div>
-            <p role="status" className="bad">
-                {failure}
-            </p>
-        </>
+        <div className="lines">
+            <code>curl -i {url}</code>
+            <a href={url} target="_blank" rel="noreferrer">
+                Open it
+            </a>
+        </div>
     );
 }
 

@@ -105,9 +105,7 @@ final class AdminApi {
             case "/admin/origins" ->
                     read(exchange, _ -> json(exchange, OriginsJson.routes(origins.routes())));
             case "/admin/sites" ->
-                    read(
-                            exchange,
-                            _ -> json(exchange, OriginsJson.sites(origins, edge.certificates())));
+                    read(exchange, _ -> json(exchange, OriginsJson.sites(origins, edge)));
             case "/admin/slab" -> read(exchange, _ -> json(exchange, slab()));
             case "/admin/traffic" -> read(exchange, query -> trafficApi.lists(exchange, query));
             case "/admin/findings" -> read(exchange, query -> trafficApi.findings(exchange, query));

@@ -1,14 +1,12 @@
 package io.neurocache.neurod.admin;
 
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.edge.Edge;
-import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.HostPort;
-import io.neurocache.edge.config.Site;
 import io.neurocache.edge.exchange.SelectedVariant;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.UrlReport;
-import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.neurod.config.Origins;
 import java.io.PrintStream;
 import java.util.List;
@@ -25,43 +23,32 @@ public record Greeting(Edge edge, Origins origins, PrintStream out) {
 
     /** Prints the addresses at once, and each home page when its origin has responded or failed. */
     public void print(HostPort operators) {
-        List<Site> sites = List.copyOf(origins.routes().sites().values());
-        for (Site site : sites) {
-            String host = site.hosts().getFirst();
-            UrlReport home = home(site);
-            List<String> from =
-                    home.route() == null ? List.of() : OriginsJson.origins(home.route());
-            line("Site", home.key() + (from.isEmpty() ? "" : " from " + String.join(", ", from)));
-            var certificates = edge.certificates().sites();
-            var used = certificates == null ? null : certificates.find(host);
-            if (used != null && !site.servesHttp()) {
-                line("Certificate", origins.describeCertificate(host, used));
+        List<AdminReply.Site> sites =
+                origins.routes().sites().values().stream()
+                        .map(site -> OriginsJson.site(origins, edge, site.hosts().getFirst()))
+                        .toList();
+        for (AdminReply.Site site : sites) {
+            line("Site", site.url() + " from " + String.join(", ", site.origins()));
+            if (site.url().startsWith("https")) {
+                line("Certificate", site.certificate());
             }
         }
         String host = operators.isWildcard() ? "127.0.0.1" : operators.host();
         line("Dashboard", "http://" + new HostPort(host, operators.port()) + "/ui/");
-        for (Site site : sites) {
+        for (AdminReply.Site site : sites) {
             // An event loop must not wait for the terminal.
             edge.refresher()
                     .refresh(
-                            home(site).key(),
+                            site.url(),
                             SelectedVariant.NONE.id(),
-                            _ -> Thread.startVirtualThread(() -> printHome(site, sites.size())));
+                            _ ->
+                                    Thread.startVirtualThread(
+                                            () -> printHome(site.url(), sites.size())));
         }
     }
 
-    private UrlReport home(Site site) {
-        String host = site.hosts().getFirst();
-        String name = host.equals(HostMap.ANY) ? "localhost" : host.replace("*", "www");
-        String scheme = site.servesHttp() ? "http" : "https";
-        List<Integer> ports = edge.names().ports();
-        int port = site.servesHttp() ? ports.getFirst() : ports.getLast();
-        String url = CacheKey.ofPage(scheme, name + ":" + port, "/");
-        return edge.explain(url, new RequestHead("GET", scheme, name, "/", Fields.EMPTY));
-    }
-
-    private void printHome(Site site, int siteCount) {
-        UrlReport report = home(site);
+    private void printHome(String url, int siteCount) {
+        UrlReport report = edge.explain(url, new RequestHead("GET", "http", "", "/", Fields.EMPTY));
         Diagnosis diagnosis = Diagnosis.of(report, System.currentTimeMillis());
         line("Home page", (siteCount == 1 ? "" : report.key() + "\n") + text(diagnosis));
     }

@@ -1,11 +1,16 @@
 package io.neurocache.neurod.admin;
 
 import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.edge.Edge;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.config.Site;
+import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.config.Origins;
@@ -21,15 +26,16 @@ final class OriginsJson {
         return new AdminReply.Routes(routes.all().stream().map(OriginsJson::route).toList());
     }
 
-    static AdminReply.Sites sites(Origins origins, ServerCertificates certificates) {
+    static AdminReply.Sites sites(Origins origins, Edge edge) {
         return new AdminReply.Sites(
                 origins.routes().sites().hosts().stream()
                         .sorted()
-                        .map(host -> site(origins, certificates, host))
+                        .map(host -> site(origins, edge, host))
                         .toList());
     }
 
-    static AdminReply.Site site(Origins origins, ServerCertificates certificates, String host) {
+    static AdminReply.Site site(Origins origins, Edge edge, String host) {
+        ServerCertificates certificates = edge.certificates();
         List<String> addresses =
                 origins.routes().all().stream()
                         .filter(each -> List.of(each.hosts().split(", ", -1)).contains(host))
@@ -41,7 +47,28 @@ final class OriginsJson {
         ServerCertificate used = named == null ? certificates.own() : named;
         long expires = Origins.isOwn(used) ? 0 : used.expiresAt().toEpochMilli();
         return new AdminReply.Site(
-                host, addresses, origins.describeCertificate(host, used), expires);
+                host,
+                home(origins, edge, host),
+                addresses,
+                origins.describeCertificate(host, used),
+                expires);
+    }
+
+    private static String home(Origins origins, Edge edge, String host) {
+        String name = host.equals(HostMap.ANY) ? "localhost" : host.replace("*", "www");
+        Site site = origins.routes().sites().find(host);
+        // Without listeners of sites, the node's own port serves both schemes.
+        List<Listener> listeners = origins.listeners();
+        List<Integer> ports = edge.names().ports();
+        List<Listener.Scheme> schemes = listeners.stream().map(Listener::scheme).toList();
+        boolean isPlain =
+                (site == null || site.servesHttp())
+                        ? !schemes.equals(List.of(Listener.Scheme.HTTPS))
+                        : schemes.isEmpty();
+        int index = schemes.indexOf(isPlain ? Listener.Scheme.HTTP : Listener.Scheme.HTTPS);
+        int port = ports.isEmpty() ? 0 : ports.get(Math.clamp(index, 0, ports.size() - 1));
+        return CacheKey.ofPage(
+                isPlain ? "http" : "https", port == 0 ? name : name + ":" + port, "/");
     }
 
     private static AdminReply.Route route(Routes.Listed listed) {

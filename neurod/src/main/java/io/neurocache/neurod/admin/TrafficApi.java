@@ -172,8 +172,7 @@ final class TrafficApi {
                                     name,
                                     hits.stream().flatMap(part -> part.sample().stream()).toList()),
                             all.stream()
-                                    .map(host ->
-                                            OriginsJson.site(active, edge.certificates(), host))
+                                    .map(host -> OriginsJson.site(active, edge, host))
                                     .toList()));
         });
         sites.sort(Comparator.comparingLong(SiteTraffic::requests).reversed());

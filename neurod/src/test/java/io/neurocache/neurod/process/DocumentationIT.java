@@ -86,6 +86,12 @@ class DocumentationIT {
     }
 
     @Test
+    void theDashboardLearnsTheUrlOfTheSite() throws Exception {
+        String sites = new String(node.send("GET", "/admin/sites", new byte[0]).body(), UTF_8);
+        assertTrue(sites.contains("\"url\":\"http://" + site + "/\""), sites);
+    }
+
+    @Test
     void commandsOfTheFirstStepsPrintWhatThePageShows() throws Exception {
         List<Step> steps = steps(DOCS.resolve("start.md"));
         assertTrue(steps.size() > 2, "the page has lost its examples");

@@ -31,9 +31,11 @@ public sealed interface AdminReply {
     /**
      * A host, and the state of its certificate as text.
      *
+     * @param url of its home page; for the site "*", as on the node's own host
      * @param expiresMs when the certificate expires; 0 if browsers do not trust it anyway
      */
-    record Site(String host, List<String> origins, String certificate, long expiresMs) {}
+    record Site(
+            String host, String url, List<String> origins, String certificate, long expiresMs) {}
 
     /**
      * {@code /admin/traffic}: the totals of sites, and top lists of their requests.
