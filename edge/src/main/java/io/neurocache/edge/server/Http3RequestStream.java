@@ -43,6 +43,7 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
     private final QuicBuffers buffers;
     private final FrequencyLimit waste;
     private final StreamInput input;
+    private boolean hadEmptyFrame;
 
     Http3RequestStream(
             StreamInput.Connection connection, QuicStreamChannel channel, QuicBuffers buffers) {
@@ -193,7 +194,7 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
     @Override
     protected void channelRead(ChannelHandlerContext ctx, Http3DataFrame frame) {
         if (!frame.content().isReadable()) {
-            waste.count(System.nanoTime());
+            countEmptyFrame();
         }
         input.data(frame.content());
     }
@@ -201,7 +202,15 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
     @Override
     protected void channelRead(ChannelHandlerContext ctx, Http3UnknownFrame frame) {
         frame.release();
-        waste.count(System.nanoTime());
+        countEmptyFrame();
+    }
+
+    /** The first one is free: clients end a request with an empty DATA frame, or grease it. */
+    private void countEmptyFrame() {
+        if (hadEmptyFrame) {
+            waste.count(System.nanoTime());
+        }
+        hadEmptyFrame = true;
     }
 
     @Override

@@ -137,6 +137,16 @@ final class Http3LimitsIT {
     }
 
     @Test
+    void requestsThatEndWithAnEmptyFrameAreNoFlood() throws Exception {
+        try (TestServer server = server();
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            for (int i = 0; i < 3 * FrequencyLimit.BURST; i++) {
+                assertTrue(client.get("/next").endsWith("/next"));
+            }
+        }
+    }
+
+    @Test
     void controlStreamFloodsCloseTheConnection() throws Exception {
         try (TestServer server = server();
                 Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {

@@ -33,6 +33,9 @@ public final class QuicBuffers {
     /** The shortest header, with the connection ID, and the authentication tag. */
     private static final int PACKET_OVERHEAD_BYTES = 2 + Quic.MAX_CONN_ID_LEN + 16;
 
+    /** The packets of a small request and of its acknowledgments, without their payload. */
+    private static final int OVERHEAD_BYTES_PER_WRITE = 256;
+
     /** The most that the library keeps about a packet that it has sent, with its ACK ranges. */
     private static final int SENT_PACKET_BYTES = 3 << 10;
 
@@ -158,7 +161,8 @@ public final class QuicBuffers {
         if (stats == null) {
             return;
         }
-        long balance = stats.recvBytes() - readBytes - readBytes / 8 - stats.sentBytes() / 16;
+        long overhead = readBytes / 8 + stats.sentBytes() / 16 + OVERHEAD_BYTES_PER_WRITE * writes;
+        long balance = stats.recvBytes() - readBytes - overhead;
         inputBytes = Math.max(0, inputBytes + balance - balanceSeen);
         balanceSeen = balance;
         unreadBytes =

@@ -63,6 +63,20 @@ final class QuicMemoryTest {
     }
 
     @Test
+    void thePacketsOfSmallRequestsDoNotAddUp() {
+        var peer = new Connection();
+        for (int i = 0; i < 10_000; i++) {
+            peer.received += 4;
+            peer.buffers.read(40);
+            peer.buffers.written(100);
+            peer.sentBytes += 150;
+        }
+        peer.buffers.measure(System.nanoTime());
+
+        assertTrue(budget.usedBytes() <= 2 * WINDOW_BYTES, budget.usedBytes() + " bytes");
+    }
+
+    @Test
     void outputThatIsNotSentIsChargedAndPausesTheStreamsUntilItIs() {
         var moved = new Connection();
         int written = moved.writeUntilPaused();
