@@ -16,6 +16,7 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
+import io.neurocache.base.Budget;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
@@ -54,23 +55,29 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private boolean hasSentGoAway;
     private boolean draining;
 
-    private Http3Connection(ServerContext serverContext, QuicChannel channel) {
+    private Http3Connection(ServerContext serverContext, QuicChannel channel, Object client) {
         this.serverContext = serverContext;
         this.channel = channel;
         this.credit = new QuicStreamCredit(channel);
         var address = (InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress());
         Share share =
                 serverContext.memory.openQuic(
-                        address.getAddress(), () -> end(Http3ErrorCode.H3_EXCESSIVE_LOAD));
+                        channel.eventLoop(), client, () -> end(Http3ErrorCode.H3_EXCESSIVE_LOAD));
         var waste = new FrequencyLimit(System.nanoTime(), this::endExcess);
         this.streams =
                 new StreamInput.Connection(
                         serverContext, HttpVersion.HTTP_3, address, true, share, waste);
-        this.buffers = new QuicBuffers(channel, share, serverContext.memory.quicMemory());
+        this.buffers =
+                new QuicBuffers(channel, share, serverContext.memory.quic(channel.eventLoop()));
     }
 
-    static void addTo(QuicChannel channel, ServerContext serverContext) {
-        Http3Connection connection = new Http3Connection(serverContext, channel);
+    /**
+     * Sets up a new connection.
+     *
+     * @param client who is charged until the handshake is complete
+     */
+    static void addTo(QuicChannel channel, ServerContext serverContext, Object client) {
+        Http3Connection connection = new Http3Connection(serverContext, channel, client);
         channel.pipeline()
                 .addLast(
                         connection,
@@ -155,13 +162,12 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         serverContext.sweeper(channel.eventLoop()).add(deadlineCheck);
-        serverContext.memory.quicMemory().add(buffers);
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
         serverContext.sweeper(channel.eventLoop()).remove(deadlineCheck);
-        serverContext.memory.quicMemory().remove(buffers);
+        buffers.close();
         streams.share().close();
     }
 
@@ -169,6 +175,8 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     public void channelActive(ChannelHandlerContext ctx) {
         serverContext.counters.opened();
         lastBusyNanos = System.nanoTime();
+        streams.share().moveTo(Budget.clientOf(streams.remoteAddress().getAddress()));
+        buffers.measure(lastBusyNanos);
         ctx.fireChannelActive();
     }
 

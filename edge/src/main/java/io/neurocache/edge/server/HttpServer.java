@@ -48,9 +48,9 @@ public final class HttpServer implements AutoCloseable {
     private final ChannelGroup tcpConnections = group();
     private final ChannelGroup quicConnections = group();
     private final Channel tcp;
-    private final @Nullable Channel udp;
+    private final @Nullable ChannelGroup udp;
 
-    private record Bound(Channel tcp, @Nullable Channel udp) {}
+    private record Bound(Channel tcp, @Nullable ChannelGroup udp) {}
 
     private HttpServer(
             ServerOptions options,

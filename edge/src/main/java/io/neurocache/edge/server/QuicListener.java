@@ -1,36 +1,41 @@
 package io.neurocache.edge.server;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.DatagramPacket;
+import io.netty.channel.unix.UnixChannelOption;
 import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.quic.EpollQuicUtils;
-import io.netty.handler.codec.quic.Quic;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicChannelOption;
 import io.netty.handler.codec.quic.QuicServerCodecBuilder;
 import io.netty.handler.codec.quic.QuicSslContext;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import io.neurocache.base.Budget;
+import io.neurocache.edge.server.limits.QuicMemory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens for HTTP/3. Confined to the event loop after {@link #bind}.
- *
- * <p>There is one UDP channel, so all QUIC connections of a server share one event loop. With
- * several sockets on one port, the kernel would distribute packets by address. A client that
- * changes its address (RFC 9000 §9) would then reach an event loop that does not know its
- * connection.
+ * Listens for HTTP/3, with a socket for each event loop if they use epoll. Other systems do not
+ * spread datagrams over the sockets of a port.
  */
 final class QuicListener {
     private static final Logger LOG = LoggerFactory.getLogger(QuicListener.class);
@@ -52,32 +57,58 @@ final class QuicListener {
         this.connections = connections;
     }
 
-    Channel bind(InetSocketAddress address) throws IOException {
-        ChannelFuture bound =
-                new Bootstrap()
-                        .group(serverContext.memory.quicLoop())
-                        .channel(threads.datagramChannel())
-                        .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
-                        .handler(
-                                new ChannelInitializer<Channel>() {
-                                    @Override
-                                    protected void initChannel(Channel channel) {
-                                        channel.pipeline()
-                                                .addLast(
-                                                        new Traffic(),
-                                                        codec().build(),
-                                                        new Failures());
-                                    }
-                                })
-                        .bind(address)
-                        .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new ListenException("UDP", address, bound.cause());
+    /** Returns the sockets. */
+    ChannelGroup bind(InetSocketAddress address) throws IOException {
+        List<EventLoop> loops = new ArrayList<>();
+        threads.group().forEach(loop -> loops.add((EventLoop) loop));
+        var steering = new QuicSteering(threads.epoll() ? loops.size() : 1);
+        ChannelGroup sockets = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+        for (QuicSteering.Socket socket : steering.sockets) {
+            ChannelFuture bound =
+                    bootstrap(loops.get(sockets.size()), socket)
+                            .bind(address)
+                            .awaitUninterruptibly();
+            if (!bound.isSuccess()) {
+                sockets.close().awaitUninterruptibly();
+                throw new ListenException("UDP", address, bound.cause());
+            }
+            sockets.add(bound.channel());
         }
-        return bound.channel();
+        return sockets;
     }
 
-    private QuicServerCodecBuilder codec() {
+    private Bootstrap bootstrap(EventLoop loop, QuicSteering.Socket socket) {
+        var bootstrap = new Bootstrap();
+        if (threads.epoll()) {
+            bootstrap.option(UnixChannelOption.SO_REUSEPORT, true);
+        }
+        return bootstrap
+                .group(loop)
+                .channel(threads.datagramChannel())
+                .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
+                .handler(
+                        new ChannelInitializer<Channel>() {
+                            @Override
+                            protected void initChannel(Channel channel) {
+                                var unproven = new UnprovenClients();
+                                channel.pipeline()
+                                        .addLast(
+                                                socket,
+                                                unproven,
+                                                new Traffic(serverContext.memory.quic(loop)),
+                                                codec(unproven)
+                                                        .connectionIdAddressGenerator(socket)
+                                                        .build(),
+                                                new Failures());
+                            }
+                        });
+    }
+
+    private QuicServerCodecBuilder codec(UnprovenClients unproven) {
+        // A forged address must not make a real one lose its memory.
+        BiPredicate<ByteBuf, InetSocketAddress> needsNoRetry =
+                (id, address) ->
+                        serverContext.memory.isQuicPlentiful() && unproven.admit(id, address);
         QuicServerCodecBuilder codec =
                 Http3.newQuicServerCodecBuilder()
                         .sslEngineProvider(channel -> currentContext().newEngine(channel.alloc()))
@@ -92,13 +123,12 @@ final class QuicListener {
                         .maxSendUdpPayloadSize(MAX_PACKET_BYTES)
                         .maxRecvUdpPayloadSize(1500)
                         .tokenHandler(
-                                new QuicTokens(
-                                        System::nanoTime, new SecureRandom(), Quic.MAX_CONN_ID_LEN))
+                                new QuicTokens(System::nanoTime, new SecureRandom(), needsNoRetry))
                         .handler(
                                 new ChannelInitializer<QuicChannel>() {
                                     @Override
                                     protected void initChannel(QuicChannel channel) {
-                                        accept(channel);
+                                        accept(channel, unproven);
                                     }
                                 });
         if (threads.epoll()) {
@@ -114,21 +144,31 @@ final class QuicListener {
         return Objects.requireNonNull(contexts.quic());
     }
 
-    private void accept(QuicChannel channel) {
+    private void accept(QuicChannel channel, UnprovenClients unproven) {
+        var address = (InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress());
+        Object client =
+                unproven.track(channel)
+                        ? UnprovenClients.class
+                        : Budget.clientOf(address.getAddress());
         if (!serverContext.admits(channel, connections)) {
             var _ = channel.close();
             return;
         }
-        Http3Connection.addTo(channel, serverContext);
+        Http3Connection.addTo(channel, serverContext, client);
     }
 
     /** Counts what arrives, before the library gets it. */
-    private final class Traffic extends ChannelInboundHandlerAdapter {
+    private static final class Traffic extends ChannelInboundHandlerAdapter {
+        private final QuicMemory.Part memory;
+
+        Traffic(QuicMemory.Part memory) {
+            this.memory = memory;
+        }
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object datagram) {
             int bytes = ((DatagramPacket) datagram).content().readableBytes();
-            serverContext.memory.quicMemory().received(bytes, System.nanoTime());
+            memory.received(bytes, System.nanoTime());
             ctx.fireChannelRead(datagram);
         }
     }

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  * client receives packets at its source address, before the server keeps any state for it or sends
  * it more than it sent. Confined to the event loop of the UDP channel.
  *
- * <p>Every new client gets a Retry packet with a token, which it must return within {@link
- * #LIFETIME_MILLIS}. A token is {@code key id (1) | issue time (8) | HMAC-SHA256 (32) | original
- * destination connection id (0..20)}; the MAC covers time, address, port and connection id. Keys
- * are random and rotated every {@link #ROTATION_MILLIS}; the previous key is still accepted.
+ * <p>A client that is not exempt gets a Retry packet with a token, which it must return within
+ * {@link #LIFETIME_MILLIS}. A token is {@code key id (1) | issue time (8) | HMAC-SHA256 (32) |
+ * original destination connection id (0..20)}; the MAC covers time, address, port and connection
+ * id. Keys are random and rotated every {@link #ROTATION_MILLIS}; the previous key is still
+ * accepted.
  */
 final class QuicTokens implements QuicTokenHandler {
     static final long LIFETIME_MILLIS = 30_000;
@@ -36,7 +38,7 @@ final class QuicTokens implements QuicTokenHandler {
 
     private final LongSupplier clockNanos;
     private final SecureRandom random;
-    private final int serverIdBytes;
+    private final BiPredicate<ByteBuf, InetSocketAddress> isExempt;
     private Key current;
     private @Nullable Key previous;
     private long rotatedMillis;
@@ -48,18 +50,24 @@ final class QuicTokens implements QuicTokenHandler {
      * Creates a token handler with a random key.
      *
      * @param clockNanos a clock like {@link System#nanoTime}
-     * @param serverIdBytes length of the connection ids that the server chooses
+     * @param isExempt whether a client needs no token, by its connection ID and address
      */
-    QuicTokens(LongSupplier clockNanos, SecureRandom random, int serverIdBytes) {
+    QuicTokens(
+            LongSupplier clockNanos,
+            SecureRandom random,
+            BiPredicate<ByteBuf, InetSocketAddress> isExempt) {
         this.clockNanos = clockNanos;
         this.random = random;
-        this.serverIdBytes = serverIdBytes;
+        this.isExempt = isExempt;
         this.current = newKey((byte) 0);
         this.rotatedMillis = nowMillis();
     }
 
     @Override
     public boolean writeToken(ByteBuf out, ByteBuf dcid, InetSocketAddress address) {
+        if (isExempt.test(dcid, address)) {
+            return false;
+        }
         long issued = nowMillis();
         rotate(issued);
         byte[] id = ByteBufUtil.getBytes(dcid);
@@ -77,7 +85,8 @@ final class QuicTokens implements QuicTokenHandler {
     @Override
     public TokenValidationResult validateToken(
             ByteBuf token, InetSocketAddress address, ByteBuf dcid) {
-        int offset = dcid.readableBytes() == serverIdBytes ? validateToken(token, address) : -1;
+        int offset =
+                dcid.readableBytes() == Quic.MAX_CONN_ID_LEN ? validateToken(token, address) : -1;
         return offset < 0
                 ? TokenValidationResult.invalidToken()
                 : TokenValidationResult.odcidFromToken(offset);

@@ -96,9 +96,9 @@ final class Http3RawClient implements AutoCloseable {
         }
     }
 
-    /** Starts a handshake and never completes it: receives only the server's Retry packet. */
+    /** Starts a handshake and never completes it: receives nothing. */
     static AutoCloseable connectHalfway(URI uri) throws Exception {
-        PacketFilter filter = new PacketFilter(1);
+        PacketFilter filter = new PacketFilter(0);
         AutoCloseable connecting = connectRejected(uri, filter, "X25519");
         filter.begun.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
         return connecting;

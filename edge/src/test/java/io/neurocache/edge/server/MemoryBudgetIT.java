@@ -182,14 +182,14 @@ final class MemoryBudgetIT {
     }
 
     @Test
-    void requestsOverHttp3AreChargedToTheirOwnPart() throws Exception {
+    void requestsOverHttp3AreCharged() throws Exception {
         start(options -> options.withIdentity(TestIdentity.shared().certificate()));
         RawClient visitor = connect().send("GET /held HTTP/1.1\r\nHost: a\r\n\r\n");
         TestServer.await("the request", () -> server.handler.heldCount() == 1);
         Http3RawClient client = Http3RawClient.connect(server.secure("/"), "X25519");
         clients.add(client);
         for (int i = 0; i < 100 && client.connection.isActive(); i++) {
-            client.request("/" + "0".repeat(3_000));
+            client.request("/" + "0".repeat(7_000));
         }
         awaitLosers(1);
         server.handler.release();

@@ -27,7 +27,7 @@ final class QuicTokensTest {
     @BeforeEach
     void create() throws UnknownHostException {
         client = address(192, 0, 2, 1, 4433);
-        tokens = new QuicTokens(() -> nowNanos, new SecureRandom(), SERVER_ID_BYTES);
+        tokens = new QuicTokens(() -> nowNanos, new SecureRandom(), (_, _) -> false);
     }
 
     private static InetSocketAddress address(int a, int b, int c, int d, int port)
@@ -92,7 +92,7 @@ final class QuicTokensTest {
 
     @Test
     void rejectsTokensOfAnotherServer() {
-        QuicTokens other = new QuicTokens(() -> nowNanos, new SecureRandom(), SERVER_ID_BYTES);
+        QuicTokens other = new QuicTokens(() -> nowNanos, new SecureRandom(), (_, _) -> false);
         assertEquals(-1, other.validateToken(issue(), client));
     }
 

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * that are relayed to an origin a third. Each has half of the sockets that may be open.
  *
  * <p>Each event loop has an equal part, so that a charge takes no lock. Connections are spread
- * evenly over the loops, so an address is about as heavy on each. QUIC has a quarter of the budget
- * for itself, because all its connections are on one loop.
+ * evenly over the loops, so an address is about as heavy on each. The buffers of the QUIC library
+ * have a quarter of the budget for themselves; see {@link QuicMemory}.
  *
  * <p>A share that loses is not closed within the charge that made it lose, where a handler may be
  * in the middle of anything. It is closed before the loop accepts another request on a stream or
@@ -61,24 +61,30 @@ public final class MemoryBudget {
 
     private final long capacityBytes;
     private final IdentityHashMap<EventExecutor, Loop> loops = new IdentityHashMap<>();
-    private final EventLoop quicLoop;
-    private final Budget quicBytes;
+
     private final QuicMemory quicMemory;
 
     public MemoryBudget(
             ServerLimits limits, EventLoopGroup group, ServerCounters counters, long maxRelays) {
         capacityBytes = limits.memoryBytes();
-        quicLoop = group.next();
-        quicBytes = new Budget(capacityBytes - tcpBytes(capacityBytes));
         quicMemory =
                 new QuicMemory(
-                        quicBytes.available(), () -> NativeHeap.usedBytes() - usedTcpBytes());
+                        capacityBytes - loopBytes(capacityBytes),
+                        () -> NativeHeap.usedBytes() - usedLoopBytes());
         int count = (int) StreamSupport.stream(group.spliterator(), false).count();
         for (EventExecutor executor : group) {
-            var bytes = new Budget(tcpBytes(capacityBytes) / count);
+            var bytes = new Budget(loopBytes(capacityBytes) / count);
             var connections = new Budget(Math.max(1, limits.connections() / count));
             var relays = new Budget(Math.max(1, maxRelays / count));
-            loops.put(executor, new Loop(executor, bytes, connections, relays, counters));
+            loops.put(
+                    executor,
+                    new Loop(
+                            executor,
+                            bytes,
+                            connections,
+                            relays,
+                            quicMemory.new Part(count),
+                            counters));
         }
     }
 
@@ -93,7 +99,7 @@ public final class MemoryBudget {
     /** Returns how many TCP connections fit a budget and the process's limit on open files. */
     public static int connectionsFor(long budgetBytes) {
         return Math.clamp(
-                Math.min(socketsPerSide(), tcpBytes(budgetBytes) / BYTES_PER_CONNECTION),
+                Math.min(socketsPerSide(), loopBytes(budgetBytes) / BYTES_PER_CONNECTION),
                 1,
                 Integer.MAX_VALUE);
     }
@@ -107,7 +113,7 @@ public final class MemoryBudget {
         return (files - Math.min(files / 2, RESERVED_FILES)) / 2;
     }
 
-    private static long tcpBytes(long budgetBytes) {
+    private static long loopBytes(long budgetBytes) {
         return budgetBytes / 4 * 3;
     }
 
@@ -118,10 +124,10 @@ public final class MemoryBudget {
 
     /** Returns the bytes that are charged. Does not wait for the loops, so it may lag a moment. */
     public long usedBytes() {
-        return quicBytes.used() + usedTcpBytes();
+        return quicMemory.usedBytes() + usedLoopBytes();
     }
 
-    private long usedTcpBytes() {
+    private long usedLoopBytes() {
         return loops.values().stream().mapToLong(l -> l.bytes.used()).sum();
     }
 
@@ -143,12 +149,13 @@ public final class MemoryBudget {
         return (MappedBytes) buffer;
     }
 
-    public EventLoop quicLoop() {
-        return quicLoop;
+    public QuicMemory.Part quic(EventLoop eventLoop) {
+        return loop(eventLoop).quic;
     }
 
-    public QuicMemory quicMemory() {
-        return quicMemory;
+    /** Returns whether most of QUIC's quarter is free. Safe from any thread. */
+    public boolean isQuicPlentiful() {
+        return quicMemory.isPlentiful();
     }
 
     /**
@@ -158,13 +165,13 @@ public final class MemoryBudget {
      */
     public Share openTcp(EventLoop eventLoop, InetAddress address, Runnable evict) {
         Loop loop = loop(eventLoop);
-        Share share = new Share(loop, loop.bytes, Budget.clientOf(address), evict);
+        Share share = new Share(loop, Budget.clientOf(address), evict);
         share.takeConnection();
         return share;
     }
 
-    public Share openQuic(InetAddress address, Runnable evict) {
-        return new Share(loop(quicLoop), quicBytes, Budget.clientOf(address), evict);
+    public Share openQuic(EventLoop eventLoop, Object client, Runnable evict) {
+        return new Share(loop(eventLoop), client, evict);
     }
 
     private Loop loop(EventLoop eventLoop) {
@@ -177,6 +184,7 @@ public final class MemoryBudget {
         final Budget bytes;
         final Budget connections;
         final Budget relays;
+        final QuicMemory.Part quic;
         final ServerCounters counters;
         final Queue<Runnable> evictions = new ArrayDeque<>();
 
@@ -185,11 +193,13 @@ public final class MemoryBudget {
                 Budget bytes,
                 Budget connections,
                 Budget relays,
+                QuicMemory.Part quic,
                 ServerCounters counters) {
             this.executor = executor;
             this.bytes = bytes;
             this.connections = connections;
             this.relays = relays;
+            this.quic = quic;
             this.counters = counters;
         }
 
@@ -204,7 +214,7 @@ public final class MemoryBudget {
     /** What one connection or stream holds. Once it has lost or is closed, it holds nothing. */
     public static final class Share {
         private final Loop loop;
-        private final Budget budget;
+
         private final Runnable evict;
         private Object client;
         private Budget.Account bytes;
@@ -213,16 +223,16 @@ public final class MemoryBudget {
         private long measuredBytes;
         private boolean isOpen = true;
 
-        private Share(Loop loop, Budget budget, Object client, Runnable evict) {
+        private Share(Loop loop, Object client, Runnable evict) {
             this.loop = loop;
-            this.budget = budget;
+
             this.client = client;
             this.evict = evict;
             this.bytes = openBytes();
         }
 
         private Budget.Account openBytes() {
-            return budget.open(client, () -> lose(RejectReason.MEMORY));
+            return loop.bytes.open(client, () -> lose(RejectReason.MEMORY));
         }
 
         private void takeConnection() {
@@ -255,7 +265,7 @@ public final class MemoryBudget {
          * @param evictStream resets the stream at once
          */
         public Share openStream(Runnable evictStream) {
-            return new Share(loop, budget, client, evictStream);
+            return new Share(loop, client, evictStream);
         }
 
         /** Takes bytes. Returns false if this share loses, or has lost or was closed before. */
@@ -312,7 +322,7 @@ public final class MemoryBudget {
          * Returns whether most of the budget is free, so that larger buffers harm no other client.
          */
         public boolean isPlentiful() {
-            return budget.available() > budget.used();
+            return loop.bytes.available() > loop.bytes.used();
         }
 
         public boolean isOpen() {
@@ -325,6 +335,15 @@ public final class MemoryBudget {
          */
         public void evictLosers() {
             loop.run();
+        }
+
+        /** Makes this share lose for lack of memory. Safe from any thread. */
+        void revoke() {
+            if (loop.executor.inEventLoop()) {
+                lose(RejectReason.MEMORY);
+            } else {
+                loop.executor.execute(this::revoke);
+            }
         }
 
         private void lose(RejectReason reason) {

@@ -62,7 +62,8 @@ public final class QuicBuffers {
 
     private final QuicChannel channel;
     private final Share share;
-    private final QuicMemory memory;
+    private final QuicMemory.Part memory;
+    private final QuicMemory.Charge charge;
     private final Set<Channel> pausedStreams = new LinkedHashSet<>();
     private boolean isPaused;
     private long readBytes;
@@ -70,25 +71,31 @@ public final class QuicBuffers {
     private long writtenBytes;
     private long writtenSeen;
     private long balanceSeen;
-    private long unreadBytes;
+
     private long sentSeen;
     private long unsentBytes;
     private long canceledBytes;
     private long windowBytes;
     private long wasteSeen;
     private long wastedPackets;
-    private long maxBytes;
+
     private long inputBytes;
-    private long surchargeBytes;
+
     private long outputBytes;
     private long lastWriteNanos;
     private long retransmittedAtLastWrite;
 
-    public QuicBuffers(QuicChannel channel, Share share, QuicMemory memory) {
+    public QuicBuffers(QuicChannel channel, Share share, QuicMemory.Part memory) {
         this.channel = channel;
         this.share = share;
         this.memory = memory;
-        share.charge(CONNECTION_BYTES);
+        this.charge = memory.add(this, share);
+        charge.update(CONNECTION_BYTES, 0, 1);
+    }
+
+    public void close() {
+        memory.remove(this);
+        charge.close();
     }
 
     /** A stream has taken bytes out of the library. */
@@ -112,6 +119,7 @@ public final class QuicBuffers {
     public void canceled(long streamBytes) {
         measure(System.nanoTime());
         unsentBytes = Math.max(0, unsentBytes - streamBytes);
+        measure(System.nanoTime());
     }
 
     /**
@@ -165,7 +173,7 @@ public final class QuicBuffers {
         long balance = stats.recvBytes() - readBytes - overhead;
         inputBytes = Math.max(0, inputBytes + balance - balanceSeen);
         balanceSeen = balance;
-        unreadBytes =
+        long unreadBytes =
                 Math.max(0, stats.recvBytes() - PACKET_OVERHEAD_BYTES * stats.recv() - readBytes);
         long moreUnsent = writtenBytes - writtenSeen - (stats.sentBytes() - sentSeen);
         unsentBytes = Math.max(0, unsentBytes + moreUnsent);
@@ -177,7 +185,7 @@ public final class QuicBuffers {
         long waste = stats.sent() + PACKETS_PER_LOSS * stats.lost() - (hasMoved ? 0 : useful);
         wastedPackets = Math.max(0, wastedPackets + waste - wasteSeen);
         wasteSeen = waste;
-        maxBytes =
+        long maxBytes =
                 MAX_AMPLIFICATION * unreadBytes + SENT_PACKET_BYTES * stats.sent() + writtenBytes;
         if (writtenBytes > writtenSeen) {
             QuicConnectionPathStats path = channel.collectPathStats(0).getNow();
@@ -193,30 +201,16 @@ public final class QuicBuffers {
                 && stats.streamRetransBytes() == retransmittedAtLastWrite) {
             outputBytes = 0;
         }
-        surcharge(surchargeBytes);
-    }
-
-    /** Returns the charge without the surcharge, as of the last measurement. */
-    long estimatedBytes() {
-        return CONNECTION_BYTES + inputBytes + Math.max(outputBytes, unsentBytes);
-    }
-
-    /** Returns the most that the library can hold, whatever the client has done. */
-    long maxBytes() {
-        return maxBytes;
-    }
-
-    /**
-     * Returns the connection's weight in a surcharge: its unread input, and the packets that it was
-     * sent without progress. Input that passes for acknowledgments counts too, but little, or long
-     * downloads would suffer from an attack. Never 0.
-     */
-    long weight() {
-        return 1 + inputBytes + unreadBytes / MAX_AMPLIFICATION + SENT_PACKET_BYTES * wastedPackets;
-    }
-
-    void surcharge(long bytes) {
-        surchargeBytes = Math.min(bytes, maxBytes);
-        share.measured(estimatedBytes() - CONNECTION_BYTES + surchargeBytes);
+        // Input that passes for acknowledgments weighs little, or long downloads would suffer from
+        // an attack.
+        long weight =
+                1
+                        + inputBytes
+                        + unreadBytes / MAX_AMPLIFICATION
+                        + SENT_PACKET_BYTES * wastedPackets;
+        charge.update(
+                CONNECTION_BYTES + inputBytes + Math.max(outputBytes, unsentBytes),
+                maxBytes,
+                weight);
     }
 }

@@ -13,7 +13,6 @@ import io.netty.handler.codec.quic.QuicConnectionStats;
 import io.netty.util.concurrent.Future;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import java.lang.reflect.Proxy;
-import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,6 +44,8 @@ final class QuicMemoryTest {
                     new ServerCounters(),
                     1);
     private final QuicMemory memory = new QuicMemory(CAPACITY_BYTES, () -> heapBytes);
+    private final QuicMemory.Part loop = memory.new Part(2);
+    private final QuicMemory.Part otherLoop = memory.new Part(2);
 
     @BeforeEach
     void receiveTheFirstDatagram() {
@@ -59,7 +60,7 @@ final class QuicMemoryTest {
         growBy(40 * MIB);
 
         assertTrue(download.buffers.mayWrite(stream));
-        assertTrue(budget.usedBytes() <= 4 * WINDOW_BYTES, budget.usedBytes() + " bytes");
+        assertTrue(memory.usedBytes() <= 4 * WINDOW_BYTES, memory.usedBytes() + " bytes");
     }
 
     @Test
@@ -73,7 +74,7 @@ final class QuicMemoryTest {
         }
         peer.buffers.measure(System.nanoTime());
 
-        assertTrue(budget.usedBytes() <= 2 * WINDOW_BYTES, budget.usedBytes() + " bytes");
+        assertTrue(memory.usedBytes() <= 2 * WINDOW_BYTES, memory.usedBytes() + " bytes");
     }
 
     @Test
@@ -81,7 +82,7 @@ final class QuicMemoryTest {
         var moved = new Connection();
         int written = moved.writeUntilPaused();
         assertTrue(written <= MIB, written + " bytes");
-        assertTrue(budget.usedBytes() >= written);
+        assertTrue(memory.usedBytes() >= written);
 
         pass(1);
         assertEquals(0, writabilityEvents);
@@ -96,11 +97,11 @@ final class QuicMemoryTest {
     void canceledOutputIsNoLongerCharged() {
         var client = new Connection();
         int written = client.writeUntilPaused();
-        long before = client.buffers.estimatedBytes();
+        long before = memory.usedBytes();
 
         client.buffers.canceled(written);
 
-        assertTrue(client.buffers.estimatedBytes() < before);
+        assertTrue(memory.usedBytes() < before);
     }
 
     @Test
@@ -114,7 +115,7 @@ final class QuicMemoryTest {
         }
 
         assertTrue(canceled.buffers.mayWrite(stream));
-        assertTrue(budget.usedBytes() >= written);
+        assertTrue(memory.usedBytes() >= written);
     }
 
     @Test
@@ -155,9 +156,59 @@ final class QuicMemoryTest {
         assertTrue(visitor.share.isOpen());
     }
 
+    @Test
+    void oneConnectionMayUseMoreThanThePartOfItsLoop() {
+        var upload = new Connection();
+        upload.sendUnreadInput(20 * MIB);
+
+        assertTrue(upload.share.isOpen());
+    }
+
+    @Test
+    void theConnectionsOfAnAddressAddUpOverAllLoops() {
+        var first = new Connection(loop, "heavy");
+        var second = new Connection(otherLoop, "heavy");
+        var light = new Connection();
+        first.sendUnreadInput(6 * MIB);
+        second.sendUnreadInput(8 * MIB);
+        light.sendUnreadInput(11 * MIB);
+
+        assertFalse(second.share.isOpen());
+        assertTrue(first.share.isOpen() && light.share.isOpen());
+    }
+
+    @Test
+    void aConnectionThatMovesToAnotherClientTakesItsChargeAlong() {
+        var moved = new Connection(loop, "first");
+        var stays = new Connection(loop, "first");
+        var other = new Connection();
+        moved.sendUnreadInput(6 * MIB);
+        moved.share.moveTo("second");
+        moved.sendUnreadInput(0);
+        stays.sendUnreadInput(8 * MIB);
+        other.sendUnreadInput(11 * MIB);
+
+        assertFalse(other.share.isOpen());
+    }
+
+    @Test
+    void growthIsChargedToItsCauseOnAnotherLoop() {
+        var honest = new Connection();
+        honest.download(200 * MIB);
+        var hostile = new Connection(otherLoop, "hostile");
+        hostile.download(80 * MIB);
+        hostile.lost = hostile.sent / 3;
+        otherLoop.received(PACKET_BYTES, System.nanoTime());
+
+        growBy(80 * MIB);
+
+        assertFalse(hostile.share.isOpen());
+        assertTrue(honest.share.isOpen());
+    }
+
     private void growBy(long bytes) {
         heapBytes += bytes;
-        memory.received(CAPACITY_BYTES, System.nanoTime());
+        loop.received(CAPACITY_BYTES, System.nanoTime());
     }
 
     private void pass(long millis) {
@@ -174,19 +225,27 @@ final class QuicMemoryTest {
                         (_, method, _) -> results.apply(method.getName())));
     }
 
-    /** The library's side of a connection, each from another address. */
+    /** The library's side of a connection, by default from an address of its own. */
     private final class Connection {
-        final Share share =
-                budget.openQuic(InetAddress.ofLiteral("192.0.2." + ++clients), () -> {});
-        final QuicBuffers buffers =
-                new QuicBuffers(fake(QuicChannel.class, this::result), share, memory);
+        final Share share;
+        final QuicBuffers buffers;
         long sent;
         long sentBytes;
         long lost;
         long received;
 
         Connection() {
-            memory.add(buffers);
+            this(loop, ++clients);
+        }
+
+        Connection(QuicMemory.Part part, Object client) {
+            share = budget.openQuic(stream.eventLoop(), client, () -> {});
+            buffers = new QuicBuffers(fake(QuicChannel.class, this::result), share, part);
+        }
+
+        void sendUnreadInput(int bytes) {
+            received += bytes / ACK_BYTES;
+            buffers.measure(System.nanoTime());
         }
 
         void download(int bytes) {

@@ -1,0 +1,163 @@
+package io.neurocache.edge.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.DatagramPacket;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Which event loop serves an HTTP/3 connection, and who gets a Retry. */
+final class QuicListenerIT {
+    private static final String GROUP = "X25519";
+
+    private final Set<String> threads = ConcurrentHashMap.newKeySet();
+
+    private TestServer server(int loops) throws IOException {
+        return new TestServer(
+                IoThreads.start(IoThreads.Transport.BEST, loops),
+                options ->
+                        options.withIdentity(TestIdentity.shared().certificate())
+                                .withResponseListener(
+                                        _ -> threads.add(Thread.currentThread().getName())));
+    }
+
+    @Test
+    void connectionsAreSpreadOverAllLoops() throws Exception {
+        try (TestServer server = server(2)) {
+            assumeTrue(server.threads.epoll());
+            for (int i = 0; i < 50 && threads.size() < 2; i++) {
+                get(server.secure("/"));
+            }
+        }
+        assertEquals(Set.of("edge-io-0", "edge-io-1"), threads);
+    }
+
+    @Test
+    void aClientThatChangesItsAddressKeepsItsConnection() throws Exception {
+        try (TestServer server = server(8);
+                Router router = new Router(server.server.address());
+                Http3RawClient client = Http3RawClient.connect(router.uri(), GROUP)) {
+            client.get("/before");
+            router.changePort();
+            assertTrue(client.get("/after").endsWith("/after"));
+        }
+        assertEquals(1, threads.size());
+    }
+
+    @Test
+    void clientsGetNoRetryUntilHandshakesPileUp() throws Exception {
+        try (TestServer server = server(1);
+                Router router = new Router(server.server.address())) {
+            for (int i = 0; i <= UnprovenClients.SLOTS; i++) {
+                get(router.uri());
+            }
+            assertEquals(0, router.retries.get());
+
+            TestServer.await(
+                    "a Retry",
+                    () -> {
+                        router.toServer(forgedInitial());
+                        return router.retries.get() > 0;
+                    });
+            get(router.uri());
+        }
+    }
+
+    private static void get(URI uri) throws Exception {
+        try (Http3RawClient client = Http3RawClient.connect(uri, GROUP)) {
+            assertTrue(client.get("/a").endsWith("/a"));
+        }
+    }
+
+    /** Type, version, destination ID, and neither a source ID nor a token. */
+    private static ByteBuf forgedInitial() {
+        ByteBuf packet = Unpooled.buffer().writeByte(0xc0).writeInt(1).writeByte(Long.BYTES);
+        return packet.writeLong(ThreadLocalRandom.current().nextLong()).writeZero(1_200);
+    }
+
+    /** Translates the address of its latest client, and counts Retry packets. */
+    private static final class Router implements AutoCloseable {
+        private static final int RETRY = 0xf0;
+
+        final AtomicInteger retries = new AtomicInteger();
+        private final EventLoopGroup loop =
+                new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        private final InetSocketAddress server;
+        private final Channel inside;
+        private volatile Channel outside;
+        private InetSocketAddress client;
+
+        Router(InetSocketAddress server) {
+            this.server = server;
+            this.client = server;
+            inside =
+                    socket(datagram -> {
+                        client = datagram.sender();
+                        toServer(datagram.content());
+                    });
+            outside = socket(this::toClient);
+        }
+
+        URI uri() {
+            int port = ((InetSocketAddress) inside.localAddress()).getPort();
+            return URI.create("https://127.0.0.1:" + port);
+        }
+
+        void changePort() {
+            outside = socket(this::toClient);
+        }
+
+        void toServer(ByteBuf packet) {
+            var _ = outside.writeAndFlush(new DatagramPacket(packet, server));
+        }
+
+        private void toClient(DatagramPacket datagram) {
+            ByteBuf packet = datagram.content();
+            if (packet.isReadable() && (packet.getByte(0) & RETRY) == RETRY) {
+                retries.incrementAndGet();
+            }
+            var _ = inside.writeAndFlush(new DatagramPacket(packet, client));
+        }
+
+        private Channel socket(Consumer<DatagramPacket> receiver) {
+            return new Bootstrap()
+                    .group(loop)
+                    .channel(NioDatagramChannel.class)
+                    .handler(
+                            new ChannelInboundHandlerAdapter() {
+                                @Override
+                                public void channelRead(ChannelHandlerContext ctx, Object message) {
+                                    receiver.accept((DatagramPacket) message);
+                                }
+                            })
+                    .bind(server.getAddress(), 0)
+                    .syncUninterruptibly()
+                    .channel();
+        }
+
+        @Override
+        public void close() {
+            loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        }
+    }
+}
