@@ -189,6 +189,8 @@ final class Attackers implements AutoCloseable {
         if (!connecting.await(DEADLINE_SECONDS, SECONDS) || !connecting.isSuccess()) {
             return null;
         }
+        // The last packet of the handshake leaves after the read that completed it.
+        udp.eventLoop().submit(() -> {}).sync();
         QuicChannel connection = connecting.getNow();
         connection.pipeline().addLast(new Discard());
         http3Connections.add(connection);
