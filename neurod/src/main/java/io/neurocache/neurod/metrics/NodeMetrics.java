@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.neurod.acme.CertificateManager;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.eviction.EvictionManager;
@@ -21,17 +22,27 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the {@link Metrics} as /metrics.json and /metrics, and keeps their history. */
 public final class NodeMetrics implements AutoCloseable {
+    /** Reading all metrics is most of the work of an idle node. */
+    private static final int IDLE_SECONDS = 5;
+
     private final Parts parts;
     private final HealthMonitor health;
     private final MetricsHistory history;
     private final LastMinute lastMinute = new LastMinute();
     private final long startNanos = System.nanoTime();
+
+    // Confined to the event bus thread.
+    private @Nullable Reading last;
+    private int lastAgeSeconds;
+
+    private record Reading(List<Object> activity, Sample sample, ObjectNode stats) {}
 
     /** The parts of a node that have metrics. */
     public record Parts(
@@ -90,20 +101,26 @@ public final class NodeMetrics implements AutoCloseable {
 
     /**
      * Checks the health of the node, adds to the history and returns the object of /metrics.json.
-     * To be called every second, on the event bus thread.
+     * To be called every second, on the event bus thread. Without readers, requests or new
+     * problems, the object may be a few seconds old.
      */
     public ObjectNode sample() {
         long now = System.nanoTime();
         health.check(now);
         parts.traffic.advance(now);
-        Sample sample = new Sample(this);
-        lastMinute.advance(now, sample.timers);
-        ObjectNode stats;
-        try {
-            stats = JsonRecords.read(ByteString.wrap(json(sample)), ObjectNode.class);
-        } catch (IOException e) {
-            throw new UncheckedIOException("the metrics are not JSON", e);
+        List<Object> activity =
+                List.of(
+                        parts.edge.traffic().total().requests(Outcome.OF_VISITORS),
+                        health.problems());
+        if (last == null
+                || !last.activity.equals(activity)
+                || parts.events.bus().readers() > 0
+                || ++lastAgeSeconds >= IDLE_SECONDS) {
+            last = read(activity, now);
+            lastAgeSeconds = 0;
         }
+        Sample sample = last.sample;
+        ObjectNode stats = last.stats;
         history.sample(
                 sample.raft.node(),
                 MetricsHistory.columns(stats),
@@ -111,6 +128,19 @@ public final class NodeMetrics implements AutoCloseable {
                 parts.events.projection().statsOfOthers(),
                 System.currentTimeMillis());
         return stats;
+    }
+
+    private Reading read(List<Object> activity, long nowNanos) {
+        Sample sample = new Sample(this);
+        lastMinute.advance(nowNanos, sample.timers);
+        try {
+            return new Reading(
+                    activity,
+                    sample,
+                    JsonRecords.read(ByteString.wrap(json(sample)), ObjectNode.class));
+        } catch (IOException e) {
+            throw new UncheckedIOException("the metrics are not JSON", e);
+        }
     }
 
     /** Returns the object of /metrics.json. */

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the scripts in {@code bin} with a JVM that prints its locale. */
@@ -64,6 +65,23 @@ class LauncherIT {
         Files.createFile(root.resolve("lib/neuroctl/neuroctl.jar"));
         assertEquals("C.UTF-8\n", run(0, program, Map.of("LC_ALL", "C")));
         assertEquals("de_DE.UTF-8\n", run(0, program, Map.of("LC_ALL", "de_DE.UTF-8")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, '', serial.options",
+        "4, '', -cp",
+        "2, -XX:+UseG1GC, -XX:+UseG1GC",
+        "32, '', -XX:ErgoHeapSizeLimit=8192m",
+        "128, '', -XX:ErgoHeapSizeLimit=16384m"
+    })
+    void theCoresDecideOnCollectorAndHeap(int cores, String own, String added) throws Exception {
+        Files.createFile(Files.createDirectory(root.resolve("lib")).resolve("neurod.jar"));
+        Files.writeString(root.resolve("jdk/bin/java"), "#!/bin/sh\necho \"${2##*/}\"\n");
+        Path nproc = Files.writeString(root.resolve("jdk/bin/nproc"), "#!/bin/sh\necho " + cores);
+        assertTrue(nproc.toFile().setExecutable(true));
+        String path = nproc.getParent() + ":" + System.getenv("PATH");
+        assertEquals(added + "\n", run(0, "neurod", Map.of("PATH", path, "NEURO_JAVA_OPTS", own)));
     }
 
     /** Makes a clone whose Maven runs this script. */
