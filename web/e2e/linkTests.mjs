@@ -13,7 +13,7 @@ test("link: filters are in the URL, and Back removes them", { fixture: "short" }
     page,
     server,
 }) => {
-    await open(page, server, "/events");
+    await open(page, server, "/events?show=journal");
     await page.waitForSelector(".event-row");
     await page.getByRole("button", { name: "raft", exact: true }).click();
     await eventually("the filter is in the URL", () => page.url().includes("type=raft"));
@@ -24,7 +24,7 @@ test("link: filters are in the URL, and Back removes them", { fixture: "short" }
     );
     await page.goBack();
     await eventually("Back restores it", () => !page.url().includes("type="));
-    await page.fill("[data-filter]", "became leader");
+    await page.fill("[data-filter]", "became leader in");
     await eventually("text filters", async () => (await page.locator(".event-row").count()) === 2);
     assert(page.url().includes("q=became"), "the text is in the URL");
 });
@@ -56,8 +56,10 @@ test("link: the time range is in the URL, and the chart reaches back", {
 }, async ({ page, server }) => {
     const now = Math.floor(server.journal.at(-1).t / 1000);
     const points = Array.from({ length: 2_000 }, (_, i) => [now - 10 * (2_000 - i), 3_000]);
-    const deploy = { t: (now - 9_000) * 1000, node: 1, text: "Deployed shop 7" };
-    server.past = { ...server.past, nodes: [{ node: 1, points }], annotations: [deploy] };
+    const entry = server.journal.find(({ type }) => type === "archived");
+    const t = (now - 9_000) * 1000;
+    server.archive = [{ ...entry, id: "deploy:7", kind: "deploy", since: t, until: t }];
+    server.past = { step: 10, columns: ["outcomes.hit"], nodes: [{ node: 1, points }] };
     await open(page, server);
     await page.getByLabel("Time range").selectOption("6h");
     assert(page.url().includes("w=6h"), "w=6h");

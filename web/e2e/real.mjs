@@ -114,10 +114,36 @@ async function watchOrigin(page) {
         );
         console.log(`ok: ${name} is named after ${Math.round(performance.now() - begin)} ms`);
         await shot(page, "origin-down");
+        await weighLoad(page);
+        await page.getByRole("navigation").getByRole("link", { name: "Events" }).click();
+        await page.waitForSelector(`.archive li >> text=Origin ${name}`);
+        console.log("ok: the incident is in the archive");
     } finally {
         clearInterval(clients);
         server.close();
     }
+}
+
+/** Loads the page again, and adds up the data that it needs: the first snapshot and all responses. */
+async function weighLoad(page) {
+    await page.reload();
+    await page.waitForSelector("h1 >> text=failing since");
+    const bytes = await eventually("journal, history and archive are loaded", () =>
+        page.evaluate(() => {
+            const all = performance
+                .getEntriesByType("resource")
+                .filter(({ name }) => !name.includes("/ui/"));
+            const paths = ["/wire/history", "/metrics/history", "/admin/events"];
+            const isDone = paths.every((path) => all.some(({ name }) => name.includes(path)));
+            return isDone && all.reduce((sum, each) => sum + each.transferSize, 0);
+        }),
+    );
+    const lines = (await (await fetch(`${edges[0]}/wire/history?types=snapshot`)).text()).split(
+        "\n",
+    );
+    const total = bytes + Math.max(...lines.map((line) => line.length));
+    assert(total <= 300_000, `a page load fetches ${total} bytes`);
+    console.log(`ok: a page load fetches ${total} bytes`);
 }
 
 async function lookBack(page, position, leader) {

@@ -68,7 +68,7 @@ async function captureMoments(page) {
         ["/cluster?node=n2", ".node.selected"],
         ["/", ".outcomes"],
         ["/cache", "[data-origin]"],
-        ["/events", ".event-row"],
+        ["/events?show=journal", ".event-row"],
     ]) {
         await follow(page, path);
         await page.waitForSelector(first);

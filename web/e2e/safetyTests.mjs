@@ -27,7 +27,7 @@ test("safety: a key with HTML is shown as text", { fixture: "hostile" }, async (
     assertEqual(await page.locator("main img").count(), 0, "no image element in the answer");
     await open(page, server, `/cache/key/${encodeURIComponent(HOSTILE)}`);
     await page.waitForSelector(`h1 >> text=${HOSTILE}`);
-    await page.goto(`${server.url}/ui/events?q=onerror`);
+    await page.goto(`${server.url}/ui/events?show=journal&q=onerror`);
     await page.waitForSelector(".event-row");
     assertEqual(await page.locator("main img").count(), 0, "no image element in the list");
 });

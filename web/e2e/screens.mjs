@@ -23,5 +23,6 @@ export const SCREENS = [
         isLiveOnly: true,
     },
     { name: "predict", path: "/predict", first: ".ahead li" },
-    { name: "events", path: "/events", first: ".event-row" },
+    { name: "events", path: "/events", first: ".archive li" },
+    { name: "journal", path: "/events?show=journal", first: ".event-row" },
 ];

@@ -72,7 +72,11 @@ export class FixtureServer {
         /** Returns the response of /admin/traffic. */
         this.traffic = (query, now) => traffic(REQUESTS, query, now);
         /** The response of /metrics/history. */
-        this.past = { step: 10, columns: ["hit"], nodes: [], annotations: [] };
+        this.past = { step: 10, columns: ["outcomes.hit"], nodes: [] };
+        /** The entries of /admin/events, besides those in the journal. */
+        this.archive = [];
+        /** The URLs of the requests for the past. */
+        this.reads = [];
     }
 
     async listen(port = 0) {
@@ -120,9 +124,9 @@ export class FixtureServer {
                 error: { code: "Unauthorized", message: "A token is required." },
             });
         else if (url.pathname === "/wire") this.wire(request, url, response);
-        else if (url.pathname === "/wire/history") this.history(url, response);
+        else if (/^\/(wire\/history|metrics\/history|admin\/events)$/.test(url.pathname))
+            this.history(url, response);
         else if (url.pathname === "/health") json(response, 200, { ok: true });
-        else if (url.pathname === "/metrics/history") json(response, 200, this.past);
         else if (url.pathname === "/metrics.json")
             json(response, 200, lastOf(this.journal, "stats")?.stats ?? {});
         else answerAdmin(this, request, url, response);
@@ -195,14 +199,39 @@ export class FixtureServer {
     }
 
     history(url, response) {
-        const number = (name, other) => Number(url.searchParams.get(name) ?? other);
-        const from = number("from", 0);
-        const to = number("to", Number.MAX_SAFE_INTEGER);
-        const lines = this.journal.filter((line) => line.seq >= from && line.seq <= to);
-        const limit = number("limit", 10_000);
-        const wanted = url.searchParams.has("from") ? lines.slice(0, limit) : lines.slice(-limit);
-        response.writeHead(200, { "content-type": "application/x-ndjson" });
-        response.end(wanted.map((line) => JSON.stringify(line)).join("\n"));
+        this.reads.push(url);
+        const get = (name, other) => url.searchParams.get(name) || other;
+        const [from, to] = [Number(get("from", 0)), Number(get("to", Number.MAX_SAFE_INTEGER))];
+        if (url.pathname === "/wire/history") {
+            response.writeHead(200, { "content-type": "application/x-ndjson" });
+            response.end(
+                this.journal
+                    .slice(-10_000)
+                    .map((line) => JSON.stringify(line))
+                    .join("\n"),
+            );
+        } else if (url.pathname === "/metrics/history") {
+            const cut = (each) => ({
+                ...each,
+                points: each.points.filter(
+                    ([t]) => (t + this.past.step) * 1000 > from && t * 1000 <= to,
+                ),
+                origins: each.origins?.map(cut),
+            });
+            json(response, 200, { ...this.past, nodes: this.past.nodes.map(cut) });
+        } else {
+            const found = [
+                ...this.archive,
+                ...this.journal.filter(({ type }) => type === "archived"),
+            ]
+                .filter(
+                    ({ kind, since, until }) =>
+                        get("kinds", kind).includes(kind) && since <= to && until >= from,
+                )
+                .sort((a, b) => b.since - a.since);
+            const limit = Number(get("limit", 100));
+            json(response, 200, { events: found.slice(0, limit), more: found.length > limit });
+        }
     }
 }
 

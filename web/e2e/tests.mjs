@@ -5,6 +5,7 @@ import "./actionTests.mjs";
 import "./explainTests.mjs";
 import "./linkTests.mjs";
 import "./memoryTests.mjs";
+import "./pastTests.mjs";
 import "./pictureTests.mjs";
 import "./replayTests.mjs";
 import "./safetyTests.mjs";

@@ -68,7 +68,7 @@ test("time: keyboard shortcuts step, jump, play and change the speed", {}, async
     assertEqual(await slider.inputValue(), "0", "[");
     await page.keyboard.press("}");
     await eventually("the purge", async () =>
-        (await slider.getAttribute("aria-valuetext")).includes("purged prefix"),
+        (await slider.getAttribute("aria-valuetext")).includes("Purged shop.example/img/"),
     );
     const at = Number(await slider.inputValue());
     await page.keyboard.press(".");
@@ -109,6 +109,7 @@ test("time: clicking an important event or a list row seeks to it", { fixture: "
     await page.waitForSelector('[data-testid="past"] >> text=/Paused at .* Every page shows/');
     await page.keyboard.press("l");
     await page.getByRole("navigation").getByRole("link", { name: "Events" }).click();
+    await page.getByRole("button", { name: "Debug journal" }).click();
     await page.locator(".event-row").nth(5).press("Enter");
     await page.waitForSelector(".event-row.current");
 });
@@ -117,7 +118,7 @@ test("time: new events do not scroll the event list", { fixture: "short" }, asyn
     page,
     server,
 }) => {
-    await open(page, server, "/events");
+    await open(page, server, "/events?show=journal");
     await page.waitForSelector("text=/of 1,201/");
     const list = page.locator(".event-list");
     await list.evaluate((element) => element.scrollTo({ top: 3_000 }));

@@ -97,19 +97,28 @@ export async function signOut(): Promise<void> {
     window.location.reload();
 }
 
-export interface HistoryRange {
-    from?: number;
-    to?: number;
-    limit: number;
+/** Fetches entries of the archive. */
+export function archive(query: string): Promise<Outcome<unknown>> {
+    return call(`/admin/events?${query}`);
 }
 
-/** Fetches events from the node's journal, together with the snapshot that precedes them. */
-export async function history(range: HistoryRange): Promise<Outcome<WireEvent[]>> {
-    const query = new URLSearchParams({ state: "1", limit: String(range.limit) });
-    if (range.from !== undefined) query.set("from", String(range.from));
-    if (range.to !== undefined) query.set("to", String(range.to));
+/** Fetches the traffic of a period, with at least `stepMs` between two points. */
+export function trafficHistory(
+    from: number,
+    to: number,
+    stepMs: number,
+): Promise<Outcome<unknown>> {
+    const [first, last] = [from, to].map((t) => Math.max(0, Math.round(t)));
+    return call(`/metrics/history?from=${first}&to=${last}&step=${Math.ceil(stepMs / 1000)}`);
+}
+
+/** A third of what a page load may fetch. */
+const JOURNAL_BYTES = 100_000;
+
+/** Fetches the latest events of the node's journal, from a snapshot on. */
+export async function history(): Promise<Outcome<WireEvent[]>> {
     try {
-        const response = await request(`/wire/history?${query}`);
+        const response = await request(`/wire/history?bytes=${JOURNAL_BYTES}`);
         if (!response.ok) return failure(response.status, null);
         return { ok: true, value: parseLines(await response.text()).events };
     } catch (error) {

@@ -22,6 +22,7 @@ export type WireLine =
     | AlertLine
     | AnnotationLine
     | ReloadLine
+    | ArchivedLine
     | SlabLine
     | StatsLine
     | GapLine
@@ -549,6 +550,57 @@ export interface ReloadLine {
     error: string;
 }
 /**
+ * An entry of the archive is new or has changed.
+ */
+export interface ArchivedLine {
+    /**
+     * Id of the event.
+     */
+    seq: number;
+    type: "archived";
+    /**
+     * Clock of the reporting node, in ms since the epoch.
+     */
+    t: number;
+    /**
+     * The reporting node.
+     */
+    node: number;
+    /**
+     * Id of the event in the journal of the reporting node, if another node serves it.
+     */
+    src?: number;
+    /**
+     * For an incident that of its problem. Entries with the same id whose times overlap are versions of one entry.
+     */
+    id: string;
+    kind: "incident" | "purge" | "deploy" | "config" | "leader" | "cluster";
+    /**
+     * In ms since the epoch.
+     */
+    since: number;
+    /**
+     * When it ended, or was last confirmed if it is open.
+     */
+    until: number;
+    open: boolean;
+    severity: "error" | "warning" | "";
+    text: string;
+    note: string;
+    /**
+     * The count of the problem, summed over the nodes.
+     */
+    count: number;
+    /**
+     * The errors that visitors got.
+     */
+    errors: number;
+    /**
+     * The nodes that have reported it.
+     */
+    nodes: number[];
+}
+/**
  * Part of the slab map.
  */
 export interface SlabLine {
@@ -654,6 +706,10 @@ export interface SnapshotLine {
     term: number;
     nodes: NodeView[];
     origins: OriginRoute[];
+    /**
+     * When the oldest entry of the archive began, in ms since the epoch.
+     */
+    since?: number;
 }
 /**
  * The state of one node.
@@ -678,10 +734,6 @@ export interface NodeView {
      * Minimum election timeout of the node; absent if unknown.
      */
     election_ms?: number;
-    /**
-     * Id of the newest event in the node's own journal that is known here.
-     */
-    last: number;
     /**
      * The nodes that this one cannot reach.
      */
@@ -708,7 +760,7 @@ export interface OriginRoute {
 
 /** Required fields of each line type, with their types. */
 export const requiredFields: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-    "view": { id: "number", raft: "string", edge: "string", kind: "string", up: "boolean?", version: "string", role: "string", term: "number", leader: "number", commit: "number", applied: "number", last: "number", misses: "array", action: "string", slab: "object", stats: "any" },
+    "view": { id: "number", raft: "string", edge: "string", kind: "string", up: "boolean?", version: "string", role: "string", term: "number", leader: "number", commit: "number", applied: "number", misses: "array", action: "string", slab: "object", stats: "any" },
     "election": { seq: "number", t: "number", node: "number", term: "number", pre: "boolean", reason: "string" },
     "vote": { seq: "number", t: "number", node: "number", from: "number", to: "number", term: "number", granted: "boolean", pre: "boolean" },
     "leader": { seq: "number", t: "number", node: "number", id: "number", term: "number" },
@@ -728,6 +780,7 @@ export const requiredFields: Readonly<Record<string, Readonly<Record<string, str
     "alert": { seq: "number", t: "number", node: "number", id: "string", severity: "string", subject: "string", since: "number", count: "number", message: "string", hint: "string", state: "string" },
     "annotation": { seq: "number", t: "number", node: "number", text: "string" },
     "reload": { seq: "number", t: "number", node: "number", ok: "boolean", changed: "string", error: "string" },
+    "archived": { seq: "number", t: "number", node: "number", id: "string", kind: "string", since: "number", until: "number", open: "boolean", severity: "string", text: "string", note: "string", count: "number", errors: "number", nodes: "array" },
     "slab": { seq: "number", t: "number", node: "number", cells: "number", base: "number", occ: "array", cls: "array" },
     "stats": { seq: "number", t: "number", node: "number", stats: "object" },
     "gap": { seq: "number", t: "number", node: "number", from: "number", to: "number", dropped: "number" },

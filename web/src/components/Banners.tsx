@@ -45,8 +45,7 @@ function PastBanner({ view }: { view: View }) {
                 </span>
             ) : (
                 <span>
-                    {word} {clock(state.t)}, {ago(state.t, now + view.clockOffset)}. Every page
-                    shows that moment.
+                    {word} {clock(state.t)}, {ago(state.t, now + view.clockOffset)}. {extent(view)}
                 </span>
             )}
             {source.kind === "recording" ? (
@@ -56,6 +55,14 @@ function PastBanner({ view }: { view: View }) {
             ) : null}
         </div>
     );
+}
+
+/** Says how much is known about the displayed moment. */
+function extent({ historyStepMs, state }: View): string {
+    if (historyStepMs === null) return "Every page shows that moment.";
+    return historyStepMs === 0
+        ? `${nodeName(state.self)} has no history of that moment: it was not running, or that is more than 7 days ago.`
+        : `The history has traffic, origins, nodes and problems, in steps of ${duration(historyStepMs)}.`;
 }
 
 function Malformed({ count: malformed }: { count: number }) {

@@ -1,5 +1,5 @@
 import { clock } from "../domain/format";
-import type { Happening } from "../domain/originChanges";
+import type { Happening } from "../domain/happenings";
 import { EventPath } from "./EventSign";
 
 interface ChartFlagsProps {
@@ -22,7 +22,7 @@ export function ChartFlags({ happenings, x, right, bottom }: ChartFlagsProps) {
         if (isFlagged) next = at;
         const tone = happening.kind === "down" ? " bad" : "";
         return (
-            <g key={`${happening.seq} ${happening.text}`} className={`flag${tone}`}>
+            <g key={`${happening.t} ${happening.text}`} className={`flag${tone}`}>
                 <path className="flag-line" d={`M${at.toFixed(1)} 20V${bottom}`} />
                 {isFlagged ? (
                     <g

@@ -2,7 +2,7 @@ import { type KeyboardEvent, useEffect, useLayoutEffect, useRef, useState } from
 import type { WireEvent } from "../api/wire";
 import { describeEvent } from "../domain/describeEvent";
 import { clock, count, exactTime, nodeName } from "../domain/format";
-import { family, importance } from "../domain/importance";
+import { family, isImportant } from "../domain/importance";
 import { useDashboard, useView } from "../store/hooks";
 import { useSize } from "./useSize";
 
@@ -91,8 +91,11 @@ interface EventRowProps {
 }
 
 function EventRow({ event, top, isCurrent, onChoose }: EventRowProps) {
-    const isImportant = importance(event) !== null;
-    const classes = ["event-row", isCurrent ? "current" : "", isImportant ? "important" : ""];
+    const classes = [
+        "event-row",
+        isCurrent ? "current" : "",
+        isImportant(event) ? "important" : "",
+    ];
     const onKey = (pressed: KeyboardEvent<HTMLLIElement>) => {
         if (pressed.key !== "Enter") return;
         pressed.preventDefault();

@@ -1,4 +1,4 @@
-import type { HappeningKind } from "../domain/originChanges";
+import type { HappeningKind } from "../domain/happenings";
 
 /** Signs of 14 by 14 units, drawn with a line. */
 const PATHS: Readonly<Record<HappeningKind, string>> = {

@@ -1,6 +1,6 @@
 import { memo } from "react";
 import { exactTime, timeOfDay } from "../domain/format";
-import type { Happening } from "../domain/originChanges";
+import type { Happening } from "../domain/happenings";
 import { useDashboard } from "../store/hooks";
 import { EventSign } from "./EventSign";
 
@@ -17,17 +17,17 @@ export const LatestEvents = memo(function LatestEvents({ happenings, limit }: La
     }
     return (
         <ol className="latest" aria-label="Latest events">
-            {happenings.slice(0, limit).map(({ seq, kind, text, note, t, times }) => (
-                <li key={`${seq} ${text}`}>
+            {happenings.slice(0, limit).map(({ kind, text, note, t, shownAt }) => (
+                <li key={`${t} ${text}`}>
                     <button
                         type="button"
-                        onClick={() => dashboard.seekTo(seq)}
+                        onClick={() => void dashboard.goTo(shownAt)}
                         title={`${exactTime(t)}: go to this moment`}
                     >
                         <EventSign kind={kind} />
                         <span className="says">
                             {text}
-                            {times > 1 ? <span className="soft"> ×{times}</span> : null}
+
                             <small>{note}</small>
                         </span>
                         <time dateTime={new Date(t).toISOString()}>{timeOfDay(t)}</time>

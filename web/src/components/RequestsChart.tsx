@@ -1,7 +1,7 @@
 import { area, line } from "d3-shape";
 import { type KeyboardEvent, memo, type PointerEvent, useMemo, useRef, useState } from "react";
 import { clock, duration, perSecond } from "../domain/format";
-import type { Happening } from "../domain/originChanges";
+import type { Happening } from "../domain/happenings";
 import { roundTicks, type Scale, scaleLinear } from "../domain/scale";
 import { type Layer, layersOf, topOf } from "../domain/stack";
 import { tickLabel, timeTicks } from "../domain/timeAxis";
@@ -88,7 +88,7 @@ function Plot({ series, happenings, withHits }: RequestsChartProps & { withHits:
     const y = scaleLinear([0, Math.max(...levels)], [HEIGHT - BOTTOM, TOP]);
     const ticks = timeTicks(end - windowMs, end, width - left);
     const label = tickLabel(ticks);
-    const flagged = [...happenings, ...series.annotations].filter(({ t }) => t > end - windowMs);
+    const flagged = happenings.filter(({ t }) => t > end - windowMs);
     const point = cursor === null ? undefined : points[cursor];
     const onMove = (event: PointerEvent<HTMLDivElement>) => {
         const at = x.invert(event.clientX - event.currentTarget.getBoundingClientRect().left);

@@ -1,60 +1,48 @@
 import { area } from "d3-shape";
 import { memo, useMemo, useRef } from "react";
 import { clock } from "../domain/format";
-import { happenings } from "../domain/happenings";
-import type { Happening } from "../domain/originChanges";
+import { filled, outcomesOf } from "../domain/history";
 import { samplesIn } from "../domain/samples";
 import { scaleLinear } from "../domain/scale";
 import { tickLabel, timeTicks } from "../domain/timeAxis";
 import { outcomeCounts } from "../domain/traffic";
-import { type Point, ratesOver } from "../domain/trafficSeries";
-import { useDashboard, useDisplayedSecond, useView } from "../store/hooks";
-import type { View } from "../store/view";
+import { binned, type Point, ratesOver } from "../domain/trafficSeries";
+import { useHappenings } from "../store/archive";
+import { useDashboard, useView } from "../store/hooks";
+import { useHistory } from "../store/traffic";
+
 import { useSize } from "./useSize";
 
 const HEIGHT = 40;
 const TALL = 84;
 const LABELS = 20;
 const POINTS = 120;
-const MAX_MARKS = 100;
 
-interface Content {
-    marks: readonly Happening[];
-    misses: readonly Point[];
-}
-
-/** The loaded events in real time: marks for what happened, misses as height. */
-export function TimeStrip({ view, isTall }: { view: View; isTall: boolean }) {
-    const { log } = useDashboard();
-    const second = useDisplayedSecond();
-    // biome-ignore lint/correctness/useExhaustiveDependencies: the strip moves once per second.
-    const range = useMemo(() => log.range, [log, second, log.firstSeq]);
-    return <Strip range={range} at={Math.min(view.state.t, range[1])} isTall={isTall} />;
-}
-
-interface StripProps {
-    range: readonly [number, number];
+interface TimeStripProps {
+    from: number;
+    to: number;
     /** The displayed time. */
     at: number;
     isTall: boolean;
 }
 
-const Strip = memo(function Strip({ range: [from, to], at, isTall }: StripProps) {
+/** A period in real time: marks for what happened, misses as height. */
+export const TimeStrip = memo(function TimeStrip({ from, to, at, isTall }: TimeStripProps) {
     const holder = useRef<HTMLDivElement>(null);
     const { width } = useSize(holder);
     const height = isTall ? TALL : HEIGHT;
     const base = isTall ? height - LABELS : height;
     const x = scaleLinear([from, Math.max(from + 1, to)], [0, width]);
-    const { marks, misses } = useContent(isTall);
+    const marks = useHappenings(to).filter(({ t }) => t >= from);
     const ticks = timeTicks(from, to, width);
     const label = tickLabel(ticks);
     return (
         <div ref={holder} className="strip">
             <svg width={width} height={height} aria-hidden="true">
-                {isTall ? <Misses points={misses} x={x} base={base} /> : null}
-                {marks.map(({ seq, text, t, kind }) => (
+                {isTall ? <Misses from={from} to={to} x={x} base={base} /> : null}
+                {marks.map(({ text, t, kind }) => (
                     <path
-                        key={`${seq} ${text}`}
+                        key={`${t} ${text}`}
                         className={`time-mark ${kind}`}
                         d={`M${x(t).toFixed(1)} ${isTall ? 4 : 0}V${isTall ? base : 10}`}
                     >
@@ -85,30 +73,28 @@ const Strip = memo(function Strip({ range: [from, to], at, isTall }: StripProps)
     );
 });
 
-/** Finding the marks reads all events, so they are updated less often while live. */
-function useContent(isTall: boolean): Content {
-    const { log } = useDashboard();
-    const { isLive } = useView();
-    const { events, length, firstSeq } = log;
-    const coarse = isLive ? Math.floor(length / 40) : length;
-    // biome-ignore lint/correctness/useExhaustiveDependencies: see above.
+/** Returns the requests of a period, from the journal as far as it reaches. */
+function usePoints(from: number, to: number): readonly Point[] {
+    const { journal } = useDashboard();
+    const windowMs = Math.max(1, to - from);
+    const history = useHistory(useView().source.kind === "live" ? to : 0, windowMs);
     return useMemo(() => {
-        const [from, to] = log.range;
-        const marks = happenings(events, length - 1, MAX_MARKS);
-        if (!isTall || to <= from) return { marks, misses: [] };
-        const samples = samplesIn(events, length - 1, to - from);
-        const span = { end: to, windowMs: to - from, points: POINTS };
-        return { marks, misses: ratesOver(samples, span, outcomeCounts) };
-    }, [log, coarse, firstSeq, isTall]);
+        const span = { end: to, windowMs, points: POINTS };
+        const samples = samplesIn(journal.events, journal.length - 1, windowMs);
+        const older = binned(outcomesOf(history), span);
+        return filled(ratesOver(samples, span, outcomeCounts), older, journal.range[0]);
+    }, [journal, history, to, windowMs]);
 }
 
 interface MissesProps {
-    points: readonly Point[];
+    from: number;
+    to: number;
     x: (t: number) => number;
     base: number;
 }
 
-function Misses({ points, x, base }: MissesProps) {
+function Misses({ from, to, x, base }: MissesProps) {
+    const points = usePoints(from, to);
     const missesAt = ({ rates }: Point) =>
         rates === null ? 0 : rates.slice(1).reduce((sum, rate) => sum + rate, 0);
     const errorsAt = ({ rates }: Point) => rates?.[4] ?? 0;

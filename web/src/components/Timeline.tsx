@@ -1,17 +1,30 @@
 import { type ChangeEvent, type PointerEvent, useState } from "react";
 import { describeEvent } from "../domain/describeEvent";
-import { clock, exactTime } from "../domain/format";
+import { clock, duration, exactTime } from "../domain/format";
 import { useDashboard, useDisplayedTime, useIsCurrent, useView } from "../store/hooks";
 import type { View } from "../store/view";
 import { Icon } from "./Icons";
 import { PlaybackOptions } from "./PlaybackOptions";
 import { TimeStrip } from "./TimeStrip";
 
+/** How far the strip reaches back: 15 minutes to 7 days. */
+const SPANS_MS = [900_000, 21_600_000, 86_400_000, 604_800_000];
+
 /** The timeline: a strip while live, with controls when it is opened or shows the past. */
 export function Timeline() {
     const view = useView();
     const [isOpen, setOpen] = useState(false);
+    const [first, last] = useDashboard().journal.range;
+    const [chosenMs, setChosenMs] = useState(0);
+    const neededMs = Math.max(chosenMs, view.isLoaded && !view.isLive ? last - view.state.t : 0);
+    const spanMs = SPANS_MS.find((each) => each >= neededMs) ?? Math.max(...SPANS_MS);
+    // It grows with the displayed moment, but must not shrink under the pointer.
+    if (spanMs > chosenMs) setChosenMs(spanMs);
     if (!view.isLoaded) return null;
+    const isRecording = view.source.kind === "recording";
+    // The strip of a node moves once per second.
+    const to = isRecording ? last : Math.floor(last / 1000) * 1000;
+    const from = isRecording ? first : to - spanMs;
     const isPast = !view.isLive;
     const isTall = isOpen || isPast;
     return (
@@ -21,8 +34,21 @@ export function Timeline() {
         >
             <LiveButton view={view} />
             {isTall ? <Controls view={view} /> : null}
-            <Track view={view} isTall={isTall} />
+            <Track view={view} from={from} to={to} isTall={isTall} />
             <DisplayedClock view={view} />
+            {isTall && !isRecording ? (
+                <select
+                    aria-label="Range of the timeline"
+                    value={spanMs}
+                    onChange={(event) => setChosenMs(Number(event.target.value))}
+                >
+                    {SPANS_MS.map((each) => (
+                        <option key={each} value={each}>
+                            {duration(each)}
+                        </option>
+                    ))}
+                </select>
+            ) : null}
             {isTall ? <PlaybackOptions view={view} /> : null}
             {isPast ? null : (
                 <button
@@ -112,8 +138,15 @@ function Controls({ view }: { view: View }) {
 /** Share of the track at its end that means "live". */
 const LIVE_SHARE = 0.005;
 
+interface TrackProps {
+    view: View;
+    from: number;
+    to: number;
+    isTall: boolean;
+}
+
 /** Drag anywhere to go there. The slider under it serves the keyboard and screen readers. */
-function Track({ view, isTall }: { view: View; isTall: boolean }) {
+function Track({ view, from, to, isTall }: TrackProps) {
     const dashboard = useDashboard();
     const { events, length } = dashboard.log;
     const event = events[view.position];
@@ -123,16 +156,16 @@ function Track({ view, isTall }: { view: View; isTall: boolean }) {
         element.setPointerCapture(pointer.pointerId);
         const box = element.getBoundingClientRect();
         const share = Math.max(0, Math.min(1, (pointer.clientX - box.left) / box.width));
-        const [first, last] = dashboard.log.range;
+
         if (share > 1 - LIVE_SHARE && view.source.kind === "live") dashboard.goLive();
-        else dashboard.seekToTime(first + (last - first) * share);
+        else void dashboard.goTo(from + (to - from) * share);
     };
     const onChange = (change: ChangeEvent<HTMLInputElement>) =>
         dashboard.seek(Number(change.target.value));
     const what = event === undefined ? "" : describeEvent(event);
     return (
         <div className="track" onPointerDown={onPointer} onPointerMove={onPointer}>
-            <TimeStrip view={view} isTall={isTall} />
+            <TimeStrip from={from} to={to} at={Math.min(view.state.t, to)} isTall={isTall} />
             <input
                 type="range"
                 min={0}

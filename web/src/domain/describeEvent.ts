@@ -33,6 +33,7 @@ export function describeEvent(event: WireEvent): string {
                 ? `over: ${event.message}`
                 : `${event.message} ${event.hint}`;
         case "annotation":
+        case "archived":
             return event.text;
         case "reload":
             return event.ok

@@ -18,7 +18,6 @@ export function firstSteps(state: ClusterState): FirstSteps {
         hits += counts?.[0] ?? 0;
         requests += (counts ?? []).reduce((sum, count) => sum + count, 0);
     }
-    // A new journal starts with the time in ms, times 1,000.
-    const age = state.t - state.oldest / 1000;
+    const age = state.t - state.since;
     return { hasRequest: requests > 0, hasHit: hits > 0, isNew: age < DAY_MS };
 }

@@ -1,5 +1,4 @@
 import type { WireEvent } from "../api/wire";
-import { nodeName } from "./format";
 
 export type Family = "raft" | "node" | "cache" | "predict" | "metrics" | "stream" | "other";
 
@@ -26,6 +25,7 @@ const FAMILY: Readonly<Record<WireEvent["type"], Family>> = {
     alert: "node",
     annotation: "node",
     reload: "node",
+    archived: "node",
     hit: "cache",
     miss: "cache",
     fill: "cache",
@@ -44,43 +44,9 @@ export function family(event: WireEvent): Family {
     return FAMILY[event.type];
 }
 
-/** Returns the label of an important event on the timeline; null for routine events. */
-export function importance(event: WireEvent): string | null {
-    switch (event.type) {
-        case "leader":
-            // Followers report the same leader a moment later. Show only the leader's own event.
-            return event.id === event.node
-                ? `${nodeName(event.id)} leader, term ${event.term}`
-                : null;
-        case "member":
-            return `${nodeName(event.id)} ${event.op}`;
-        // Every node reports unreachable peers. Use only the reports of the serving node, which have no `src`.
-        case "node-down":
-            return event.src === undefined ? `${nodeName(event.id)} down` : null;
-        case "node-up":
-            return event.src === undefined ? `${nodeName(event.id)} up` : null;
-        case "purge":
-            // Every edge reports the purge. Show only the event of the initiator, if it is known.
-            return event.by === 0 || event.by === event.node ? `purge ${event.scope}` : null;
-        case "snap":
-            return event.phase === "end" ? `snapshot to ${nodeName(event.to)}` : null;
-        case "gap":
-            return `${event.dropped} dropped`;
-        case "alert":
-            return event.state === "changed"
-                ? null
-                : event.state === "ended"
-                  ? "problem over"
-                  : event.severity;
-        case "annotation":
-            return event.text;
-        case "reload":
-            // Each node reloads by itself. Show the serving node's, and every failure.
-            if (event.ok && event.src !== undefined) return null;
-            return event.ok ? "reload" : "reload failed";
-        default:
-            return null;
-    }
+/** Returns whether an event is news for the archive, not just the confirmation of an incident. */
+export function isImportant(event: WireEvent): boolean {
+    return event.type === "archived" && (!event.open || event.until - event.since < 10_000);
 }
 
 /** Events that also occur without any activity. A period with only these is idle. */

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { WireEvent } from "../api/wire";
 import { event, eventsOf, foldAll } from "../testing/events";
 import { health } from "./health";
-import { importance } from "./importance";
+
 import { displayedRole } from "./state";
 
 const SHORT = eventsOf("short");
@@ -101,14 +101,6 @@ test("a cluster of one is a single node, and losing a majority loses the quorum"
         foldAll(SHORT.slice(0, 30)),
     );
     expect(health(lost, lost.t).summary).toContain("quorum lost");
-});
-
-test("a leader change is one important event, although every node reports it", () => {
-    const changes = SHORT.filter((each) => each.type === "leader" && importance(each) !== null);
-    expect(changes.map((each) => importance(each))).toEqual([
-        "n3 leader, term 8",
-        "n1 leader, term 9",
-    ]);
 });
 
 function deepFreeze<T>(value: T): T {

@@ -79,6 +79,7 @@ function apply(state: ClusterState, event: WireEvent): ClusterState {
         case "alert":
         case "annotation":
         case "reload":
+        case "archived":
         case "gap":
         case "raw":
             return state;
@@ -92,6 +93,7 @@ function fromSnapshot(state: ClusterState, event: EventOf<"snapshot">): ClusterS
         self: event.node,
         version: event.version,
         oldest: event.oldest,
+        since: typeof event.since === "number" ? event.since : event.oldest / 1000,
         nodes: nodes.sort((a, b) => a.id - b.id),
         leader: event.leader,
         term: event.term,

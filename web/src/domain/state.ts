@@ -70,6 +70,8 @@ export interface ClusterState {
     version: string;
     /** Id of the oldest event in the journal. */
     oldest: number;
+    /** When the node's archive begins. */
+    since: number;
     nodes: readonly NodeState[];
     /** 0 if there is no known leader. */
     leader: number;
@@ -87,6 +89,7 @@ export const EMPTY_STATE: ClusterState = {
     self: 0,
     version: "",
     oldest: 0,
+    since: 0,
     nodes: [],
     leader: 0,
     term: 0,

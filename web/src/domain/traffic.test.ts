@@ -1,9 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { event, eventsOf, foldAll } from "../testing/events";
-import { happenings } from "./happenings";
+import { happenings, latestEntries } from "./happenings";
 import { headline } from "./headline";
-import { beginOf, filled, readHistory } from "./history";
-
+import { beginOf, filled, outcomesOf, readHistory } from "./history";
 import { effectOf, problemsAt } from "./problems";
 import { samplesIn } from "./samples";
 import { layersOf, topOf } from "./stack";
@@ -132,38 +131,48 @@ test("problems are those that the nodes report, with what visitors got", () => {
 test("the history fills the time before the loaded events", () => {
     const history = readHistory({
         step: 10,
-        columns: ["hit", "peer", "stale", "origin", "error", "bytes"],
+        columns: ["hit", "peer", "stale", "origin", "error", "x"].map((each) => `outcomes.${each}`),
         nodes: [
             { node: 1, points: [[0, 100, 0, 0, 20, 0, 5]] },
             { node: 2, points: [[0, 50, 0, 0, 0, 10, 5]] },
         ],
-        annotations: [{ t: 4_000, node: 1, text: "Deployed shop" }],
     });
     const span = { end: 20_000, windowMs: 20_000, points: 2 };
-    const older = binned(history.nodes, span);
+    const older = binned(outcomesOf(history), span);
     expect(older.map(({ rates }) => rates)).toEqual([[15, 0, 0, 2, 1], null]);
     const recent = [
         { t: 10_000, rates: null },
         { t: 20_000, rates: [7, 0, 0, 0, 0] },
     ];
-    expect(filled(recent, older).map(({ rates }) => rates?.[0])).toEqual([15, 7]);
-    expect(history.annotations).toMatchObject([{ text: "Deployed shop", kind: "deploy" }]);
+    expect(filled(recent, older, 0).map(({ rates }) => rates?.[0])).toEqual([15, 7]);
+    // Where the events begin, they lack some nodes.
+    const partial = recent.map((each) => ({ ...each, rates: [7] }));
+    expect(filled(partial, older, 5_000).map(({ rates }) => rates?.[0])).toEqual([15, 7]);
     expect(beginOf(readHistory(null))).toBe(Number.POSITIVE_INFINITY);
 });
 
-test("events are told once, and repetitions are counted", () => {
-    const told = happenings(outage, END, 6).map(({ text }) => text);
-    expect(told.slice(0, 4)).toEqual([
-        "Purged tag img-v7",
-        "n1 became leader",
-        "n2 is down",
-        "app:9001 fails",
+test("an entry is shown once, as it was known at the time", () => {
+    const told = happenings(latestEntries([], outage), OUTAGE.t).map(({ text }) => text);
+    expect(told.slice(0, 2)).toEqual(["Purged img-v7", "n1 became leader"]);
+    const fields = {
+        id: "a",
+        kind: "incident",
+        severity: "error",
+        text: "A.",
+        note: "",
+        count: 1,
+        errors: 2,
+        nodes: [1],
+    };
+    const open = event("archived", { ...fields, since: 2_000, until: 3_000, open: true });
+    const ended = event("archived", { ...fields, since: 1_000, until: 9_000, open: false });
+    const entries = latestEntries([], [open, ended, open]);
+    expect(happenings(entries, 999)).toEqual([]);
+    expect(happenings(entries, 5_000)).toMatchObject([{ text: "A", note: "not over" }]);
+    expect(happenings(entries, 9_000)).toMatchObject([
+        { text: "Over: A" },
+        { note: "for 8 s, visitors got 2 errors" },
     ]);
-    const purge = { scope: "tags", names: ["home"], soft: false, count: 3, by: 0 };
-    const once = [1, 2].map((node) => event("purge", { ...purge, index: 1, node }));
-    expect(happenings(once, 1, 5)).toMatchObject([{ note: "3 objects on 2 edges", times: 1 }]);
-    const twice = [...once, event("purge", { ...purge, index: 2 })];
-    expect(happenings(twice, 2, 5)).toMatchObject([{ text: "Purged tag home", times: 2 }]);
 });
 
 test("labels of the time axis are round and have room", () => {

@@ -1,4 +1,5 @@
 import { useDeferredValue, useMemo } from "react";
+import { Archive } from "../components/Archive";
 import { EventList } from "../components/EventList";
 import { Panel } from "../components/Panel";
 import { Empty } from "../components/PanelState";
@@ -8,7 +9,37 @@ import { FAMILIES, type Family } from "../domain/importance";
 import { useDashboard, useLocation, useView } from "../store/hooks";
 import { pushQuery, replaceQuery } from "../store/location";
 
+/** The archive, or the journal for debugging. */
 export function EventsScreen() {
+    const isJournal = useLocation().query.get("show") === "journal";
+    return (
+        <>
+            <div className="title-row">
+                <h1>Events</h1>
+                <fieldset className="plain choice end">
+                    <legend className="visually-hidden">Source of the events</legend>
+                    <button
+                        type="button"
+                        aria-pressed={!isJournal}
+                        onClick={() => pushQuery({ show: null })}
+                    >
+                        What happened
+                    </button>
+                    <button
+                        type="button"
+                        aria-pressed={isJournal}
+                        onClick={() => pushQuery({ show: "journal" })}
+                    >
+                        Debug journal
+                    </button>
+                </fieldset>
+            </div>
+            {isJournal ? <Journal /> : <Archive />}
+        </>
+    );
+}
+
+function Journal() {
     const dashboard = useDashboard();
     const view = useView();
     const filter = useFilter();
@@ -19,26 +50,19 @@ export function EventsScreen() {
         [dashboard, revision, filter],
     );
     return (
-        <>
-            <div className="title-row">
-                <h1>Events</h1>
-                <span className="soft">
-                    {count(indexes.length)} of {count(dashboard.log.length)}
-                </span>
-                <div className="end">
-                    <OlderButton />
-                </div>
-            </div>
-            <Panel title="All events" actions={<Filters filter={filter} />}>
-                {indexes.length === 0 ? (
-                    <Empty command="neuroctl cache put motd hello">
-                        No events match. Remove a filter, or create an event:
-                    </Empty>
-                ) : (
-                    <EventList indexes={indexes} />
-                )}
-            </Panel>
-        </>
+        <Panel
+            title="Last minutes"
+            note={`${count(indexes.length)} of ${count(dashboard.log.length)}`}
+            actions={<Filters filter={filter} />}
+        >
+            {indexes.length === 0 ? (
+                <Empty command="neuroctl cache put motd hello">
+                    No events match. Remove a filter, or create an event:
+                </Empty>
+            ) : (
+                <EventList indexes={indexes} />
+            )}
+        </Panel>
     );
 }
 
@@ -118,20 +142,4 @@ function toggled(families: readonly Family[], family: Family): string {
         ? families.filter((each) => each !== family)
         : [...families, family];
     return next.join(",");
-}
-
-function OlderButton() {
-    const dashboard = useDashboard();
-    const view = useView();
-    const first = dashboard.log.firstSeq ?? 0;
-    if (view.source.kind !== "live" || first <= view.state.oldest) return null;
-    return (
-        <button
-            type="button"
-            disabled={view.isLoadingOlder}
-            onClick={() => void dashboard.loadOlder()}
-        >
-            {view.isLoadingOlder ? "Loading…" : "Load older"}
-        </button>
-    );
 }

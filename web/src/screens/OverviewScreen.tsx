@@ -1,4 +1,4 @@
-import { lazy, useEffect, useMemo, useState } from "react";
+import { lazy, useEffect, useState } from "react";
 import { ErrorBoundary } from "../components/ErrorBoundary";
 import { EventSign } from "../components/EventSign";
 import { FlowLegend } from "../components/FlowLegend";
@@ -12,11 +12,11 @@ import { TopPaths } from "../components/TopPaths";
 import { TrafficFlow } from "../components/TrafficFlow";
 import { firstSteps } from "../domain/firstRun";
 import { clock } from "../domain/format";
-import { happenings } from "../domain/happenings";
+import type { Happening } from "../domain/happenings";
 import type { Headline } from "../domain/headline";
-import type { Happening } from "../domain/originChanges";
 import { kindOf } from "../domain/problems";
-import { useDashboard, useDelay, useDisplayedSecond, useIsCurrent, useView } from "../store/hooks";
+import { useHappenings } from "../store/archive";
+import { useDelay, useIsCurrent, useView } from "../store/hooks";
 import { linkTo } from "../store/location";
 import { useSiteTraffic } from "../store/siteTraffic";
 import { peakOf, scaleOf, useRequestSeries, useService } from "../store/traffic";
@@ -25,7 +25,7 @@ const FirstRunPage = lazy(async () => ({ default: (await import("./FirstRun")).F
 
 const PATHS = 6;
 const LISTED = 4;
-const FLAGGED = 40;
+
 /** Before, dashes say enough. */
 const SLOW_MS = 2_000;
 
@@ -51,7 +51,7 @@ function Overview() {
     const top = useSiteTraffic({ window: "5m", by, limit: String(PATHS) });
     const series = useRequestSeries();
     const peak = scaleOf(Math.max(peakOf(series), traffic.total));
-    const happened = useHappenings();
+    const happened = useHappenings(useView().state.t);
     const purgedAt = happened.find((each) => each.kind === "purge")?.t ?? null;
     return (
         <>
@@ -134,12 +134,4 @@ function Caption({ happening, now }: { happening: Happening | undefined; now: nu
             ) : null}
         </p>
     );
-}
-
-function useHappenings(): readonly Happening[] {
-    const dashboard = useDashboard();
-    const { position } = useView();
-    const second = useDisplayedSecond();
-    // biome-ignore lint/correctness/useExhaustiveDependencies: once per second.
-    return useMemo(() => happenings(dashboard.log.events, position, FLAGGED), [dashboard, second]);
 }

@@ -24,13 +24,16 @@ const LISTED = 6;
 
 /** What prediction is worth, what it costs, and how it decides. */
 export function PredictScreen() {
-    const { state } = useView();
+    const { state, historyStepMs } = useView();
     const windowMs = useLoadedWindow();
     const warming = useEvents((events, end) => warmingIn(events, end, windowMs));
     const metrics = state.nodes.map((each) => each.metrics);
     const budgets = metrics.map((each) => metric(each, "predict.budget")).filter((b) => b !== null);
     const budget = budgets.length === 0 ? null : Math.max(...budgets);
     const rules = evictionRules(metrics);
+    if (historyStepMs !== null) {
+        return <h1 className="panel state">The history keeps nothing about prediction.</h1>;
+    }
     return (
         <>
             <h1 className="visually-hidden">Prediction</h1>

@@ -1,16 +1,19 @@
-import { type HistoryRange, history } from "../api/http";
+import { archive, history, trafficHistory } from "../api/http";
 import type { WireEvent } from "../api/wire";
 import { type Connection, WireStream } from "../api/wireStream";
-import { DEFAULT_CAPACITY, EventLog, MAX_CAPACITY } from "../domain/eventLog";
-import { clock } from "../domain/format";
-import { findIdlePeriods, type IdlePeriod, importance } from "../domain/importance";
+import { DEFAULT_CAPACITY, EventLog } from "../domain/eventLog";
+import { readEntries } from "../domain/happenings";
+import { readHistory } from "../domain/history";
+import { findIdlePeriods, type IdlePeriod, isImportant } from "../domain/importance";
+import { AFTER_MS, BEFORE_MS, isRecorded, type Past, pastEvents } from "../domain/pastEvents";
 import { readRecording, writeRecording } from "../domain/recording";
 import { Player, SPEEDS } from "./player";
 import { FIRST_VIEW, type View } from "./view";
 
 /** React renders at most ten times per second. Message dots are drawn separately. */
 const PUBLISH_MS = 100;
-const OLDER_BATCH = 5_000;
+/** Rates need the events of this much time before a moment. */
+const LEAD_MS = 15_000;
 /** Time until a hidden tab closes its connection: browsers allow six per host. */
 export const HIDDEN_MS = 60_000;
 const CLOCK_TOLERANCE_MS = 2_000;
@@ -19,6 +22,9 @@ type AdvanceListener = (events: readonly WireEvent[]) => void;
 
 /** The store of the dashboard: the event log, the displayed position, and the event stream. */
 export class Dashboard {
+    /** The events of the stream or the recording. */
+    journal: EventLog;
+    /** The displayed events: the journal, or a period of the node's history. */
     log: EventLog;
     private view: View = FIRST_VIEW;
     private readonly listeners = new Set<() => void>();
@@ -28,13 +34,15 @@ export class Dashboard {
     private publishTimer: ReturnType<typeof setTimeout> | undefined;
     private frame = 0;
     private firstVersion: string | null = null;
-    /** The time in the URL, until its events have been loaded and displayed. */
+    /** The time that is wanted, until its events have been loaded and displayed. */
     private pendingTime: number | null = null;
+    private isLoadingPast = false;
     private mayHaveGap = false;
     private idleCache: { revision: number; periods: readonly IdlePeriod[] } | null = null;
 
     constructor(private readonly capacity = DEFAULT_CAPACITY) {
-        this.log = new EventLog(capacity);
+        this.journal = new EventLog(capacity);
+        this.log = this.journal;
         this.stream = new WireStream(
             {
                 onEvents: (events) => this.receive(events),
@@ -44,7 +52,7 @@ export class Dashboard {
                     this.view = { ...this.view, lastActivityAt: Date.now() };
                 },
             },
-            () => this.log.lastSeq,
+            () => this.journal.lastSeq,
         );
     }
 
@@ -96,7 +104,8 @@ export class Dashboard {
         }
         this.stream.stop();
         const { events, malformed } = outcome.recording;
-        this.log = new EventLog(Math.max(this.capacity, events.length));
+        this.journal = new EventLog(Math.max(this.capacity, events.length));
+        this.log = this.journal;
         for (const event of events) this.log.append(event);
         this.firstVersion = null;
         this.pendingTime = null;
@@ -121,17 +130,8 @@ export class Dashboard {
         return writeRecording(this.log.events, this.view.state.self, this.view.state.version);
     }
 
-    async loadOlder(): Promise<void> {
-        const first = this.log.firstSeq;
-        if (first === null || this.view.isLoadingOlder || this.view.source.kind !== "live") return;
-        this.set({ isLoadingOlder: true });
-        const from = Math.max(this.view.state.oldest, first - OLDER_BATCH);
-        const isCurrent = await this.fetchOlder({ from, to: first, limit: OLDER_BATCH * 2 });
-        if (isCurrent) this.set({ isLoadingOlder: false });
-    }
-
     private receive(events: readonly WireEvent[]): void {
-        const isFirst = this.log.length === 0;
+        const isFirst = this.journal.length === 0;
         const fresh = events.filter((event) => this.addEvent(event));
         if (fresh.length === 0) return;
         this.mayHaveGap = false;
@@ -152,16 +152,16 @@ export class Dashboard {
     }
 
     private addEvent(event: WireEvent): boolean {
-        const last = this.log.lastSeq;
+        const last = this.journal.lastSeq;
         if (event.type === "gap") this.countDropped(event.dropped);
         else if (event.type === "snapshot") this.compareVersion(event.version);
         else if (last !== null && event.seq > last + 1 && !this.mayHaveGap) {
             this.countDropped(event.seq - last - 1);
         }
-        const removedBefore = this.log.removed;
-        const isNew = this.log.append(event);
-        const shift = this.log.removed - removedBefore;
-        if (shift > 0) {
+        const removedBefore = this.journal.removed;
+        const isNew = this.journal.append(event);
+        const shift = this.journal.removed - removedBefore;
+        if (shift > 0 && this.log === this.journal) {
             const position = Math.max(0, this.view.position - shift);
             this.view = { ...this.view, position };
         }
@@ -193,11 +193,12 @@ export class Dashboard {
             });
             return;
         }
-        this.log = new EventLog(this.capacity);
+        this.journal = new EventLog(this.capacity);
+        this.log = this.journal;
         this.set({
             notice: "The node started a new journal. Events of the old one were removed from this page.",
             isLoaded: false,
-            isLoadingOlder: false,
+            historyStepMs: null,
             isLive: true,
             position: 0,
         });
@@ -209,44 +210,33 @@ export class Dashboard {
 
     /** Loads events from before the page was opened, to fill the charts and the timeline. */
     private async backfill(): Promise<void> {
-        const first = this.log.firstSeq;
-        if (first === null) return;
-        if (await this.fetchOlder({ to: first, limit: this.capacity })) await this.seekToPending();
+        const { journal } = this;
+        const outcome = await history();
+        if (this.journal !== journal) return;
+        const lengthBefore = journal.length;
+        if (outcome.ok) journal.prepend(outcome.value);
+        const added = this.log === journal ? journal.length - lengthBefore : 0;
+        this.set({ revision: this.view.revision + 1, position: this.view.position + added });
+        if (this.pendingTime !== null) await this.goTo(this.pendingTime);
     }
 
-    /** Event ids differ between nodes, so a link has a time. Loads older events until it is reached. */
-    private async seekToPending(): Promise<void> {
-        const t = this.pendingTime;
-        if (t === null) return;
-        for (;;) {
-            const { firstSeq, length, range } = this.log;
-            const isReached = firstSeq === null || range[0] <= t;
-            // A recording has no older events; those of the node do not belong to it.
-            if (this.view.source.kind === "recording") break;
-            if (isReached || firstSeq <= this.view.state.oldest || length >= MAX_CAPACITY) break;
-            const from = Math.max(this.view.state.oldest, firstSeq - OLDER_BATCH);
-            const older = { from, to: firstSeq, limit: OLDER_BATCH * 2 };
-            if (!(await this.fetchOlder(older)) || this.log.length === length) break;
-        }
-        this.pendingTime = null;
-        this.view = { ...this.view, isLoaded: true };
-        this.seekToTime(t);
-    }
-
-    /** Returns false if the log was replaced in the meantime, in which case the response is ignored. */
-    private async fetchOlder(range: HistoryRange): Promise<boolean> {
-        const log = this.log;
-        const outcome = await history(range);
-        if (this.log !== log) return false;
-        if (outcome.ok) this.prepend(outcome.value);
-        return true;
-    }
-
-    private prepend(events: readonly WireEvent[]): void {
-        const lengthBefore = this.log.length;
-        this.log.prepend(events);
-        const position = this.view.position + this.log.length - lengthBefore;
-        this.set({ revision: this.view.revision + 1, position });
+    private async fetchPast(t: number): Promise<Past> {
+        const [from, to] = [Math.max(0, t - BEFORE_MS), t + AFTER_MS];
+        const [traffic, incidents, leaders] = await Promise.all([
+            trafficHistory(from, to, 1_000),
+            archive(`kinds=incident&from=${from}&to=${to}`),
+            archive(`kinds=leader&to=${to}&limit=20`),
+        ]);
+        const failure = [traffic, incidents, leaders].find((each) => !each.ok);
+        if (failure?.ok === false)
+            this.set({ notice: `The past is incomplete. ${failure.message}` });
+        return {
+            history: readHistory(traffic.ok ? traffic.value : null),
+            entries: [incidents, leaders].flatMap((each) =>
+                readEntries(each.ok ? each.value : null),
+            ),
+            present: this.journal.state,
+        };
     }
 
     // --- Displayed position ---
@@ -257,18 +247,44 @@ export class Dashboard {
         this.set({ position, state: this.log.stateAt(position), isLive: false, isPlaying: false });
     }
 
-    /** Shows a moment, whose events are loaded if necessary. */
-    async goTo(t: number): Promise<void> {
-        this.pendingTime = t;
-        await this.seekToPending();
-        const [first] = this.log.range;
-        if (first > t + CLOCK_TOLERANCE_MS) {
-            this.set({ notice: `Events are available since ${clock(first)}.` });
+    /** Shows a moment from the journal, or else from the node's history. */
+    async goTo(time: number): Promise<void> {
+        const t = Math.max(0, Math.round(time));
+        const [first, last] = this.log.range;
+        const { journal } = this;
+        if (this.view.source.kind === "recording" || t >= journal.range[0] + LEAD_MS) {
+            this.show(journal, t, null);
+        } else if (this.view.historyStepMs && t >= first + BEFORE_MS / 2 && t <= last) {
+            this.show(this.log, t, this.view.historyStepMs);
+        } else {
+            // A drag makes many calls. Only the last one counts.
+            this.pendingTime = t;
+            if (this.isLoadingPast) return;
+            this.isLoadingPast = true;
+            const past = await this.fetchPast(t);
+            this.isLoadingPast = false;
+            if (this.pendingTime === t && this.journal === journal) this.showPast(past, t);
+            else if (this.pendingTime !== null) await this.goTo(this.pendingTime);
         }
     }
 
-    seekToTime(t: number): void {
-        this.seek(this.log.indexAt(t));
+    private showPast(past: Past, t: number): void {
+        const isKnown = isRecorded(past, t);
+        if (!isKnown && t >= this.journal.range[0]) {
+            this.show(this.journal, t, null);
+            return;
+        }
+        const log = new EventLog(Number.POSITIVE_INFINITY);
+        for (const event of pastEvents(past, t)) log.append(event);
+        this.show(log, t, isKnown ? past.history.stepMs : 0);
+    }
+
+    private show(log: EventLog, t: number, historyStepMs: number | null): void {
+        this.log = log;
+        this.pendingTime = null;
+        const revision = this.view.revision + 1;
+        this.view = { ...this.view, isLoaded: true, historyStepMs, revision };
+        this.seek(log.indexAt(t));
     }
 
     seekTo(seq: number): void {
@@ -283,7 +299,17 @@ export class Dashboard {
         this.stopPlaying();
         const isRecording = this.view.source.kind === "recording";
         if (isRecording) this.seek(this.log.length - 1);
-        else this.set({ isLive: true, isPlaying: false, newCount: 0 });
+        else {
+            this.log = this.journal;
+            this.pendingTime = null;
+            this.set({
+                isLive: true,
+                isPlaying: false,
+                newCount: 0,
+                historyStepMs: null,
+                revision: this.view.revision + 1,
+            });
+        }
     }
 
     pause(): void {
@@ -300,7 +326,7 @@ export class Dashboard {
     play(): void {
         const isAtEnd = this.view.position >= this.log.length - 1;
         if (isAtEnd && this.view.source.kind === "live") {
-            this.goLive();
+            this.playOn();
             return;
         }
         if (isAtEnd) this.seek(0);
@@ -325,8 +351,21 @@ export class Dashboard {
             this.publishSoon();
         }
         if (next < this.log.length - 1) return;
-        if (this.view.source.kind === "live") this.goLive();
+        if (this.view.source.kind === "live") this.playOn();
         else this.pause();
+    }
+
+    /** Continues after the last displayed event. */
+    private playOn(): void {
+        if (this.log === this.journal) {
+            this.goLive();
+            return;
+        }
+        this.pause();
+        const t = this.log.range[1] + 1_000;
+        void this.goTo(t).then(() => {
+            if (Math.abs(this.view.state.t - t) < LEAD_MS) this.play();
+        });
     }
 
     private stopPlaying(): void {
@@ -348,7 +387,7 @@ export class Dashboard {
         const events = this.log.events;
         for (let i = this.view.position + direction; i >= 0 && i < events.length; i += direction) {
             const event = events[i];
-            if (event !== undefined && importance(event) !== null) {
+            if (event !== undefined && isImportant(event)) {
                 this.seek(i);
                 return;
             }

@@ -94,7 +94,7 @@ export function useDisplayedSecond(): string {
     const view = useView();
     const isMoving = view.isLive || view.isPlaying;
     const place = isMoving ? Math.floor(view.state.t / 1000) : view.position;
-    return `${dashboard.log.firstSeq} ${place}`;
+    return `${dashboard.log.firstSeq} ${dashboard.log.range[0]} ${place}`;
 }
 
 /** Reads the events up to the displayed moment, at most once per second. */

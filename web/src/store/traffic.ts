@@ -1,9 +1,15 @@
 import { useEffect, useMemo, useState } from "react";
-import { call } from "../api/http";
+import { trafficHistory } from "../api/http";
 import { type Headline, headline } from "../domain/headline";
-import { beginOf, filled, type History, NO_HISTORY, readHistory } from "../domain/history";
+import {
+    beginOf,
+    filled,
+    type History,
+    NO_HISTORY,
+    outcomesOf,
+    readHistory,
+} from "../domain/history";
 
-import type { Happening } from "../domain/originChanges";
 import { effectOf, type Problem, problemsAt } from "../domain/problems";
 import { samplesIn } from "../domain/samples";
 import { OUTCOMES, outcomeCounts } from "../domain/traffic";
@@ -50,9 +56,15 @@ export function useService(): Service {
 const QUARTER_MS = 900_000;
 /** Charts show as much as there is, up to 15 minutes, unless the user wants more. */
 const RANGES_MS = [60_000, 120_000, 300_000, QUARTER_MS];
-const LONGER_MS: Readonly<Record<string, number>> = { "6h": 21_600_000, "7d": 604_800_000 };
+const LONGER_MS: Readonly<Record<string, number>> = {
+    "6h": 21_600_000,
+    "24h": 86_400_000,
+    "7d": 604_800_000,
+};
 export const LONGER_RANGES = Object.keys(LONGER_MS);
 const POINTS = 150;
+/** The other nodes may report this long after the first event. */
+const SPARSE_MS = 11_000;
 
 function rangeFor(knownMs: number): number {
     return RANGES_MS.find((range) => range >= knownMs) ?? QUARTER_MS;
@@ -69,8 +81,6 @@ export interface RequestSeries {
     points: readonly Point[];
     end: number;
     windowMs: number;
-    /** From before the loaded events. */
-    annotations: readonly Happening[];
 }
 
 /** Returns the requests per second by outcome, up to the displayed moment. */
@@ -88,16 +98,15 @@ export function useRequestSeries(): RequestSeries {
         const span = { end: state.t, windowMs, points: POINTS };
         const recent = ratesOver(samplesIn(events, position, windowMs), span, outcomeCounts);
         return {
-            points: filled(recent, binned(history.nodes, span)),
+            points: filled(recent, binned(outcomesOf(history), span), range[0] + SPARSE_MS),
             end: state.t,
             windowMs,
-            annotations: history.annotations.filter(({ t }) => t < range[0]),
         };
     }, [dashboard, second, longer, history]);
 }
 
 /** Loads the traffic before a moment, again when a thirtieth of the range has passed. */
-function useHistory(t: number, windowMs: number): History {
+export function useHistory(t: number, windowMs: number): History {
     const [history, setHistory] = useState(NO_HISTORY);
     const refreshMs = windowMs / 30;
     const to = Math.ceil(t / refreshMs) * refreshMs;
@@ -105,7 +114,7 @@ function useHistory(t: number, windowMs: number): History {
         if (to === 0) return;
         let isCurrent = true;
         const from = to - windowMs - refreshMs;
-        void call(`/metrics/history?from=${from}&to=${to}`).then((outcome) => {
+        void trafficHistory(from, to, windowMs / POINTS).then((outcome) => {
             // Without a response, the chart shows the loaded events.
             if (isCurrent && outcome.ok) setHistory(readHistory(outcome.value));
         });

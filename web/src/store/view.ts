@@ -33,7 +33,8 @@ export interface View {
     notice: string | null;
     /** The node's version when the page was loaded, and the current one; null if they are equal. */
     skew: { from: string; to: string } | null;
-    isLoadingOlder: boolean;
+    /** Null while the journal is shown. Else the time between two rows of the history; 0 without any. */
+    historyStepMs: number | null;
     /** False after the node has rejected a change from this session. */
     canWrite: boolean;
 }
@@ -57,6 +58,6 @@ export const FIRST_VIEW: View = {
     dropped: 0,
     notice: null,
     skew: null,
-    isLoadingOlder: false,
+    historyStepMs: null,
     canWrite: true,
 };

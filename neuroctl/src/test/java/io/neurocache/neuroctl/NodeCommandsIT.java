@@ -41,6 +41,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -138,36 +140,49 @@ class NodeCommandsIT {
     }
 
     @Test
-    void pastEventsAreSortedAndEachPurgeIsPrintedOnce() throws IOException {
-        String history =
-                """
-                {"seq":7,"type":"snapshot","t":1,"node":1}
-                {"seq":8,"type":"purge","t":3000,"node":2,"scope":"keys","names":["a"],"count":1,"index":5}
-                {"seq":9,"type":"purge","t":3001,"node":1,"scope":"keys","names":["a"],"count":0,"index":5}
-                {"seq":10,"type":"node-down","t":2000,"node":1,"id":3,"reason":"no message for 2 s"}
-                {"seq":11,"type":"alert","t":4000,"node":1,"severity":"error","message":"A.","state":"started"}
-                {"seq":12,"type":"alert","t":4500,"node":1,"severity":"error","message":"A.","state":"changed"}
-                {"seq":13,"type":"alert","t":5000,"node":1,"severity":"error","message":"A.","state":"ended"}
-                """;
-        pages.put("/wire/history", history);
-        Path file = folder.resolve("past.ndjson");
-        String[] past = {"events", "--until", "now", "--record", file.toString()};
-        assertEquals(0, run(past), err::toString);
-        assertEquals(
-                "{\"neurocache\":\"recording\",\"v\":1}\n" + history,
-                Files.readString(file),
-                "the dashboard needs the order of the ids");
+    void theArchiveIsPrintedOldestFirstAndEachEntryOncePerState() {
+        String open =
+"""
+"id":"a","kind":"incident","since":2000,"until":3000,"open":true,"text":"A.","note":"Look.","nodes":[1,2]\
+""";
+        String ended = open.replace("true", "false") + ",\"errors\":253";
+        String purge =
+"""
+"id":"b","kind":"purge","since":4000,"until":4000,"open":false,"text":"Purged \\u001b[2J","note":"",\
+"nodes":[1]\
+""";
+        pages.put("/wire/history", "");
+        pages.put("/admin/events", "{\"events\":[{" + purge + "},{" + open + "}]}");
+        pages.put(
+                "/wire",
+                Stream.of(open, purge, ended, ended)
+                        .map(each -> "event: archived\ndata: {" + each + "}\n\n")
+                        .collect(Collectors.joining()));
+        assertEquals(4, run("events"), "the stream ended");
         List<String> lines = out.toString(UTF_8).lines().toList();
-        assertEquals(4, lines.size(), out::toString);
-        assertTrue(lines.get(2).endsWith("n1   alert      error: A."), lines.get(2));
-        assertTrue(lines.get(3).endsWith("n1   alert      over: A."), lines.get(3));
-        assertTrue(lines.get(0).endsWith("n1   node-down  n3: no message for 2 s"), lines.get(0));
-        assertTrue(lines.get(1).endsWith("n2   purge      keys a: 1 removed"), lines.get(1));
+        assertEquals(3, lines.size(), out::toString);
+        assertTrue(
+                lines.get(0).endsWith("incident  A. Not over. Look. (seen by n1, n2)"),
+                lines.get(0));
+        assertTrue(lines.get(1).endsWith("purge     Purged \\u001b[2J"), lines.get(1));
+        assertTrue(lines.get(2).contains("A. Visitors got 253 errors. Until 19"), lines.get(2));
 
-        out.reset();
-        assertEquals(0, run("events", "--since", "1970-01-01T00:00:02.500Z", "--until", "now"));
-        assertEquals(3, out.toString(UTF_8).lines().count(), out::toString);
+        assertEquals(
+                0,
+                run(
+                        "events",
+                        "--types",
+                        "incident",
+                        "--since",
+                        "1970-01-01T00:00:02.500Z",
+                        "--until",
+                        "1970-01-01T00:00:09Z"));
+        assertEquals(
+                "/admin/events?kinds=incident&from=2500&to=9000&limit=4000", targets.getLast());
+    }
 
+    @Test
+    void theJournalIsPrintedForAPeriod() {
         // Half an hour before and after now: the end is still to come today, or was yesterday.
         LocalTime now = LocalTime.now(ZoneId.systemDefault());
         long millis = System.currentTimeMillis();
@@ -177,7 +192,7 @@ class NodeCommandsIT {
         out.reset();
         String since = now.minusMinutes(30).toString().substring(0, 5);
         String until = now.plusMinutes(30).toString().substring(0, 5);
-        assertEquals(0, run("events", "--since", since, "--until", until));
+        assertEquals(0, run("events", "--journal", "--since", since, "--until", until));
         assertEquals(1, out.toString(UTF_8).lines().count(), err::toString);
         assertEquals(2, run("events", "--since", "yesterday"));
         assertEquals(2, run("events", "--types", "a b"));
@@ -360,9 +375,12 @@ class NodeCommandsIT {
 
                 """);
         Path file = folder.resolve("outage.ndjson");
-        assertEquals(4, run("events", "--record", file.toString()), "the stream ended");
-        assertTrue(targets.contains("/wire?after=7"), targets::toString);
-        assertTrue(out.toString(UTF_8).endsWith("leader     follows n2, term 7\n"), out::toString);
+        assertEquals(
+                4,
+                run("events", "--journal", "--types", "leader", "--record", file.toString()),
+                "the stream ended");
+        assertTrue(targets.contains("/wire?types=&after=7"), targets::toString);
+        assertTrue(out.toString(UTF_8).endsWith("n2   leader     id=2 term=7\n"), out::toString);
         assertEquals(
                 List.of(
                         "{\"neurocache\":\"recording\",\"v\":1}",

@@ -136,7 +136,7 @@ public final class DataDirectory implements AutoCloseable {
         return path.resolve(Settings.TLS_DIRECTORY);
     }
 
-    /** Returns the directory of the event journal. */
+    /** Returns the directory of the event archive. */
     public Path events() {
         return path.resolve("events");
     }

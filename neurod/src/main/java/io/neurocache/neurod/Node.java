@@ -153,7 +153,7 @@ final class Node implements AutoCloseable {
                             data.values());
 
             events = openEvents(raftConfig, data);
-            open.add("event journal", events::close);
+            open.add("event archive", events::close);
             openAccessLog(settings.origins());
             open.add("access log", () -> accessLog().ifPresent(AccessLog::close));
 
@@ -359,7 +359,7 @@ final class Node implements AutoCloseable {
     private NodeEvents openEvents(ClusterServerConfig config, DataDirectory data)
             throws StartException {
         return DataDirectory.expendable(
-                "the event journal",
+                "the event archive",
                 data.events(),
                 () -> new NodeEvents(config, raft, eviction, data.events(), Clock.systemUTC()));
     }
@@ -418,7 +418,7 @@ final class Node implements AutoCloseable {
     void publish(Origins origins, ServerCertificate certificate) {
         operators.replaceOrigins(origins);
         requests.purgedMany();
-        events.projection().routes(origins.routes());
+        events.configure(origins);
         membership.announce(
                 RaftSettings.edgeAddress(settings, joiner.host(), edge.address().getPort()),
                 Set.of(certificate.fingerprint(), certificate.peerKey().fingerprint()));

@@ -14,6 +14,7 @@ import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.OriginsFile;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
+import io.neurocache.neurod.events.archive.EventArchive;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.raft.auth.PortSecurity;
 import java.io.IOException;
@@ -212,6 +213,13 @@ final class Reloader {
             throw e;
         }
         activeVersion = shared.number();
+        if (isNew) {
+            record("Applied version " + activeVersion + " of origins.yaml");
+        }
+    }
+
+    private void record(String change) {
+        node.events.archive().add(EventArchive.Kind.CONFIG, change, change, "");
     }
 
     /** Reads all files again if one has changed, and now and then after an error. */
@@ -252,6 +260,7 @@ final class Reloader {
             copyCertificates(next);
             if (activeVersion == shared.number()) {
                 replace(next, loader.load(next), security);
+                record("Reloaded the configuration");
             } else {
                 storeAndReplace(next, loader.load(next), security);
             }
@@ -324,6 +333,7 @@ final class Reloader {
             ServerCertificates next = loader.load(origins);
             if (!next.equals(certificates)) {
                 replace(origins, next, settings.readSecurity());
+                record("Installed new certificates");
             }
         } catch (IOException e) {
             LOG.warn("cannot renew the certificates, retrying in an hour: {}", e.getMessage());

@@ -107,6 +107,7 @@ class ArchitectureTest {
                     "io.neurocache.neurod.eviction",
                     "io.neurocache.neurod.prediction",
                     "io.neurocache.neurod.events.journal",
+                    "io.neurocache.neurod.events.archive",
                     "io.neurocache.neurod.events",
                     "io.neurocache.neurod.health",
                     "io.neurocache.neurod.metrics",

@@ -156,7 +156,7 @@ final class NeurodTest {
                 "error: "
                         + origins
                         + ":1:1: unknown key \"a\"; accepted: sites, listen, origins,"
-                        + " trusted-proxies, acme",
+                        + " trusted-proxies, acme, notify",
                 lines.getFirst());
         assertTrue(lines.getLast().startsWith("hint: "), err());
         assertEquals("", out());

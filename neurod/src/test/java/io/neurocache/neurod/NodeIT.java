@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class NodeIT {
     private static final List<String> PARTS =
             List.of(
-                    "event journal",
+                    "event archive",
                     "access log",
                     "edge",
                     "shields",
@@ -138,7 +138,7 @@ class NodeIT {
     /** What prevents a start, and how many parts are open by then. */
     enum Fault {
         UNREADABLE_CERTIFICATE(0, "cannot load the certificate: "),
-        DAMAGED_EVENT_JOURNAL(0, "cannot open the event journal: "),
+        DAMAGED_EVENT_ARCHIVE(0, "cannot open the event archive: "),
         UNUSABLE_ACCESS_LOG(1, "cannot open the access log: "),
         DAMAGED_SLAB(2, "cannot open the slab: "),
         DAMAGED_RAFT_DATA(4, "cannot open the Raft data: "),
@@ -168,7 +168,7 @@ class NodeIT {
                     set("--tls-cert", data().resolve("token"));
                     set("--tls-key", data().resolve("token"));
                 }
-                case DAMAGED_EVENT_JOURNAL -> damaged = replaceByFile("events");
+                case DAMAGED_EVENT_ARCHIVE -> damaged = replaceByFile("events");
                 case UNUSABLE_ACCESS_LOG -> set("--access-log", data().resolve("token/access.log"));
                 case DAMAGED_SLAB -> damaged = replaceByFile("slab");
                 case DAMAGED_RAFT_DATA -> damaged = replaceByFile("raft");

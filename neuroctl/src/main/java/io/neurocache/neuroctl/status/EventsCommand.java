@@ -9,6 +9,8 @@ import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Json;
+import io.neurocache.neuroctl.command.Output;
+import io.neurocache.raft.ByteString;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -25,12 +27,10 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
+import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,20 +39,19 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "events",
-        header = "Print what happens in the cluster, live, or what happened at some time.",
+        header = "Print incidents, purges, deployments and changes, live or of the last 90 days.",
         footer = {
             "neuroctl events",
-            "neuroctl events --since 14:00 --until 14:10",
-            "neuroctl events --types purge,fill --since 10m --json"
+            "neuroctl events --since 22:00 --until 06:00",
+            "neuroctl events --types incident --since 30d --json",
+            "neuroctl events --journal --types election,vote"
         })
-@Action.Timeout("30s") // A node may have to read through a day of events.
 public final class EventsCommand implements Action {
 
-    private static final String IMPORTANT =
-            "election,leader,member,node-up,node-down,snap,purge,alert,annotation,reload,model,policy";
-
+    private static final String ARCHIVED = "archived";
+    private static final long NEVER = 1L << 59;
     private static final int FEW = 20;
-    private static final int MAX_HISTORY = 100_000;
+    private static final int MAX_ENTRIES = 4_000;
 
     /** Longer than the pauses between the comments in a quiet stream. */
     private static final int STREAM_TIMEOUT_MILLIS = 40_000;
@@ -65,14 +64,19 @@ public final class EventsCommand implements Action {
             names = "--types",
             paramLabel = "LIST",
             description =
-                    "Such as leader,purge; \"all\" includes traffic. Default: what operators need.")
-    String types = IMPORTANT;
+                    "Of incident, purge, deploy, config, leader and cluster, or of the journal's"
+                            + " types.")
+    String types = "";
+
+    @Option(
+            names = "--journal",
+            description = "Print the debug events of the last minutes instead.")
+    boolean isJournal;
 
     @Option(
             names = "--since",
             paramLabel = "WHEN",
-            description =
-                    "A time (14:05), how long ago (10m), or an event's id. Default: the last 20.")
+            description = "A time (14:05) or how long ago (10m). Default: the last 20.")
     String since = "";
 
     @Option(
@@ -84,50 +88,65 @@ public final class EventsCommand implements Action {
     @Option(
             names = "--record",
             paramLabel = "FILE",
-            description = "Also write them to a recording, which the dashboard can replay.")
+            description = "Also write the journal to a recording, which the dashboard can replay.")
     @Nullable Path file;
 
     @Mixin final EdgeOption edge = new EdgeOption();
 
-    /** The log indexes of the purges that were printed. */
-    private final Set<String> purges = new HashSet<>();
+    /** By id, the entries of the archive as they were last printed. */
+    private final SequencedMap<String, JsonNode> printed = new LinkedHashMap<>();
 
     /** The last event's id in the journal of the edge; empty before the first. */
     private String last = "";
 
-    private boolean hasPrinted;
-
     @Override
     public void run(Io io) throws IOException {
-        if (!types.matches("[a-z,-]+")) {
-            throw CommandException.usage("--types takes names such as leader,purge");
+        if (!types.matches("[a-z,-]*")) {
+            throw CommandException.usage("--types takes names such as incident,purge");
         }
-        // A recording has everything, so that it can be replayed.
-        String filter = types.equals("all") || file != null ? "" : "&types=" + types;
-        boolean isId = since.matches("\\d{13,18}");
-        long from = since.isEmpty() || isId ? 0 : millis(since);
-        long to = until.isEmpty() ? Long.MAX_VALUE : millis(until);
+        long from = since.isEmpty() ? 0 : millis(since);
+        long to = until.isEmpty() ? NEVER : millis(until);
         if (to < from) {
             to += Duration.ofDays(1).toMillis(); // A time of day that is still to come.
         }
-        String range =
-                isId
-                        ? "&from=" + since
-                        : "&limit=" + (since.isEmpty() && until.isEmpty() ? FEW : MAX_HISTORY);
+        // A recording has everything, so that it can be replayed.
+        String filter = "types=" + (file != null ? "" : isJournal ? types : ARCHIVED);
         EdgeClient client = edge.client(io);
         try (Writer recording =
                 file == null ? Writer.nullWriter() : Files.newBufferedWriter(file)) {
             record("{\"neurocache\":\"recording\",\"v\":1}", recording);
-            try (BufferedReader lines = lines(client, "/wire/history?state=1" + range + filter)) {
-                for (JsonNode event : history(lines, from, to, recording, io)) {
-                    print(event, io);
+            // First, so that the stream continues with whatever changes after this.
+            List<JsonNode> journal = journal(client, filter, to, recording);
+            if (isJournal) {
+                for (JsonNode event : journal) {
+                    if (event.path("t").asLong() >= from) {
+                        printJournal(event, io);
+                    }
                 }
+            } else {
+                printArchive(client, from, to, io);
             }
             if (until.isEmpty()) {
                 follow(client, filter, recording, io);
-            } else if (!hasPrinted) {
-                io.info("no such events; --types all includes traffic");
             }
+        }
+    }
+
+    private void printArchive(EdgeClient client, long from, long to, Io io) throws IOException {
+        int limit = since.isEmpty() && until.isEmpty() ? FEW : MAX_ENTRIES;
+        String path =
+                "/admin/events?kinds=" + types + "&from=" + from + "&to=" + to + "&limit=" + limit;
+        JsonNode page;
+        try (BufferedReader lines = lines(client, path)) {
+            page = Json.parse(lines.readAllAsString());
+        }
+        if (page.path("events").isEmpty()) {
+            io.info("no such events");
+        } else if (page.path("more").asBoolean() && limit == MAX_ENTRIES) {
+            io.info("these are the last " + limit + "; use --until or --types for earlier ones");
+        }
+        for (JsonNode entry : page.path("events").valueStream().toList().reversed()) {
+            printEntry(entry, io);
         }
     }
 
@@ -136,25 +155,19 @@ public final class EventsCommand implements Action {
                 new InputStreamReader(client.get(path).require(200).body(), UTF_8));
     }
 
-    /**
-     * Returns past events. For people they are in the order of their times, as the nodes report
-     * them later. A recording needs the order of their ids.
-     */
-    private List<JsonNode> history(
-            BufferedReader lines, long from, long to, Writer recording, Io io) throws IOException {
+    /** Returns and records the journal up to a time. */
+    private List<JsonNode> journal(EdgeClient client, String filter, long to, Writer recording)
+            throws IOException {
         List<JsonNode> events = new ArrayList<>();
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-            JsonNode event = Json.parse(line);
-            long time = event.path("t").asLong();
-            boolean isState = text(event, "type").equals("snapshot"); // where a replay begins
-            if (isState || (time >= from && time <= to)) {
-                record(line, recording);
-                events.add(event);
+        try (BufferedReader lines = lines(client, "/wire/history?" + filter)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                JsonNode event = Json.parse(line);
+                if (event.path("t").asLong() <= to) {
+                    record(line, recording);
+                    events.add(event);
+                }
+                last = text(event, "seq");
             }
-            last = text(event, "seq");
-        }
-        if (!io.format().isObject()) {
-            events.sort(Comparator.comparingLong(event -> event.path("t").asLong()));
         }
         return events;
     }
@@ -163,7 +176,7 @@ public final class EventsCommand implements Action {
     private void follow(EdgeClient client, String filter, Writer recording, Io io)
             throws IOException {
         io.out().flush();
-        String query = ((last.isEmpty() ? "" : "&after=" + last) + filter).replaceFirst("^&", "");
+        String query = filter + (last.isEmpty() ? "" : "&after=" + last);
         try (BufferedReader lines =
                 lines(client.withTimeout(STREAM_TIMEOUT_MILLIS), "/wire?" + query)) {
             String type = "";
@@ -177,7 +190,11 @@ public final class EventsCommand implements Action {
                     String json = "{" + id + "\"type\":\"" + type + "\"," + line.substring(7);
                     id = "";
                     record(json, recording);
-                    print(Json.parse(json), io);
+                    if (isJournal) {
+                        printJournal(Json.parse(json), io);
+                    } else if (type.equals(ARCHIVED)) {
+                        printEntry(Json.parse(json), io);
+                    }
                     io.out().flush();
                 }
             }
@@ -190,85 +207,82 @@ public final class EventsCommand implements Action {
         recording.append(line).append('\n').flush();
     }
 
-    private void print(JsonNode event, Io io) throws IOException {
-        String type = text(event, "type");
-        List<String> wanted = List.of(types.split(","));
-        if (!wanted.contains(type) && (!wanted.contains("all") || type.equals("snapshot"))) {
-            return;
-        }
-        hasPrinted = true;
-        if (io.format().isObject()) {
-            io.out().line(event.toString());
-            return;
-        }
-        if (type.equals("purge") && !purges.add(text(event, "index"))) {
-            return; // Each edge reports it.
-        }
-        if (type.equals("alert") && text(event, "state").equals("changed")) {
-            return; // Only its count has changed.
-        }
-        ZonedDateTime time =
-                Instant.ofEpochMilli(event.path("t").asLong()).atZone(ZoneId.systemDefault());
-        boolean isToday = time.toLocalDate().equals(LocalDate.now(ZoneId.systemDefault()));
-        String when = time.format(isToday ? TIME : DAY_AND_TIME);
-        io.out()
-                .line(
-                        "%s  n%-3s %-10s %s"
-                                .formatted(when, text(event, "node"), type, describe(event)));
+    private boolean isWanted(String type) {
+        return types.isEmpty() || List.of(types.split(",")).contains(type);
     }
 
-    /** Describes an event, whose fields docs/reference/wire.schema.json defines. */
-    static String describe(JsonNode event) throws IOException {
-        return switch (text(event, "type")) {
-            case "leader" ->
-                    (text(event, "id").equals("0") ? "no leader" : "follows n" + text(event, "id"))
-                            + ", term "
-                            + text(event, "term");
-            case "node-down" -> "n" + text(event, "id") + ": " + text(event, "reason");
-            case "node-up" -> "n" + text(event, "id") + " at " + text(event, "addr");
-            case "alert" ->
-                    text(event, "state").equals("ended")
-                            ? "over: " + text(event, "message")
-                            : (text(event, "severity")
-                                            + ": "
-                                            + text(event, "message")
-                                            + " "
-                                            + text(event, "hint"))
-                                    .strip();
-            case "annotation" -> text(event, "text");
-            case "reload" ->
-                    event.path("ok").asBoolean()
-                            ? "active: " + text(event, "changed")
-                            : "failed, the old configuration stays: " + text(event, "error");
-            case "purge" -> purge(event);
-            default -> fields(Json.flatten(event));
-        };
+    private void printJournal(JsonNode event, Io io) throws IOException {
+        String type = text(event, "type");
+        if (isWanted(type) && !type.equals("snapshot")) {
+            String fields =
+                    event.propertyStream()
+                            .filter(each -> !each.getKey().matches("t|node|type|seq|src"))
+                            .map(each -> each.getKey() + "=" + each.getValue())
+                            .collect(Collectors.joining(" "));
+            print(
+                    event,
+                    event.path("t").asLong(),
+                    "n%-3s %-10s %s".formatted(text(event, "node"), type, fields),
+                    io);
+        }
+    }
+
+    /** Prints an entry once, and an incident again when it ends. */
+    private void printEntry(JsonNode entry, Io io) throws IOException {
+        JsonNode before = printed.putLast(text(entry, "id"), entry);
+        if (printed.size() > MAX_ENTRIES) {
+            printed.pollFirstEntry();
+        }
+        boolean isRepeat =
+                before != null
+                        && before.path("open").equals(entry.path("open"))
+                        && (entry.path("open").asBoolean()
+                                || entry.path("since").asLong() <= before.path("until").asLong());
+        if (!isRepeat && isWanted(text(entry, "kind"))) {
+            print(
+                    entry,
+                    entry.path("since").asLong(),
+                    "%-8s  %s".formatted(text(entry, "kind"), describe(entry)),
+                    io);
+        }
+    }
+
+    private static String describe(JsonNode entry) {
+        String text = text(entry, "text");
+        String note = text(entry, "note");
+        if (!text(entry, "kind").equals("incident")) {
+            return note.isEmpty() ? text : text + " (" + note + ")";
+        }
+        long errors = entry.path("errors").asLong();
+        return text
+                + (errors == 0
+                        ? ""
+                        : " Visitors got " + errors + (errors == 1 ? " error." : " errors."))
+                + (entry.path("open").asBoolean()
+                        ? " Not over. " + note
+                        : " Until " + time(entry.path("until").asLong()) + ".")
+                + entry.path("nodes")
+                        .valueStream()
+                        .map(id -> "n" + id)
+                        .collect(Collectors.joining(", ", " (seen by ", ")"));
+    }
+
+    private static void print(JsonNode event, long millis, String text, Io io) throws IOException {
+        io.out()
+                .line(
+                        io.format().isObject()
+                                ? event.toString()
+                                : time(millis) + "  " + Output.printable(ByteString.utf8(text)));
+    }
+
+    private static String time(long millis) {
+        ZonedDateTime time = Instant.ofEpochMilli(millis).atZone(ZoneId.systemDefault());
+        boolean isToday = time.toLocalDate().equals(LocalDate.now(ZoneId.systemDefault()));
+        return time.format(isToday ? TIME : DAY_AND_TIME);
     }
 
     private static String text(JsonNode event, String field) {
         return event.path(field).asText("");
-    }
-
-    /** Only purges of keys count what they remove. */
-    private static String purge(JsonNode event) {
-        String scope = text(event, "scope");
-        String names =
-                event.path("names")
-                        .valueStream()
-                        .map(JsonNode::asText)
-                        .collect(Collectors.joining(", "));
-        return switch (scope) {
-            case "all" -> "everything";
-            case "keys" -> "keys " + names + ": " + text(event, "count") + " removed";
-            default -> scope + " " + names;
-        };
-    }
-
-    private static String fields(Map<String, String> values) {
-        return values.entrySet().stream()
-                .filter(each -> !each.getKey().matches("t|node|type|seq|src"))
-                .map(each -> each.getKey() + "=" + each.getValue())
-                .collect(Collectors.joining(" "));
     }
 
     /** Converts a time of day, a duration before now, or an ISO time, to milliseconds. */

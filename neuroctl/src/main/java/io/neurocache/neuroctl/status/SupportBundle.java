@@ -31,10 +31,10 @@ record SupportBundle(List<Reply.Member> members, boolean hasProfiles, Io io) {
                     List.of("origins.json", "/admin/origins"),
                     List.of("log.json", "/admin/logs?level=debug"),
                     List.of("threads.txt", "/admin/threads"),
+                    List.of("events.json", "/admin/events?limit=4000"),
                     List.of(
-                            "events.ndjson",
-                            "/wire/history?limit=5000&types=election,leader,member,node-up,node-down,"
-                                + "snap,alert,reload,model,policy"));
+                            "journal.ndjson",
+                            "/wire/history?types=election,vote,leader,node-up,node-down,snap,policy"));
 
     private static final String PROFILE = "/admin/profile?seconds=10";
     private static final int PROFILE_TIMEOUT_MILLIS = 40_000;

@@ -21,8 +21,10 @@ import io.neurocache.edge.insight.OriginError;
 import io.neurocache.edge.insight.UrlReport;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.config.Origins;
-import io.neurocache.neurod.events.Annotations;
 import io.neurocache.neurod.events.NodeEvents;
+import io.neurocache.neurod.events.archive.EventArchive;
+import io.neurocache.neurod.http.BlockingRequests;
+import io.neurocache.neurod.http.EncodedBody;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
@@ -32,6 +34,7 @@ import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.predict.warm.Forecast;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
+import io.neurocache.raft.wire.JsonRecords;
 import io.neurocache.raft.wire.WireException;
 import io.neurocache.slab.SlabMap;
 import java.io.IOException;
@@ -72,6 +75,7 @@ final class AdminApi {
     private final RelayApi relayApi;
     private final DiagnosticsApi diagnosticsApi;
     private final ProfileApi profileApi = new ProfileApi();
+    private final BlockingRequests past = new BlockingRequests("past", 16);
     private volatile Origins origins = Origins.NONE;
 
     AdminApi(
@@ -129,6 +133,8 @@ final class AdminApi {
             case "/admin/session" -> session(exchange);
             case "/admin/raft" -> relayToRaftPort(exchange);
             case "/admin/relay" -> relayToEdge(exchange);
+            case "/admin/events" ->
+                    readPast(exchange, query -> JsonRecords.bytes(events.archive().find(query)));
             case "/admin/annotations" ->
                     post(exchange, Scope.PURGE, body -> annotate(exchange, body));
             case "/admin/reload" -> post(exchange, Scope.ADMIN, _ -> reloads.request(exchange));
@@ -150,6 +156,23 @@ final class AdminApi {
         requireRead(exchange);
         require(Scope.READ, exchange);
         reader.respond(Query.of(exchange.request().target()));
+    }
+
+    /** Returns JSON that may be long. */
+    interface PastReader {
+        byte[] json(Query query) throws RequestException;
+    }
+
+    /** Responds from the archive or the history, off the event loop and compressed. */
+    void readPast(Exchange exchange, PastReader reader) throws RequestException {
+        read(
+                exchange,
+                query ->
+                        past.start(
+                                exchange,
+                                () ->
+                                        EncodedBody.of(exchange, reader.json(query))
+                                                .send(exchange, Responses.JSON)));
     }
 
     private void readSecrets(Exchange exchange, Reader reader) throws RequestException {
@@ -366,14 +389,12 @@ final class AdminApi {
             error(exchange, ErrorCode.INVALID_REQUEST, message);
             return;
         }
-        if (text == null || text.isBlank() || text.length() > Annotations.MAX_CHARS) {
-            String message = "text must have 1 to " + Annotations.MAX_CHARS + " characters";
+        if (text == null || text.isBlank() || text.length() > EventArchive.MAX_CHARS) {
+            String message = "text must have 1 to " + EventArchive.MAX_CHARS + " characters";
             error(exchange, ErrorCode.INVALID_REQUEST, message);
-        } else if (events.annotate(text, System.currentTimeMillis())) {
-            Responses.json(exchange, 201, OK);
         } else {
-            String message = "there are already " + Annotations.MAX + " annotations in 7 days";
-            error(exchange, 429, ErrorCode.OVERLOADED, message);
+            events.annotate(text);
+            Responses.json(exchange, 201, OK);
         }
     }
 

@@ -15,7 +15,6 @@ import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.health.Problem;
-import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
 import io.neurocache.neurod.join.JoinApi;
@@ -146,7 +145,10 @@ public final class OperatorHandler implements ExchangeHandler {
                     admin.read(
                             exchange,
                             _ -> Responses.ok(exchange, PROMETHEUS, metrics.prometheus()));
-            case "/metrics/history" -> admin.read(exchange, query -> history(exchange, query));
+            case "/metrics/history" ->
+                    admin.readPast(
+                            exchange,
+                            query -> metrics.history().json(query, System.currentTimeMillis()));
             case "/wire" ->
                     admin.read(
                             exchange, _ -> events.bus().stream(exchange, () -> isReader(exchange)));
@@ -181,13 +183,6 @@ public final class OperatorHandler implements ExchangeHandler {
         } else {
             throw new RequestException(denial.status(), denial.message(), denial.fields());
         }
-    }
-
-    private void history(Exchange exchange, Query query) throws RequestException {
-        Responses.ok(
-                exchange,
-                Responses.JSON,
-                metrics.history().json(query, System.currentTimeMillis()));
     }
 
     private void health(Exchange exchange) {

@@ -11,6 +11,7 @@ import io.neurocache.edge.tls.PemFiles;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
  * @param clientAuthorities the files with the authorities of clients, for the hosts whose clients
  *     need a certificate
  * @param acme how other hosts get theirs; null for development certificates
+ * @param webhook where incidents are posted; null for nowhere
  * @param file its path; empty if no file is used
  */
 public record Origins(
@@ -41,6 +43,7 @@ public record Origins(
         HostMap<CertificateSource.Files> certificates,
         HostMap<Path> clientAuthorities,
         @Nullable Acme acme,
+        @Nullable URI webhook,
         String file) {
     /** No routes: only objects from PUT requests are served. */
     public static final Origins NONE =
@@ -49,6 +52,7 @@ public record Origins(
                     List.of(),
                     new HostMap<>(Map.of()),
                     new HostMap<>(Map.of()),
+                    null,
                     null,
                     "");
 

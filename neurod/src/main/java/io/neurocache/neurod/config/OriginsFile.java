@@ -9,6 +9,8 @@ import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +23,7 @@ import org.yaml.snakeyaml.nodes.Node;
  */
 public final class OriginsFile {
     private static final List<String> FILE_KEYS =
-            List.of("sites", "listen", "origins", "trusted-proxies", "acme");
+            List.of("sites", "listen", "origins", "trusted-proxies", "acme", "notify");
 
     /** Represents the file that all nodes of a cluster use, which is in no directory. */
     static final Path SHARED = Path.of("origins.yaml of all nodes");
@@ -99,11 +101,25 @@ public final class OriginsFile {
                     sites.certificates(),
                     sites.clientAuthorities(),
                     acme,
+                    mapping.string("notify", OriginsFile::webhook),
                     file.toString());
         } catch (IllegalArgumentException e) {
             mapping.addAtStart(String.valueOf(e.getMessage()));
             return Origins.NONE;
         }
+    }
+
+    private static URI webhook(String text) {
+        try {
+            URI url = new URI(text);
+            if (text.matches("https?://.*") && url.getHost() != null && url.getUserInfo() == null) {
+                return url;
+            }
+        } catch (URISyntaxException _) {
+            // Its message has the URL, which may be a secret.
+        }
+        throw new IllegalArgumentException(
+                "must be a URL without a user, such as https://chat.example/hooks/abc");
     }
 
     /** Keeps the holder of a token from sockets that run commands, such as that of Docker. */

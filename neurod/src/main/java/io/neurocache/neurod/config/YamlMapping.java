@@ -36,6 +36,7 @@ final class YamlMapping implements Mapping {
     /** Keys whose values may be secrets. Errors end up in logs and events, so they omit those. */
     private static final Set<String> SECRET =
             Set.of(
+                    "notify",
                     "eab",
                     "hmac",
                     "rfc2136",

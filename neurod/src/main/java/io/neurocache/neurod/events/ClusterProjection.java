@@ -13,23 +13,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
 /**
  * The state of the cluster, built from events, as this node sees it.
  *
- * <p>Confined to the event bus thread, except for {@link #members}, {@link #routes} and {@link
- * #annotations}.
+ * <p>Confined to the event bus thread, except for {@link #members} and {@link #routes}.
  */
 public final class ClusterProjection implements StateProjection {
 
     private final int self;
     private final String version;
     private final SortedMap<Integer, NodeView> views = new TreeMap<>();
-    private final Annotations annotations = new Annotations();
+    private final LongSupplier sinceMillis;
     private volatile List<Reply.Member> members = List.of();
     private volatile Routes routes = Routes.NONE;
 
-    ClusterProjection(int self, String version) {
+    /** Creates a projection, given how far the archive reaches back. */
+    ClusterProjection(int self, String version, LongSupplier sinceMillis) {
+        this.sinceMillis = sinceMillis;
         this.self = self;
         this.version = version;
         view(self).setUp(true, version);
@@ -43,18 +45,13 @@ public final class ClusterProjection implements StateProjection {
         return members;
     }
 
-    public void routes(Routes newRoutes) {
+    void routes(Routes newRoutes) {
         routes = newRoutes;
     }
 
     /** Returns the state of a node. */
-    NodeView view(int node) {
+    private NodeView view(int node) {
         return views.computeIfAbsent(node, _ -> new NodeView());
-    }
-
-    /** Returns the notes of operators. */
-    public Annotations annotations() {
-        return annotations;
     }
 
     /** Returns the members that this node cannot reach. */
@@ -79,28 +76,11 @@ public final class ClusterProjection implements StateProjection {
 
     @Override
     public void apply(Event event) {
-        update(event);
+        view(event.node()).apply(event.body());
         if (event.node() == self && event.body() instanceof EventBody.NodeUp up) {
             view(up.id()).setUp(true, up.version());
         } else if (event.node() == self && event.body() instanceof EventBody.NodeDown down) {
             view(down.id()).setUp(false, "");
-        }
-    }
-
-    @Override
-    public void restore(Event event) {
-        update(event);
-        if (event.body() instanceof EventBody.Snapshot snapshot) {
-            snapshot.nodes().forEach(node -> view(node.id()).restore(node));
-        }
-    }
-
-    private void update(Event event) {
-        NodeView view = view(event.node());
-        view.advanceTo(event.source());
-        view.apply(event.body());
-        if (event.body() instanceof EventBody.Annotation(String text)) {
-            annotations.add(event.millis(), event.node(), text);
         }
     }
 
@@ -111,19 +91,14 @@ public final class ClusterProjection implements StateProjection {
         if (known.stream().noneMatch(member -> member.id() == self)) {
             shown.addFirst(unknownMember(self));
         }
-        if (known.isEmpty()) {
-            // Raft has not reported the members yet. A journal file may start with this snapshot,
-            // so it must contain each node's last event id, or the next start could not resume.
-            views.keySet().stream()
-                    .filter(id -> id > 0 && id != self)
-                    .forEach(id -> shown.add(unknownMember(id)));
-        }
+
         NodeView own = view(self);
         return new EventBody.Snapshot(
                 1,
                 version,
                 oldest,
                 newest,
+                sinceMillis.getAsLong(),
                 own.leader(),
                 own.term(),
                 shown.stream().map(member -> view(member.id()).state(member)).toList(),

@@ -7,10 +7,13 @@ import io.neurocache.cluster.server.ClusterListener;
 import io.neurocache.cluster.server.ClusterServerConfig;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.neurod.config.Origins;
+import io.neurocache.neurod.events.archive.EventArchive;
+import io.neurocache.neurod.events.archive.EventArchive.Kind;
+import io.neurocache.neurod.events.archive.Notifier;
 import io.neurocache.neurod.events.journal.Event;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBus;
-import io.neurocache.neurod.events.journal.JournalLimits;
 import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.HardState;
@@ -43,11 +46,17 @@ public final class NodeEvents implements AutoCloseable {
     private final PeerEventSync peerEventSync;
     private final EvictionManager eviction;
 
+    private final EventArchive archive;
+    private final ArchiveWriter writer;
+    private final Notifier notifier;
+    private final Clock clock;
+    private final String version;
     private final ClusterAccess cluster;
+    private volatile int leader = HardState.NONE;
     private volatile boolean isStarted;
 
     /**
-     * Opens the event journal in a directory.
+     * Opens the event archive in a directory.
      *
      * @param cluster carries messages to other nodes
      */
@@ -59,23 +68,22 @@ public final class NodeEvents implements AutoCloseable {
             Clock clock)
             throws IOException {
         this.self = config.id();
-        String version = config.version();
+        this.version = config.version();
+        this.clock = clock;
         this.cluster = cluster;
         this.eviction = eviction;
-        this.projection = new ClusterProjection(self, version);
+        this.archive = new EventArchive(directory, self, clock);
+        this.writer = new ArchiveWriter(archive, self);
+        this.notifier = new Notifier(archive);
+        this.projection = new ClusterProjection(self, version, archive::oldestMillis);
         this.eventBus =
-                new EventBus(
-                        directory,
-                        JournalLimits.DEFAULT,
-                        self,
-                        projection,
-                        clock,
-                        System::nanoTime);
-        this.raft = new RaftEvents(self, cluster::electionTimeout, eventBus::publish);
+                new EventBus(EventBus.JOURNAL_CHARS, self, projection, clock, System::nanoTime);
+        Consumer<EventBody> publisher = eventBus::publish;
+        this.raft = new RaftEvents(self, cluster::electionTimeout, publisher.andThen(writer::raft));
         this.objects = new ObjectEvents(eviction.label(), eventBus::publish);
         this.peerEventSync =
                 new PeerEventSync(
-                        self, version, projection::members, projection::view, new PeerHost());
+                        self, version, projection::members, archive.store(), new PeerHost());
     }
 
     /** Connects the peer synchronization to Raft's connections and the event bus. */
@@ -91,8 +99,8 @@ public final class NodeEvents implements AutoCloseable {
         }
 
         @Override
-        public boolean tryAppend(Event event) {
-            return eventBus.tryAppend(event);
+        public void append(Event event) {
+            eventBus.append(event);
         }
 
         @Override
@@ -113,7 +121,6 @@ public final class NodeEvents implements AutoCloseable {
     /** Called on Raft's event loop. */
     private final class FromRaft implements ClusterListener {
         private final Consumer<String> onFailure;
-        private int leader = HardState.NONE;
 
         FromRaft(Consumer<String> onFailure) {
             this.onFailure = onFailure;
@@ -157,6 +164,17 @@ public final class NodeEvents implements AutoCloseable {
         return eventBus;
     }
 
+    /** Returns what happened in the last 90 days. */
+    public EventArchive archive() {
+        return archive;
+    }
+
+    /** Uses the routes and the webhook of a configuration. */
+    public void configure(Origins origins) {
+        projection.routes(origins.routes());
+        notifier.setWebhook(origins.webhook());
+    }
+
     /** Returns the state of the cluster after the events so far. */
     public ClusterProjection projection() {
         return projection;
@@ -175,20 +193,14 @@ public final class NodeEvents implements AutoCloseable {
     public void purged(long index, Purge purge, int found) {
         if (isStarted) {
             objects.purged(index, purge, found);
+            writer.purged(index, purge, found, leader == self, clock.millis());
         }
     }
 
-    /**
-     * Publishes a note of an operator, of at most {@link Annotations#MAX_CHARS}.
-     *
-     * @return false if there are too many
-     */
-    public boolean annotate(String text, long nowMillis) {
-        if (projection.annotations().isFull(nowMillis)) {
-            return false;
-        }
+    /** Records a note of an operator, such as a deployment. */
+    public void annotate(String text) {
         eventBus.publish(new EventBody.Annotation(text));
-        return true;
+        archive.add(Kind.DEPLOY, text, "");
     }
 
     // ---- Lifecycle.
@@ -202,6 +214,7 @@ public final class NodeEvents implements AutoCloseable {
      */
     public void start(Edge edge, Supplier<ObjectNode> metrics, ObjIntConsumer<String> hitCounts) {
         isStarted = true;
+        archive.add(Kind.CLUSTER, "n" + self + " started", "version " + version);
         CacheEvents cache = new CacheEvents(edge, metrics, eviction, eventBus::publish);
         ObjIntConsumer<String> both =
                 (key, count) -> {
@@ -236,13 +249,31 @@ public final class NodeEvents implements AutoCloseable {
             if (nowNanos - stateNanos >= STATE_NANOS) {
                 stateNanos = nowNanos;
                 cache.publishState();
+                archive.tick().forEach(eventBus::publish);
+                notifier.tick(clock.millis(), isInCharge());
             }
         }
     }
 
-    /** Stops the event bus and closes the journal. */
+    /**
+     * The leader notifies. Without one, the node with the lowest id of those that reach each other.
+     */
+    private boolean isInCharge() {
+        if (leader != HardState.NONE) {
+            return leader == self;
+        }
+        List<Integer> unreachable = projection.unreachable();
+        return projection.members().stream()
+                .allMatch(member -> member.id() >= self || unreachable.contains(member.id()));
+    }
+
+    /** Stops the event bus and saves the archive. */
     @Override
-    public void close() throws IOException {
-        eventBus.close();
+    public void close() {
+        eventBus.stop();
+        if (isStarted) {
+            archive.add(Kind.CLUSTER, "n" + self + " stopped", "");
+        }
+        archive.store().save();
     }
 }

@@ -23,20 +23,11 @@ final class NodeView {
     private long commit;
     private long applied;
     private long electionMillis;
-    private long last;
+
     private @Nullable Boolean isUp;
     private @Nullable ObjectNode stats;
     private int[] occupied = {};
     private int[] classes = {};
-
-    /** Returns the id of its newest event received here, or 0 if nothing has arrived. */
-    long last() {
-        return last;
-    }
-
-    void advanceTo(long id) {
-        last = Math.max(last, id);
-    }
 
     /** Returns whether this node receives messages from it; null if unknown. */
     @Nullable Boolean isUp() {
@@ -90,18 +81,6 @@ final class NodeView {
         System.arraycopy(range.cls(), 0, classes, range.base(), range.cls().length);
     }
 
-    /**
-     * Restores the state from a snapshot of an earlier process, except for what changes quickly.
-     */
-    void restore(EventBody.NodeState state) {
-        last = state.last();
-        version = state.version();
-        action = state.action();
-        electionMillis = state.electionMillis();
-        occupied = state.slab().occ();
-        classes = state.slab().cls();
-    }
-
     /** Returns the leader that it follows. */
     int leader() {
         return leader;
@@ -128,7 +107,6 @@ final class NodeView {
                 leader,
                 commit,
                 applied,
-                last,
                 List.copyOf(misses),
                 action,
                 slab,

@@ -98,7 +98,7 @@ public final class ObjectEvents implements CacheObserver, EvictionListener, Pred
     }
 
     /** Returns a cache key without secrets. A long one is cut and ends in an ellipsis. */
-    private static String shown(String key) {
+    static String shown(String key) {
         String text = UrlText.of(key);
         return text.length() <= MAX_KEY_CHARS ? text : text.substring(0, MAX_KEY_CHARS - 1) + "…";
     }

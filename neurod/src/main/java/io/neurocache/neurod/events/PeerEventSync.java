@@ -1,6 +1,8 @@
 package io.neurocache.neurod.events;
 
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.neurod.events.archive.Report;
+import io.neurocache.neurod.events.archive.ReportStore;
 import io.neurocache.neurod.events.journal.Event;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBus;
@@ -19,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -27,9 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replicates the events of the other nodes. Each node polls every other node for events after the
- * last one it has. The poller knows its position, so broken connections and restarts neither lose
- * nor duplicate events. It gets those about traffic only while it is watched, that is, while a
- * client reads its stream. The messages also serve as a heartbeat.
+ * last one it has. The poller knows its position, so broken connections neither lose nor duplicate
+ * events. It gets those about traffic only while it is watched, that is, while a client reads its
+ * stream. The messages also carry the reports of the archive, and serve as a heartbeat.
  *
  * <pre>
  *   n1 --{"after":41,"version":"0.1.0"}--> n2     n1 has events up to 41
@@ -60,7 +61,7 @@ final class PeerEventSync {
     private final int self;
     private final String version;
     private final Supplier<List<Reply.Member>> members;
-    private final IntFunction<NodeView> views;
+    private final ReportStore reports;
     private final Host host;
     private final BlockingQueue<PeerMessage> inbox = new ArrayBlockingQueue<>(MAX_INBOX);
     private final Map<Integer, PeerState> peers = new HashMap<>();
@@ -74,8 +75,8 @@ final class PeerEventSync {
         /** Returns this node's own events after an id, for another node. */
         EventBus.EventBatch ownEventsAfter(long after, boolean isWatched);
 
-        /** Writes an event of another node to the journal. Returns false if that fails. */
-        boolean tryAppend(Event event);
+        /** Writes an event of another node to the journal. */
+        void append(Event event);
 
         /** Publishes an event of this node. */
         void publish(EventBody body);
@@ -83,9 +84,9 @@ final class PeerEventSync {
 
     private record PeerMessage(int from, ByteString body) {}
 
-    record Poll(long after, String version, @Default boolean watched) {}
+    record Poll(long after, String version, @Default boolean watched, @Default long revision) {}
 
-    record Batch(long behind, long reached, List<String> lines) {}
+    record Batch(long behind, long reached, List<String> lines, @Default List<Report> reports) {}
 
     /** The state of the exchange with another node. */
     private static final class PeerState {
@@ -107,12 +108,12 @@ final class PeerEventSync {
             int self,
             String version,
             Supplier<List<Reply.Member>> members,
-            IntFunction<NodeView> views,
+            ReportStore reports,
             Host host) {
         this.self = self;
         this.version = version;
         this.members = members;
-        this.views = views;
+        this.reports = reports;
         this.host = host;
     }
 
@@ -134,7 +135,7 @@ final class PeerEventSync {
         peers.keySet().retainAll(known.stream().map(Reply.Member::id).collect(Collectors.toSet()));
         for (Reply.Member member : known) {
             if (member.id() != self) {
-                peers.computeIfAbsent(member.id(), id -> addPeer(id, nowNanos)).address =
+                peers.computeIfAbsent(member.id(), _ -> new PeerState(nowNanos)).address =
                         member.raft();
             }
         }
@@ -145,17 +146,11 @@ final class PeerEventSync {
             detectDown(id, each, nowNanos);
             if (nowNanos - each.requestedNanos >= (isWatched ? POLL_NANOS / 2 : POLL_NANOS)) {
                 each.requestedNanos = nowNanos;
-                host.send(id, json(new Poll(each.reached, version, isWatched)));
+                host.send(
+                        id, json(new Poll(each.reached, version, isWatched, reports.revision(id))));
             }
         });
         return hasNewWatcher;
-    }
-
-    private PeerState addPeer(int id, long nowNanos) {
-        PeerState peer = new PeerState(nowNanos);
-        long last = views.apply(id).last();
-        peer.reached = last == 0 ? FROM_NOW : last;
-        return peer;
     }
 
     // ---- Received messages.
@@ -193,19 +188,17 @@ final class PeerEventSync {
     }
 
     private void handleReply(int id, PeerState from, Batch batch) throws IOException {
+        batch.reports().stream().filter(report -> report.node() == id).forEach(reports::put);
         if (batch.behind() != from.reached) {
             return;
         }
         for (String line : batch.lines()) {
-            if (!accept(id, from, line)) {
-                // The disk is full. The next poll requests the rest again.
-                return;
-            }
+            accept(id, from, line);
         }
         from.reached = batch.reached();
     }
 
-    private boolean accept(int id, PeerState from, String line) throws IOException {
+    private void accept(int id, PeerState from, String line) throws IOException {
         Event event;
         try {
             event = Event.ofPeer(id, line);
@@ -215,16 +208,12 @@ final class PeerEventSync {
                     "skipped an event of n{} that this version cannot read: {}",
                     id,
                     e.getMessage());
-            return true;
+            return;
         }
-        if (event.source() <= from.reached) {
-            return true;
-        }
-        boolean isAccepted = host.tryAppend(event);
-        if (isAccepted) {
+        if (event.source() > from.reached) {
+            host.append(event);
             from.reached = event.source();
         }
-        return isAccepted;
     }
 
     // ---- Sent messages.
@@ -244,11 +233,12 @@ final class PeerEventSync {
     private void reply(int id, Poll poll) {
         long after = poll.after() == FROM_NOW ? Long.MAX_VALUE : poll.after();
         EventBus.EventBatch batch = host.ownEventsAfter(after, poll.watched());
-        ByteString body = json(new Batch(poll.after(), batch.reached(), batch.lines()));
+        List<Report> due = reports.ownAfter(poll.revision());
+        ByteString body = json(new Batch(poll.after(), batch.reached(), batch.lines(), due));
         if (body.length() > PeerFrame.MAX_SIDE_CHANNEL_BYTES) {
             LOG.warn(
                     "skipped an event of {} bytes, too long for a frame to n{}", body.length(), id);
-            body = json(new Batch(poll.after(), batch.reached(), List.of()));
+            body = json(new Batch(poll.after(), batch.reached(), List.of(), due));
         }
         host.send(id, body);
     }

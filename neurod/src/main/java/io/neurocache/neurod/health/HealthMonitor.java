@@ -15,7 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the problems of a node and publishes them as {@code alert} events.
+ * Finds the problems of a node and publishes them as {@code alert} events and incidents.
  *
  * <p>{@link #check} is confined to the event bus thread; the rest is safe from any thread.
  */
@@ -101,6 +101,7 @@ public final class HealthMonitor {
                             "Free some space, or choose another --snapshot-dir."));
         }
         tracker.update(findings, ended, System.currentTimeMillis());
+        events.archive().problems(problems().stream().map(each -> each.alert("changed")).toList());
     }
 
     /** Returns the current problems, the worst first. */

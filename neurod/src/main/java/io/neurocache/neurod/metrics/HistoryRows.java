@@ -50,11 +50,6 @@ final class HistoryRows {
         return STEPS_AND_ROWS[STEPS_AND_ROWS.length - 1][0];
     }
 
-    /** Returns whether there are rows of this step. */
-    static boolean isStep(long step) {
-        return Arrays.stream(STEPS_AND_ROWS).anyMatch(each -> each[0] == step);
-    }
-
     /** Adds counts to the rows of a time. */
     void add(long second, long[] counts) {
         for (Ring ring : rings) {
@@ -80,11 +75,6 @@ final class HistoryRows {
         return row;
     }
 
-    /** Removes all rows. */
-    void clear() {
-        rings.forEach(ring -> Arrays.fill(ring.rows, null));
-    }
-
     /** Sets some columns to 0 in all rows. */
     void clear(int from, int to) {
         for (Ring ring : rings) {
@@ -100,20 +90,33 @@ final class HistoryRows {
      * Returns copies of the rows of a period, the oldest first. The first number of each is its
      * time in seconds since 1970.
      *
-     * @param step between two rows
+     * @param kept the step of the rows to read
+     * @param step between two returned rows; a multiple of that
      */
-    List<int[]> between(int step, long fromSecond, long toSecond) {
+    List<int[]> between(int kept, int step, long fromSecond, long toSecond) {
         List<int[]> found = new ArrayList<>();
-        for (Ring ring : rings) {
-            long last = toSecond - toSecond % step;
-            long oldest = last - (long) step * (ring.rows.length - 1);
-            long first = Math.max(fromSecond - fromSecond % step, oldest);
-            for (long second = first; ring.step == step && second <= last; second += step) {
-                int[] row = ring.rows[ring.index(second)];
-                if (row != null && row[0] == (int) second) {
-                    found.add(row.clone());
-                }
+        Ring ring = rings.stream().filter(each -> each.step == kept).findFirst().orElseThrow();
+        long last = toSecond - toSecond % kept;
+        long first =
+                Math.max(
+                        fromSecond - fromSecond % step,
+                        last - (long) kept * (ring.rows.length - 1));
+        for (long second = first; second <= last; second += kept) {
+            int[] row = ring.rows[ring.index(second)];
+            if (row == null || row[0] != (int) second) {
+                continue;
             }
+            int start = (int) (second - second % step);
+            if (found.isEmpty() || found.getLast()[0] != start) {
+                found.add(new int[width + 1]);
+            }
+            int[] sums = found.getLast();
+            Arrays.setAll(
+                    sums,
+                    i ->
+                            i == 0
+                                    ? start
+                                    : (int) Math.min(Integer.MAX_VALUE, (long) sums[i] + row[i]));
         }
         return found;
     }

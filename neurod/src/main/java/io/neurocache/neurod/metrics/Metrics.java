@@ -380,7 +380,7 @@ final class Metrics {
                 s -> s.parts.events().bus().readers());
         wire.counter(
                 "dropped",
-                "Events dropped because the queue or the disk was full.",
+                "Events dropped because the queue was full.",
                 s -> s.parts.events().bus().dropped());
     }
 

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Histogram;
 import io.neurocache.edge.client.OriginStats;
-import io.neurocache.neurod.events.Annotations;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.raft.wire.JsonRecords;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
@@ -31,24 +29,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The traffic of the last seven days: of this node with its origins, and of the other nodes. Kept
- * in a file across restarts. Takes at most 4 MB, and 0.6 MB for each other node.
+ * The traffic of the last seven days: of this node and the others, with their origins. Kept in a
+ * file across restarts. Takes at most 5 MB, and 2 MB for each other node.
  *
  * <p>Safe from any thread.
  */
 public final class MetricsHistory {
-    /** The columns of a node. */
+    /** The columns of a node. All but the last two are named as in /metrics.json. */
     static final List<String> COLUMNS =
             List.of(
-                    "hit",
-                    "peer",
-                    "stale",
-                    "origin",
-                    "error",
-                    "2xx",
-                    "3xx",
-                    "4xx",
-                    "5xx",
+                    "outcomes.hit",
+                    "outcomes.peer",
+                    "outcomes.stale",
+                    "outcomes.origin",
+                    "outcomes.error",
+                    "status.2xx",
+                    "status.3xx",
+                    "status.4xx",
+                    "status.5xx",
+                    "predict.prefetches",
                     "cache_kib",
                     "fetched_kib");
 
@@ -62,6 +61,9 @@ public final class MetricsHistory {
     static final List<String> ORIGIN_COLUMNS =
             List.of("requests", "errors", "4ms", "16ms", "66ms", "262ms", "1s", "more");
 
+    /** Other nodes report only the first columns of an origin. */
+    private static final int REPORTED_ORIGIN_COLUMNS = 2;
+
     /** The most origins of which a node keeps the numbers. */
     static final int MAX_ORIGINS = 8;
 
@@ -69,7 +71,8 @@ public final class MetricsHistory {
     private static final int MAX_REPORT_SECONDS = 25;
 
     private static final int MAX_OTHER_NODES = 8;
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
+    private static final int MAX_STEP_SECONDS = 86_400;
     private static final int SAVE_SECONDS = 60;
     private static final long DEFAULT_MILLIS = 900_000;
     private static final long KIB = 1024;
@@ -78,20 +81,20 @@ public final class MetricsHistory {
 
     private final Path file;
     private final int self;
-    private final Annotations annotations;
-    private final HistoryRows own =
-            new HistoryRows(COLUMNS.size() + MAX_ORIGINS * ORIGIN_COLUMNS.size());
-    private final SortedMap<Integer, HistoryRows> others = new TreeMap<>();
+    private final SortedMap<Integer, HistoryRows> nodes = new TreeMap<>();
 
     /** The numbers of each node since its start, as of the last sample. */
-    private final Map<Integer, long[]> totals = new TreeMap<>();
+    private final Map<Integer, Totals> totals = new TreeMap<>();
 
     private final Map<Integer, ObjectNode> lastStats = new TreeMap<>();
-    private final Map<Integer, Long> lastSeconds = new TreeMap<>();
+
     private long savedMinute;
 
     /** The origin that each group of columns belongs to; null if it is free. */
     private final @Nullable String[] origins = new String[MAX_ORIGINS];
+
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Totals(long second, long[] ofNode, Map<String, long[]> byOrigin) {}
 
     /**
      * Reads the history of an earlier process. A damaged file is ignored.
@@ -99,10 +102,10 @@ public final class MetricsHistory {
      * @param file its name; created when the history is first saved
      * @param self the id of this node
      */
-    public MetricsHistory(Path file, int self, Annotations annotations) {
+    public MetricsHistory(Path file, int self) {
         this.file = file;
         this.self = self;
-        this.annotations = annotations;
+
         if (Files.exists(file)) {
             load();
         }
@@ -142,7 +145,12 @@ public final class MetricsHistory {
         statsOfOthers.forEach((other, stats) -> {
             // The same numbers again mean that no report has arrived.
             if (!stats.equals(lastStats.put(other, stats))) {
-                add(other, second, columns(stats), Map.of());
+                Map<String, long[]> calls = new TreeMap<>();
+                for (JsonNode row : stats.path("origins")) {
+                    long[] numbers = {row.path("requests").asLong(), row.path("errors").asLong()};
+                    calls.put(row.path("origin").asText(), numbers);
+                }
+                add(other, second, columns(stats), calls);
             }
         });
         if (second / SAVE_SECONDS != savedMinute) {
@@ -156,7 +164,7 @@ public final class MetricsHistory {
         JsonNode cache = stats.path("cache");
         long[] now = new long[COLUMNS.size()];
         for (int i = 0; i < now.length - 2; i++) {
-            now[i] = stats.path(i < OUTCOMES ? "outcomes" : "status").path(COLUMNS.get(i)).asLong();
+            now[i] = stats.at("/" + COLUMNS.get(i).replace('.', '/')).asLong();
         }
         long fetched =
                 cache.path("bytes_from_origin").asLong() + cache.path("bytes_from_peers").asLong();
@@ -170,44 +178,56 @@ public final class MetricsHistory {
      *
      * @param second the time in seconds since 1970
      * @param now its numbers since its start, in the order of {@link #COLUMNS}
-     * @param byOrigin the same for its origins; empty for other nodes
+     * @param byOrigin the same for its origins
      */
     synchronized void add(int node, long second, long[] now, Map<String, long[]> byOrigin) {
-        HistoryRows rows = node == self ? own : others.get(node);
-        if (rows == null) {
-            if (others.size() >= MAX_OTHER_NODES) {
-                return;
-            }
-            rows = new HistoryRows(COLUMNS.size());
-            others.put(node, rows);
+        if (node != self && !nodes.containsKey(node) && nodes.size() > MAX_OTHER_NODES) {
+            return;
         }
-        long[] all = now;
         if (node == self) {
-            all = Arrays.copyOf(now, COLUMNS.size() + MAX_ORIGINS * ORIGIN_COLUMNS.size());
             byOrigin.keySet().forEach(origin -> place(origin, byOrigin));
-            for (int i = 0; i < MAX_ORIGINS; i++) {
-                long[] numbers = byOrigin.get(String.valueOf(origins[i]));
-                if (numbers != null) {
-                    System.arraycopy(numbers, 0, all, firstColumn(i), numbers.length);
-                }
+        }
+        HistoryRows rows = rows(node);
+        Totals last = totals.put(node, new Totals(second, now.clone(), byOrigin));
+        if (last == null) {
+            return;
+        }
+        long[] grown = new long[firstColumn(node, MAX_ORIGINS)];
+        subtract(now, last.ofNode, grown, 0);
+        for (int i = 0; i < MAX_ORIGINS; i++) {
+            long[] numbers = byOrigin.get(String.valueOf(origins[i]));
+            if (numbers != null) {
+                subtract(
+                        numbers,
+                        last.byOrigin.getOrDefault(origins[i], numbers),
+                        grown,
+                        firstColumn(node, i));
             }
         }
-        long[] last = totals.put(node, all);
-        long before = Objects.requireNonNullElse(lastSeconds.put(node, second), second);
-        int parts = node == self ? 1 : Math.clamp(second - before, 1, MAX_REPORT_SECONDS);
-        for (int part = 1; last != null && part <= parts; part++) {
-            long[] counts = new long[all.length];
-            for (int i = 0; i < all.length; i++) {
-                // Lower numbers mean that the node has restarted.
-                long count = all[i] < last[i] ? all[i] : all[i] - last[i];
-                counts[i] = count * part / parts - count * (part - 1) / parts;
+        int parts = node == self ? 1 : Math.clamp(second - last.second, 1, MAX_REPORT_SECONDS);
+        for (int part = 1; part <= parts; part++) {
+            long[] counts = new long[grown.length];
+            for (int i = 0; i < grown.length; i++) {
+                counts[i] = grown[i] * part / parts - grown[i] * (part - 1) / parts;
             }
             rows.add(second - parts + part, counts);
         }
     }
 
-    private static int firstColumn(int origin) {
-        return COLUMNS.size() + origin * ORIGIN_COLUMNS.size();
+    private static void subtract(long[] now, long[] before, long[] result, int offset) {
+        for (int i = 0; i < now.length; i++) {
+            // Lower numbers mean that the node has restarted.
+            result[offset + i] = now[i] < before[i] ? now[i] : now[i] - before[i];
+        }
+    }
+
+    private HistoryRows rows(int node) {
+        return nodes.computeIfAbsent(node, _ -> new HistoryRows(firstColumn(node, MAX_ORIGINS)));
+    }
+
+    private int firstColumn(int node, int origin) {
+        return COLUMNS.size()
+                + origin * (node == self ? ORIGIN_COLUMNS.size() : REPORTED_ORIGIN_COLUMNS);
     }
 
     /** Gives an origin its columns, if there are any left. */
@@ -224,12 +244,8 @@ public final class MetricsHistory {
             }
         }
         if (free >= 0) {
-            int from = firstColumn(free);
-            own.clear(from, from + ORIGIN_COLUMNS.size());
-            long[] last = totals.get(self);
-            if (last != null) {
-                long[] start = Objects.requireNonNull(active.get(origin));
-                System.arraycopy(start, 0, last, from, start.length);
+            for (int node : nodes.keySet()) {
+                rows(node).clear(firstColumn(node, free), firstColumn(node, free + 1));
             }
             origins[free] = origin;
         }
@@ -245,7 +261,7 @@ public final class MetricsHistory {
         long requests = 0;
         long fromCache = 0;
         long first = now;
-        for (int[] row : own.between(10, now - RECENT_SECONDS, now)) {
+        for (int[] row : rows(self).between(10, 10, now - RECENT_SECONDS, now)) {
             first = Math.min(first, row[0]);
             for (int column = 1; column <= OUTCOMES; column++) {
                 requests += row[column];
@@ -257,58 +273,49 @@ public final class MetricsHistory {
 
     /**
      * Returns the period that a request names as JSON: {@code from} and {@code to} in milliseconds
-     * since 1970, by default the last 15 minutes, and {@code step} in seconds.
+     * since 1970, by default the last 15 minutes, and the least {@code step} in seconds.
      */
     public byte[] json(Query query, long nowMillis) throws RequestException {
-        long to = query.number("to", nowMillis);
-        long from = query.number("from", Math.max(0, to - DEFAULT_MILLIS));
-        long step = query.number("step", 0);
-        if (step != 0 && !HistoryRows.isStep(step)) {
-            throw new RequestException("step must be 1, 10 or 60.");
+        long to = query.number("to", nowMillis) / 1_000;
+        long from = query.number("from", Math.max(0, to * 1_000 - DEFAULT_MILLIS)) / 1_000;
+        int kept = HistoryRows.stepFor(from, nowMillis / 1_000);
+        int step = Math.ceilDiv(query.count("step", 1, MAX_STEP_SECONDS), kept) * kept;
+        List<NodePoints> all = new ArrayList<>();
+        synchronized (this) {
+            nodes.forEach((node, rows) ->
+                    all.add(
+                            points(
+                                    node,
+                                    rows.between(
+                                            kept, step, from, Math.min(to, nowMillis / 1_000)))));
         }
-        return json(from, to, nowMillis, (int) step);
+        return JsonRecords.bytes(new Period(nowMillis, step, COLUMNS, ORIGIN_COLUMNS, all));
     }
 
-    /**
-     * Returns a period as JSON.
-     *
-     * @param step in seconds; 0 for the smallest that reaches back to the start
-     */
-    synchronized byte[] json(long fromMillis, long toMillis, long nowMillis, int step) {
-        long from = fromMillis / 1_000;
-        long to = toMillis / 1_000;
-        int used = step == 0 ? HistoryRows.stepFor(from, nowMillis / 1_000) : step;
-        List<int[]> rows = own.between(used, from, to);
-        List<NodePoints> nodes = new ArrayList<>();
-        nodes.add(new NodePoints(self, points(rows, 0, COLUMNS.size())));
-        others.forEach((node, each) ->
-                nodes.add(
-                        new NodePoints(
-                                node, points(each.between(used, from, to), 0, COLUMNS.size()))));
+    record Period(
+            long now,
+            int step,
+            List<String> columns,
+            @JsonProperty("origin_columns") List<String> originColumns,
+            List<NodePoints> nodes) {}
+
+    record NodePoints(int node, List<int[]> points, List<OriginPoints> origins) {}
+
+    record OriginPoints(String origin, List<int[]> points) {}
+
+    private NodePoints points(int node, List<int[]> rows) {
         List<OriginPoints> byOrigin = new ArrayList<>();
         for (int i = 0; i < MAX_ORIGINS; i++) {
             String origin = origins[i];
             if (origin != null) {
+                int first = firstColumn(node, i);
                 byOrigin.add(
                         new OriginPoints(
-                                origin, points(rows, firstColumn(i), ORIGIN_COLUMNS.size())));
+                                origin, points(rows, first, firstColumn(node, i + 1) - first)));
             }
         }
-        var notes = annotations.between(fromMillis, toMillis);
-        return JsonRecords.bytes(new Period(used, COLUMNS, nodes, ORIGIN_COLUMNS, byOrigin, notes));
+        return new NodePoints(node, points(rows, 0, COLUMNS.size()), byOrigin);
     }
-
-    record Period(
-            int step,
-            List<String> columns,
-            List<NodePoints> nodes,
-            @JsonProperty("origin_columns") List<String> originColumns,
-            List<OriginPoints> origins,
-            List<Annotations.Annotation> annotations) {}
-
-    record NodePoints(int node, List<int[]> points) {}
-
-    record OriginPoints(String origin, List<int[]> points) {}
 
     /** Returns a point for each row: its time in seconds, then some of its columns. */
     private static List<int[]> points(List<int[]> rows, int from, int columns) {
@@ -339,13 +346,12 @@ public final class MetricsHistory {
             for (String origin : origins) {
                 out.writeUTF(origin == null ? "" : origin);
             }
-            own.write(out);
-            out.writeInt(others.size());
-            for (Map.Entry<Integer, HistoryRows> other : others.entrySet()) {
-                out.writeInt(other.getKey());
-                other.getValue().write(out);
+            out.writeInt(self);
+            out.writeInt(nodes.size());
+            for (Map.Entry<Integer, HistoryRows> node : nodes.entrySet()) {
+                out.writeInt(node.getKey());
+                node.getValue().write(out);
             }
-            annotations.write(out);
         }
         return bytes.toByteArray();
     }
@@ -359,8 +365,7 @@ public final class MetricsHistory {
         } catch (IOException e) {
             LOG.warn("starting without the metrics history, {} is damaged: {}", file, e.toString());
             Arrays.fill(origins, null);
-            own.clear();
-            others.clear();
+            nodes.clear();
         }
     }
 
@@ -375,17 +380,18 @@ public final class MetricsHistory {
                 String origin = in.readUTF();
                 origins[i] = origin.isEmpty() ? null : origin;
             }
-            own.read(in);
-            int nodes = in.readInt();
-            if (nodes < 0 || nodes > MAX_OTHER_NODES) {
-                throw new IOException("too many nodes: " + nodes);
+            if (in.readInt() != self) {
+                // The node has joined another cluster.
+                Arrays.fill(origins, null);
+                return;
             }
-            for (int i = 0; i < nodes; i++) {
-                HistoryRows rows = new HistoryRows(COLUMNS.size());
-                others.put(in.readInt(), rows);
-                rows.read(in);
+            int count = in.readInt();
+            if (count < 0 || count > MAX_OTHER_NODES + 1) {
+                throw new IOException("too many nodes: " + count);
             }
-            annotations.read(in);
+            for (int i = 0; i < count; i++) {
+                rows(in.readInt()).read(in);
+            }
             // Reading the end also checks the sum.
             if (in.read() >= 0) {
                 throw new IOException("unexpected content at the end");

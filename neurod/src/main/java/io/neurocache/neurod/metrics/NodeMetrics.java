@@ -70,11 +70,7 @@ public final class NodeMetrics implements AutoCloseable {
         NodeCheck node =
                 new NodeCheck(parts.edge, parts.raft::security, data, parts.droppedLogLines);
         this.health = new HealthMonitor(parts.edge, parts.raft, parts.events, members, node);
-        this.history =
-                new MetricsHistory(
-                        historyFile,
-                        parts.raft.status().node(),
-                        parts.events.projection().annotations());
+        this.history = new MetricsHistory(historyFile, parts.raft.status().node());
     }
 
     public Parts parts() {

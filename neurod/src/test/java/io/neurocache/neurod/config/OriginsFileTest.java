@@ -312,6 +312,16 @@ final class OriginsFileTest {
     }
 
     @Test
+    void notifyTakesAUrlAndKeepsAnInvalidOneSecret() throws Exception {
+        String routes = "origins: [{ pattern: '*', origin: 'http://a' }]\nnotify: ";
+        for (String url :
+                List.of("ftp://a/secret", "https://me:secret@a/", "https://a/ secret", "secret")) {
+            String error = errors(routes + url).getFirst();
+            assertTrue(error.contains("must be a URL") && !error.contains("secret"), error);
+        }
+    }
+
+    @Test
     void masksPasswordsInErrors() throws Exception {
         String error =
                 errors("origins: [{ pattern: '*', origin: 'http://me:secret@a' }]").getFirst();

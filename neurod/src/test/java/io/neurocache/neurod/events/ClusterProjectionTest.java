@@ -11,7 +11,6 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.neurod.events.journal.Event;
-import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventText;
 import io.neurocache.neurod.json.JsonReader;
 import java.io.IOException;
@@ -24,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterProjectionTest {
     private final WireSchema schema = WireSchema.read();
-    private final ClusterProjection projection = new ClusterProjection(1, "0.1.0");
+    private final ClusterProjection projection = new ClusterProjection(1, "0.1.0", () -> 3);
 
     @BeforeEach
     void setMembers() {
@@ -69,6 +68,7 @@ class ClusterProjectionTest {
         Map<String, Object> now = snapshot(projection);
         assertEquals(5L, now.get("oldest"));
         assertEquals(9L, now.get("newest"));
+        assertEquals(3L, now.get("since"));
         assertEquals("0.1.0", now.get("version"));
         assertEquals(3, JsonReader.objects(now, "nodes").size());
         assertEquals("unknown", view(2).get("role"));
@@ -80,7 +80,7 @@ class ClusterProjectionTest {
 
     @Test
     void includesTheLocalNodeEvenIfItIsNotAMember() throws IOException {
-        ClusterProjection alone = new ClusterProjection(4, "0.1.0");
+        ClusterProjection alone = new ClusterProjection(4, "0.1.0", () -> 3);
         assertEquals(true, view(alone, 4).get("up"));
         alone.members(List.of(member(1, Reply.MemberKind.VOTER)));
         assertEquals(2, JsonReader.objects(snapshot(alone), "nodes").size());
@@ -103,7 +103,7 @@ class ClusterProjectionTest {
         assertEquals(8L, two.get("applied"));
         assertEquals("lru", two.get("action"));
         assertEquals(List.of(3L), two.get("misses"));
-        assertEquals(74L, two.get("last"));
+
         assertTrue(text(projection).contains("\"stats\":{\"a\":[1,{\"b\":null}]}"));
 
         apply(2, "node-up", "\"id\":3,\"addr\":\"\",\"version\":\"\"");
@@ -117,11 +117,6 @@ class ClusterProjectionTest {
         apply(2, "leader", "\"id\":1,\"term\":8,\"election_ms\":500");
         apply(2, "leader", "\"id\":0,\"term\":8");
         assertEquals(500L, view(2).get("election_ms"));
-
-        ClusterProjection restarted = new ClusterProjection(1, "0.1.0");
-        restarted.restore(stored(projection.snapshot(1, 2)));
-        restarted.members(List.of(member(2, Reply.MemberKind.VOTER)));
-        assertEquals(500L, view(restarted, 2).get("election_ms"));
     }
 
     @Test
@@ -167,40 +162,6 @@ class ClusterProjectionTest {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> apply(2, type, members == null ? "" : members));
-    }
-
-    @Test
-    void restoresTheLastEventIdsAfterARestart() throws IOException {
-        apply(2, "policy", "\"name\":\"ppo\",\"action\":\"lru\",\"reward\":0,\"fallback\":true");
-        apply(2, "slab", "\"cells\":1,\"base\":0,\"occ\":[1],\"cls\":[64]");
-        apply(3, "annotation", "\"text\":\"a\"");
-        ClusterProjection next = new ClusterProjection(1, "0.1.0");
-        next.restore(stored(projection.snapshot(1, 2)));
-        assertEquals(71, next.view(2).last());
-        assertEquals(72, next.view(3).last());
-        next.restore(new Event(1, 2, 75, new EventBody.Annotation("a")));
-        assertEquals(75, next.view(2).last());
-        next.members(projection.members());
-        assertTrue(text(next).contains("\"action\":\"lru\""));
-        assertTrue(text(next).contains("{\"cells\":1,\"occ\":[1],\"cls\":[64]}"));
-        assertNull(next.view(2).isUp());
-    }
-
-    @Test
-    void aSnapshotWithoutMembersKeepsTheEventIds() throws IOException {
-        apply(2, "annotation", "\"text\":\"a\"");
-        ClusterProjection second = new ClusterProjection(1, "0.1.0");
-        second.restore(stored(projection.snapshot(1, 2)));
-        ClusterProjection third = new ClusterProjection(1, "0.1.0");
-        EventBody early = second.snapshot(1, 2);
-        schema.accept("snapshot", EventText.members(early));
-        third.restore(stored(early));
-        assertEquals(70, third.view(2).last());
-    }
-
-    /** Returns the event as the next process finds it in the journal. */
-    private static Event stored(EventBody body) throws IOException {
-        return EventText.event(EventText.line(1, new Event(1, 1, 0, body)));
     }
 
     private static String text(ClusterProjection of) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.netty.channel.DefaultEventLoop;
+import io.netty.channel.EventLoop;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.ClusterListener;
 import io.neurocache.cluster.server.ClusterServerConfig;
@@ -14,25 +16,29 @@ import io.neurocache.edge.testing.EndedResponse;
 import io.neurocache.neurod.cluster.FakeClusterAccess;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
+import io.neurocache.neurod.events.archive.EventArchive;
 import io.neurocache.neurod.events.journal.Event;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventText;
 import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.neurod.health.Problem;
+import io.neurocache.neurod.http.FakeExchange;
+import io.neurocache.neurod.http.Query;
+import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.json.JsonReader;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.server.RaftServerConfig;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,14 +50,10 @@ class NodeEventsTest {
 
     @TempDir Path folder;
 
-    private List<String> journal() throws IOException {
-        List<String> lines = new ArrayList<>();
-        try (var files = Files.list(folder.resolve("events"))) {
-            for (Path file : files.sorted().toList()) {
-                lines.addAll(Files.readAllLines(file));
-            }
-        }
-        return lines;
+    private static List<String> journal(NodeEvents events, EventLoop loop) throws RequestException {
+        FakeExchange exchange = new FakeExchange(loop, "GET", "/wire/history");
+        events.bus().history(exchange);
+        return exchange.awaitEnd().body().lines().toList();
     }
 
     private static Set<String> types(List<String> lines) throws IOException {
@@ -73,7 +75,9 @@ class NodeEventsTest {
     }
 
     @Test
-    void allEventsConformToTheSchema() throws IOException {
+    void allEventsConformToTheSchema() throws Exception {
+        List<String> lines = List.of();
+        EventLoop loop = new DefaultEventLoop();
         EvictionManager eviction =
                 new EvictionManager(
                         Eviction.PPO,
@@ -107,7 +111,7 @@ class NodeEventsTest {
                             "it fails: \"<b>\"",
                             "");
             events.bus().publish(problem.alert("started"));
-            assertTrue(events.annotate("Deployed \"shop\"", System.currentTimeMillis()));
+            events.annotate("Deployed \"shop\"");
             events.purged(2, new Purge(Purge.Target.ALL, List.of(), false), 4);
             raft.receivedSideChannel(2, ByteString.utf8("{\"after\":-1,\"version\":\"0.2.0\"}"));
             raft.receivedSideChannel(
@@ -126,7 +130,8 @@ class NodeEventsTest {
                                                                     0,
                                                                     new EventBody.Vote(
                                                                             2, 1, 7, true,
-                                                                            false))))))));
+                                                                            false)))),
+                                            List.of()))));
             events.objects().served("a", true);
             edge.traffic().responseEnded(EndedResponse.to("/"));
             Set<String> expected =
@@ -136,6 +141,7 @@ class NodeEventsTest {
                             "reload",
                             "alert",
                             "annotation",
+                            "archived",
                             "purge",
                             "node-up",
                             "vote",
@@ -145,23 +151,37 @@ class NodeEventsTest {
                             "slab",
                             "policy");
             long end = System.nanoTime() + DEADLINE_NANOS;
-            while (!types(journal()).containsAll(expected)) {
+            while (!types(lines).containsAll(expected)) {
                 if (System.nanoTime() > end) {
-                    fail("missing events, found only: " + types(journal()));
+                    fail("missing events, found only: " + types(lines));
                 }
                 LockSupport.parkNanos(5_000_000);
+                lines = journal(events, loop);
             }
             assertEquals(0, events.bus().readers());
             assertEquals(0, events.bus().dropped());
+        } finally {
+            loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
         }
         WireSchema schema = WireSchema.read();
-        List<String> lines = journal();
+
         for (String line : lines) {
             assertEquals(List.of(), schema.lineErrors(line), line);
         }
         assertTrue(lines.stream().anyMatch(line -> line.contains("\"node\":2,\"src\":41,")));
         // The purge before the start was published by the previous process.
-        assertEquals(1, lines.stream().filter(line -> line.contains("\"purge\"")).count());
+        assertEquals(1, lines.stream().filter(line -> line.contains("\"type\":\"purge\"")).count());
         assertFalse(lines.stream().anyMatch(line -> line.contains("\"count\":3,\"index\"")));
+        var next = new EventArchive(journal, 1, Clock.systemUTC());
+        assertEquals(
+                Set.of(
+                        "n1 became leader",
+                        "n1 started",
+                        "Deployed \"shop\"",
+                        "Purged everything",
+                        "n1 stopped"),
+                next.find(Query.of("/")).events().stream()
+                        .map(EventBody.Archived::text)
+                        .collect(Collectors.toSet()));
     }
 }

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.neurod.events.archive.EventArchive;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.JsonRecords;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -20,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,8 +32,10 @@ class PeerEventSyncTest {
     private static final long TICK_NANOS = 50_000_000L;
     private static final long SECOND_NANOS = 1_000_000_000L;
 
+    @TempDir Path folder;
+
     /** Several nodes with their network and clock. A seed determines the whole run. */
-    private static final class World {
+    private final class World {
         private final SplittableRandom random;
         private final List<SimNode> nodes;
         private final List<Packet> packets = new ArrayList<>();
@@ -49,7 +54,7 @@ class PeerEventSyncTest {
                     IntStream.rangeClosed(1, count).mapToObj(World::member).toList();
             nodes =
                     IntStream.rangeClosed(1, count)
-                            .mapToObj(id -> new SimNode(id, members, this::send))
+                            .mapToObj(id -> new SimNode(id, members, this::send, folder))
                             .toList();
         }
 
@@ -90,11 +95,8 @@ class PeerEventSyncTest {
             switch (random.nextInt(60)) {
                 case 0 -> disconnected.add(id);
                 case 1, 2 -> disconnected.remove(id);
-                case 3 -> node(id).restart();
-                case 4 -> node(id).diskFull(true);
-                case 5, 6, 10, 11, 12, 13 -> node(id).diskFull(false);
-                case 7 -> node(id).capacity(1 + random.nextInt(3));
-                case 8, 9 -> node(id).capacity(Integer.MAX_VALUE);
+                case 3, 4, 5 ->
+                        node(id).archive.add(EventArchive.Kind.DEPLOY, "" + published++, "");
                 default -> {
                     // No fault.
                 }
@@ -123,10 +125,6 @@ class PeerEventSyncTest {
             run(seconds);
             hasFaults = false;
             disconnected.clear();
-            nodes.forEach(node -> {
-                node.diskFull(false);
-                node.capacity(Integer.MAX_VALUE);
-            });
         }
     }
 
@@ -163,7 +161,9 @@ class PeerEventSyncTest {
                             expected,
                             one.idsOf(other.id),
                             () -> "seed " + seed + ": n" + one.id + " of n" + other.id);
+                    assertEquals(other.archived(), one.archived());
                 });
+        assertTrue(world.node(1).archived().size() > 30, "too few reports");
     }
 
     private interface Pair {
@@ -286,13 +286,14 @@ class PeerEventSyncTest {
     // ---- Messages from other nodes.
 
     /** One real node, and its peer n2 played by the test. */
-    private static final class SingleNode {
+    private final class SingleNode {
         final List<String> sent = new ArrayList<>();
         final SimNode node =
                 new SimNode(
                         1,
                         List.of(World.member(1), World.member(2)),
-                        (_, _, body) -> sent.add(text(body)));
+                        (_, _, body) -> sent.add(text(body)),
+                        folder);
         long now = 1;
 
         SingleNode() {
@@ -335,7 +336,7 @@ class PeerEventSyncTest {
                             ByteString.wrap(
                                     JsonRecords.bytes(
                                             new PeerEventSync.Batch(
-                                                    behind, reached, List.of(lines))))));
+                                                    behind, reached, List.of(lines), List.of())))));
         }
 
         static String line(long id) {
@@ -382,43 +383,6 @@ class PeerEventSyncTest {
         single.reply(46, 43);
         single.reply(43, 44, SingleNode.line(44));
         single.assertIds(46L, 44L);
-    }
-
-    @Test
-    void requestsTheRestOfAReplyAgainLaterIfAWriteFailed() {
-        SingleNode single = new SingleNode();
-        single.node.capacity(2);
-        int requests = single.sent.size();
-        single.reply(
-                40,
-                46,
-                SingleNode.line(41),
-                SingleNode.line(42),
-                SingleNode.line(43),
-                SingleNode.line(45));
-        single.assertIds(41L, 42L);
-        assertEquals(
-                requests, single.sent.size(), "requested immediately although the disk is full");
-        single.node.capacity(9);
-        for (int i = 0; i < 20; i++) {
-            single.tick();
-        }
-        assertEquals("{\"after\":42,\"version\":\"v1\"}", single.sent.getLast());
-        single.reply(42, 46, SingleNode.line(43), SingleNode.line(45));
-        single.assertIds(41L, 42L, 43L, 45L);
-    }
-
-    @Test
-    void requestsEventsAgainIfTheDiskWasFull() {
-        SingleNode single = new SingleNode();
-        single.node.diskFull(true);
-        single.reply(40, 46, SingleNode.line(42), SingleNode.line(43));
-        single.assertIds();
-        single.node.diskFull(false);
-        for (int i = 0; i < 20; i++) {
-            single.tick();
-        }
-        assertEquals("{\"after\":40,\"version\":\"v1\"}", single.sent.getLast());
     }
 
     @Test

@@ -1,21 +1,24 @@
 package io.neurocache.neurod.events;
 
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.neurod.events.archive.EventArchive;
 import io.neurocache.neurod.events.journal.Event;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBus;
 import io.neurocache.neurod.events.journal.TestOutbox;
 import io.neurocache.raft.ByteString;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 
 /**
- * A simulated node with a journal in memory, which survives restarts. Published events wait in a
- * queue for the next tick, as in the real event bus, and are lost if the process stops before.
+ * A simulated node whose published events wait in a queue for the next tick, as in the real event
+ * bus.
  */
 final class SimNode implements PeerEventSync.Host {
     final int id;
@@ -26,14 +29,13 @@ final class SimNode implements PeerEventSync.Host {
 
     private final Network network;
     private final List<Entry> journal = new ArrayList<>();
+    private final List<EventBody.Archived> archived = new ArrayList<>();
     private final TestOutbox outbox = new TestOutbox();
     private final Queue<Event> queue = new ArrayDeque<>();
     private List<Reply.Member> members;
-    private Map<Integer, NodeView> views = new HashMap<>();
-    private PeerEventSync peerEventSync;
+    private final PeerEventSync peerEventSync;
+    final EventArchive archive;
     private long nextId;
-    private int capacity = Integer.MAX_VALUE;
-    private boolean isDiskFull;
 
     /** Delivers messages. */
     interface Network {
@@ -43,38 +45,18 @@ final class SimNode implements PeerEventSync.Host {
     /** A line of the journal. */
     record Entry(long id, Event event) {}
 
-    SimNode(int id, List<Reply.Member> members, Network network) {
+    SimNode(int id, List<Reply.Member> members, Network network, Path folder) {
         this.id = id;
         this.members = members;
         this.network = network;
         this.nextId = id * 1_000_000L;
-        this.peerEventSync = newSync();
-    }
-
-    private PeerEventSync newSync() {
-        return new PeerEventSync(id, "v" + id, () -> members, this::view, this);
-    }
-
-    private NodeView view(int node) {
-        return views.computeIfAbsent(node, _ -> new NodeView());
-    }
-
-    /** Replaces the process. The new one restores its state from the journal. */
-    void restart() {
-        queue.clear();
-        views = new HashMap<>();
-        journal.forEach(each -> view(each.event.node()).advanceTo(each.event.source()));
-        peerEventSync = newSync();
-    }
-
-    /** Sets how many more events of other nodes can be written. */
-    void capacity(int events) {
-        capacity = events;
-    }
-
-    /** Sets whether all writes fail. */
-    void diskFull(boolean isFull) {
-        isDiskFull = isFull;
+        try {
+            this.archive = new EventArchive(folder.resolve("n" + id), id, () -> Instant.EPOCH);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        this.peerEventSync =
+                new PeerEventSync(id, "v" + id, () -> this.members, archive.store(), this);
     }
 
     void members(List<Reply.Member> now) {
@@ -88,13 +70,17 @@ final class SimNode implements PeerEventSync.Host {
 
     void tick(long nowNanos) {
         newWatchers += peerEventSync.tick(nowNanos, isWatched) ? 1 : 0;
-        if (isDiskFull) {
-            queue.clear();
-        }
+
         for (Event event = queue.poll(); event != null; event = queue.poll()) {
             outbox.add(nextId, event);
             journal.add(new Entry(nextId++, event));
         }
+    }
+
+    /** Returns the entries of the archive. */
+    List<EventBody.Archived> archived() {
+        archived.addAll(archive.tick());
+        return archived;
     }
 
     /** Returns the ids of this node's own events. */
@@ -133,14 +119,8 @@ final class SimNode implements PeerEventSync.Host {
     }
 
     @Override
-    public boolean tryAppend(Event event) {
-        if (isDiskFull || capacity == 0) {
-            return false;
-        }
-        capacity--;
+    public void append(Event event) {
         journal.add(new Entry(nextId++, event));
-        view(event.node()).advanceTo(event.source());
-        return true;
     }
 
     @Override

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.neurocache.neurod.events.Annotations;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.json.JsonReader;
@@ -33,7 +32,7 @@ class MetricsHistoryTest {
     private final long[] calls = new long[MetricsHistory.ORIGIN_COLUMNS.size()];
 
     private MetricsHistory open() {
-        return new MetricsHistory(folder.resolve("history"), 1, new Annotations());
+        return new MetricsHistory(folder.resolve("history"), 1);
     }
 
     /** Counts this many hits and calls to the origin in each of these seconds. */
@@ -46,15 +45,22 @@ class MetricsHistoryTest {
     }
 
     private static Map<String, Object> read(MetricsHistory history, String query) throws Exception {
-        byte[] json = history.json(Query.of("/metrics/history?" + query), (START + 3_600) * 1_000);
+        byte[] json = history.json(Query.of("/metrics/history?" + query), (START + 600) * 1_000);
         return JsonReader.object(new String(json, UTF_8));
     }
 
     /** Returns the first column of the points of a node or an origin. */
     private static List<Long> first(Map<String, Object> read, String part) {
-        Map<String, Object> row = JsonReader.objects(read, part).getFirst();
+        Map<String, Object> row =
+                part.equals("nodes")
+                        ? JsonReader.objects(read, part).getFirst()
+                        : origins(read).getFirst();
         return ((List<?>) row.get("points"))
                 .stream().map(point -> (Long) ((List<?>) point).get(1)).toList();
+    }
+
+    private static List<Map<String, Object>> origins(Map<String, Object> read) {
+        return JsonReader.objects(JsonReader.objects(read, "nodes").getLast(), "origins");
     }
 
     private static String period(long from, long to, int step) {
@@ -75,6 +81,10 @@ class MetricsHistoryTest {
                 first(read(history, period(START, START + 60, 10)), "nodes"));
         assertEquals(
                 List.of(300L, 5L), first(read(history, period(START, START + 60, 60)), "nodes"));
+        assertEquals(
+                List.of(300L, 5L),
+                first(read(history, period(START - 86_400, START + 60, 1)), "nodes"),
+                "the rows of a minute");
     }
 
     @Test
@@ -151,23 +161,25 @@ class MetricsHistoryTest {
         MetricsHistory history = open();
         for (int i = 0; i < 3; i++) {
             String stats =
-                    "{\"cache\":{\"bytes_from_cache\":%d},\"outcomes\":{\"hit\":%d,\"origin\":1}}"
-                            .formatted(4096 * i, 9 * i);
+                    "{\"cache\":{\"bytes_from_cache\":%d},\"outcomes\":{\"hit\":%d,\"origin\":1},\"origins\":[{\"origin\":\"%s\",\"requests\":%d,\"errors\":%d}]}"
+                            .formatted(4096 * i, 9 * i, ORIGIN, 70 + 3 * i, i);
             history.sample(
                     1,
                     now,
-                    Map.of(),
+                    Map.of(ORIGIN, calls),
                     Map.of(2, JsonRecords.read(ByteString.utf8(stats), ObjectNode.class)),
                     (START + i) * 1_000);
         }
         Map<String, Object> read = read(history, period(START, START + 60, 1));
         Map<String, Object> second = JsonReader.objects(read, "nodes").getLast();
         assertEquals(2L, second.get("node"));
+        String row = ", 9" + ", 0".repeat(9) + ", 4, 0]";
         assertEquals(
-                List.of(
-                        List.of(START + 1, 9L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, 4L, 0L),
-                        List.of(START + 2, 9L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, 4L, 0L)),
-                second.get("points"));
+                "[[" + (START + 1) + row + ", [" + (START + 2) + row + "]",
+                String.valueOf(second.get("points")));
+        assertEquals(
+                List.of(List.of(START + 1, 3L, 1L), List.of(START + 2, 3L, 1L)),
+                origins(read).getFirst().get("points"));
     }
 
     @Test
@@ -179,7 +191,7 @@ class MetricsHistoryTest {
             history.sample(1, now, Map.of("http://o" + i / 2, total), Map.of(), START * 1_000);
         }
         Map<String, Object> read = read(history, period(START, START + 1, 1));
-        List<Map<String, Object>> origins = JsonReader.objects(read, "origins");
+        List<Map<String, Object>> origins = origins(read);
         assertEquals(MetricsHistory.MAX_ORIGINS, origins.size());
         assertTrue(origins.stream().anyMatch(each -> each.get("origin").equals("http://o19")));
     }
@@ -187,12 +199,13 @@ class MetricsHistoryTest {
     @Test
     void theStepFollowsFromThePeriod() throws Exception {
         MetricsHistory history = open();
-        long end = START + 3_600;
+        long end = START + 600;
         assertEquals(1L, read(history, "").get("step"));
         assertEquals(10L, read(history, "from=" + (end - 3_600) * 1_000).get("step"));
         assertEquals(60L, read(history, "from=" + (end - 86_400) * 1_000).get("step"));
         assertEquals(60L, read(history, "to=0").get("step"));
-        for (String query : List.of("step=5", "from=yesterday", "to=-1")) {
+        assertEquals(120L, read(history, "to=0&step=70").get("step"));
+        for (String query : List.of("step=0", "from=yesterday", "to=-1")) {
             assertThrows(RequestException.class, () -> read(history, query), query);
         }
     }

@@ -125,6 +125,7 @@ class AccessIT {
         "GET, /metrics/history, read",
         "GET, /wire, read",
         "GET, /wire/history, read",
+        "GET, /admin/events, read",
         "GET, /ui/, read",
         "GET, /admin/origins, read",
         "GET, /admin/slab, read",

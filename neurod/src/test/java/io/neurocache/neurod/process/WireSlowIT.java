@@ -5,12 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import io.neurocache.neurod.process.WireReader.Event;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -89,7 +94,7 @@ class WireSlowIT {
                         event.type().equals("node-down")
                                 && event.data().contains("\"id\":" + (leader + 1)));
             }
-            List<String> leaders = history(other, "?types=leader&limit=1000");
+            List<String> leaders = history(other, "?types=leader");
             assertTrue(
                     leaders.stream()
                             .anyMatch(line -> line.contains("\"id\":" + (leader + 1) + ",")),
@@ -112,20 +117,47 @@ class WireSlowIT {
     }
 
     @Test
-    void continuesAfterACrashAndFetchesMissedEvents() throws Exception {
-        try (NeurodCluster cluster = NeurodCluster.start(folder, 3)) {
-            List<String> before = awaitAll(cluster, 0, 3);
+    void aCrashIsNotifiedAndTheNodeFetchesWhatItMissed() throws Exception {
+        List<String> posts = new CopyOnWriteArrayList<>();
+        HttpServer webhook =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        webhook.createContext(
+                "/hook",
+                exchange -> {
+                    posts.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+                    exchange.sendResponseHeaders(204, -1);
+                    exchange.close();
+                });
+        webhook.start();
+        Path origins =
+                Files.writeString(
+                        folder.resolve("notify.yaml"),
+                        "origins: [{ pattern: 'none/**', origin: 'http://127.0.0.1:1' }]\n"
+                                + "notify: http://127.0.0.1:"
+                                + webhook.getAddress().getPort()
+                                + "/hook");
+        try (NeurodCluster cluster =
+                NeurodCluster.start(folder, 3, "--origins", origins.toString())) {
+            awaitAll(cluster, 0, 3);
             cluster.node(0).kill();
             cluster.node(1).post("/admin/annotations", "{\"text\":\"while-away\"}");
-            awaitLine(cluster.node(1), "while-away");
+            cluster.await(
+                    () ->
+                            posts.stream()
+                                    .anyMatch(post -> post.startsWith("{\"text\":\"n1 is down")),
+                    posts::toString);
             cluster.restart(0).awaitReady();
-            awaitLine(cluster.node(0), "while-away");
-            List<String> after = history(cluster.node(0), "?limit=100000");
-            assertTrue(after.size() > before.size());
-            assertEquals(before, after.subList(0, before.size()));
+            awaitText(cluster.node(0), "/admin/events?kinds=deploy", "while-away");
+            awaitText(
+                    cluster.node(0),
+                    "/admin/events?kinds=incident",
+                    "\"node-down:n1\"[^}]*\"nodes\":\\[2,3]");
+            List<String> after = history(cluster.node(0), "");
             checkNumbers(after);
             checkOnce(after);
             checkTrafficArrivesOnlyWhileWatched(cluster.node(0), cluster.node(1));
+        } finally {
+            webhook.stop(0);
         }
     }
 
@@ -148,9 +180,8 @@ class WireSlowIT {
         }
     }
 
-    /** Waits until a node has events of this many nodes and returns its history. */
-    private static List<String> awaitAll(NeurodCluster cluster, int node, int nodes)
-            throws Exception {
+    /** Waits until a node has events of this many nodes. */
+    private static void awaitAll(NeurodCluster cluster, int node, int nodes) throws Exception {
         // A node gets another's events only from its first poll on, and an idle one commits
         // nothing.
         for (int id = 1; id <= nodes; id++) {
@@ -160,16 +191,18 @@ class WireSlowIT {
         for (int id = 1; id <= nodes; id++) {
             awaitLine(cluster.node(node), "\"type\":\"commit\".*\"node\":" + id + ",");
         }
-        return history(cluster.node(node), "?limit=100000");
     }
 
     private static void awaitLine(NeurodProcess node, String part) {
+        awaitText(node, "/wire/history", part);
+    }
+
+    private static void awaitText(NeurodProcess node, String path, String part) {
         Pattern pattern = Pattern.compile(part);
         node.await(
                 () -> {
                     try {
-                        return history(node, "?limit=100000").stream()
-                                .anyMatch(line -> pattern.matcher(line).find());
+                        return pattern.matcher(new String(node.get(path).body(), UTF_8)).find();
                     } catch (Exception e) {
                         throw new IllegalStateException(e);
                     }

@@ -122,6 +122,35 @@ public sealed interface EventBody {
     @JsonTypeName("reload")
     record Reload(boolean ok, String changed, String error) implements EventBody {}
 
+    /**
+     * An entry of the archive: an incident from its start until its end or last confirmation, or
+     * something that took no time. Not sent to other nodes.
+     */
+    @JsonTypeName("archived")
+    record Archived(
+            String id,
+            String kind,
+            long since,
+            long until,
+            boolean open,
+            String severity,
+            String text,
+            String note,
+            long count,
+            long errors,
+            List<Integer> nodes)
+            implements EventBody {
+        public Archived ended(long millis) {
+            return new Archived(
+                    id, kind, since, millis, false, severity, text, note, count, errors, nodes);
+        }
+
+        public Archived withCounts(long newCount, long newErrors) {
+            return new Archived(
+                    id, kind, since, until, open, severity, text, note, newCount, newErrors, nodes);
+        }
+    }
+
     /** A range of the slab map, from the cell {@code base} on. */
     @JsonTypeName("slab")
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -154,6 +183,7 @@ public sealed interface EventBody {
             String version,
             long oldest,
             long newest,
+            @Default long since,
             int leader,
             long term,
             List<NodeState> nodes,
@@ -175,7 +205,6 @@ public sealed interface EventBody {
             int leader,
             long commit,
             long applied,
-            long last,
             List<Integer> misses,
             String action,
             SlabCells slab,

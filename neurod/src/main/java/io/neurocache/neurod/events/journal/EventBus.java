@@ -4,15 +4,15 @@ import io.netty.buffer.Unpooled;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.neurod.http.BlockingRequests;
+import io.neurocache.neurod.http.EncodedBody;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -22,7 +22,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -37,20 +36,22 @@ import org.slf4j.LoggerFactory;
  * needs no buffer and does not delay others.
  *
  * <p>{@link #publish}, {@link #stream}, {@link #history}, {@link #dropped} and {@link #endReaders}
- * are safe from any thread, including event loops. {@link #start}, {@link #stop} and {@link #close}
- * belong to the owner.
+ * are safe from any thread, including event loops. {@link #start} and {@link #stop} belong to the
+ * owner.
  */
-public final class EventBus implements AutoCloseable {
+public final class EventBus {
+    /** The size of the journal: minutes of a busy cluster, half an hour of an idle one. */
+    public static final int JOURNAL_CHARS = 3 << 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(EventBus.class);
     private static final int QUEUE_CAPACITY = 4_096;
     private static final int MAX_STREAMS = 64;
-    private static final int MAX_HISTORIES = 8;
+    private static final int MAX_HISTORIES = 4;
     private static final int BATCH = 1_024;
 
     /** Maximum time between two ticks. Without readers it is five times as long. */
     private static final long TICK_NANOS = 50_000_000L;
 
-    private static final long WARN_NANOS = 60_000_000_000L;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final Journal journal;
@@ -61,49 +62,31 @@ public final class EventBus implements AutoCloseable {
     private final BlockingQueue<Event> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
 
     private final Semaphore streams = new Semaphore(MAX_STREAMS);
-    private final Semaphore histories = new Semaphore(MAX_HISTORIES);
+    private final BlockingRequests histories = new BlockingRequests("wire-history", MAX_HISTORIES);
     private final LongAdder dropped = new LongAdder();
-    private final Queue<EventReader> readers = new ConcurrentLinkedQueue<>();
+    private final Queue<LiveReader> readers = new ConcurrentLinkedQueue<>();
     private final Outbox outbox = new Outbox();
     private @Nullable Thread thread;
     private volatile boolean isStopping;
     private volatile boolean isClosed;
-    private long warnedNanos;
 
     /**
-     * Opens the journal.
+     * Creates a bus with an empty journal.
      *
-     * @param directory the journal's directory, created if missing
      * @param node this node's id
-     * @param projection receives the lines found in the journal and then every new event
-     * @throws IOException if the journal cannot be opened
+     * @param projection receives every event
      */
     public EventBus(
-            Path directory,
-            JournalLimits limits,
+            int journalChars,
             int node,
             StateProjection projection,
             Clock clock,
-            LongSupplier nanoClock)
-            throws IOException {
+            LongSupplier nanoClock) {
         this.node = node;
         this.projection = projection;
-        this.journal = Journal.open(directory, limits, clock.millis(), this::restore);
+        this.journal = new Journal(journalChars, clock.millis());
         this.clock = clock;
         this.nanoClock = nanoClock;
-        this.warnedNanos = nanoClock.getAsLong() - WARN_NANOS;
-    }
-
-    private boolean restore(Line line) {
-        if (line.node() == node && !line.type().equals("snapshot")) {
-            outbox.add(line);
-        }
-        try {
-            projection.restore(line.event());
-        } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("ignored a malformed line in the event journal: {}", e.getMessage());
-        }
-        return true;
     }
 
     /**
@@ -122,25 +105,17 @@ public final class EventBus implements AutoCloseable {
         }
     }
 
-    /** Writes an event to the journal, or returns false. Call it only in a tick. */
-    public boolean tryAppend(Event event) {
-        try {
-            long id = journal.append(event, this::snapshot);
-
-            if (event.node() == node) {
-                outbox.add(Line.parse(event.line(id)));
-            }
-            return true;
-        } catch (IOException e) {
-            warn("cannot write the event journal, events are dropped", e);
-            return false;
-        } finally {
-            // Health depends on the state, also with a full disk.
-            projection.apply(event);
+    /** Writes an event to the journal. Call it only in a tick. */
+    public void append(Event event) {
+        Line line = journal.append(event, this::snapshot);
+        // Each node merges the entries of its archive itself.
+        if (event.node() == node && !(event.body() instanceof EventBody.Archived)) {
+            outbox.add(line);
         }
+        projection.apply(event);
     }
 
-    /** Returns how many events of this node were dropped because the queue or the disk was full. */
+    /** Returns how many events of this node were dropped because the queue was full. */
     public long dropped() {
         return dropped.sum();
     }
@@ -176,55 +151,52 @@ public final class EventBus implements AutoCloseable {
      * @param isAllowed returns false once the client's token or session has ended, which ends the
      *     stream
      */
-    public void stream(Exchange exchange, BooleanSupplier isAllowed) {
-        accept(
-                exchange,
-                streams,
-                "text/event-stream",
-                query -> {
-                    exchange.writeBody(
-                            Unpooled.copiedBuffer("retry: 1000\n\n", StandardCharsets.US_ASCII));
-                    return new LiveReader(
-                            exchange, isAllowed, query, this::snapshot, nanoClock.getAsLong());
-                });
-    }
-
-    /** Responds to {@code GET /wire/history}; called on the exchange's event loop. */
-    public void history(Exchange exchange) {
-        accept(
-                exchange,
-                histories,
-                "application/x-ndjson",
-                query -> new HistoryReader(exchange, query));
-    }
-
-    private void accept(
-            Exchange exchange,
-            Semaphore slots,
-            String type,
-            Function<EventQuery, EventReader> readerOf) {
-        EventQuery query;
-        try {
-            query = EventQuery.of(exchange.request());
-            if (isStopping || !slots.tryAcquire()) {
-                String message = "Too many readers, or the node is stopping.";
-                throw new RequestException(503, message, Fields.of("Retry-After", "5"));
-            }
-        } catch (RequestException e) {
-            e.send(exchange);
-            return;
+    public void stream(Exchange exchange, BooleanSupplier isAllowed) throws RequestException {
+        EventQuery query = EventQuery.of(exchange.request());
+        if (isStopping || !streams.tryAcquire()) {
+            String message = "Too many readers, or the node is stopping.";
+            throw new RequestException(503, message, Fields.of("Retry-After", "5"));
         }
         boolean hasBody = !exchange.request().method().equals("HEAD");
         Fields.Builder fields =
-                Responses.uncached().add("Content-Type", type).add("X-Accel-Buffering", "no");
+                Responses.uncached()
+                        .add("Content-Type", "text/event-stream")
+                        .add("X-Accel-Buffering", "no");
         exchange.respond(new ResponseHead(200, fields.build()), Unpooled.EMPTY_BUFFER, hasBody);
         if (!hasBody) {
-            slots.release();
+            streams.release();
             return;
         }
-        EventReader reader = readerOf.apply(query);
-        reader.listen(slots::release);
+        exchange.writeBody(Unpooled.copiedBuffer("retry: 1000\n\n", StandardCharsets.US_ASCII));
+        var reader =
+                new LiveReader(exchange, isAllowed, query, streams::release, nanoClock.getAsLong());
+        exchange.setListener(reader);
         readers.add(reader);
+    }
+
+    /** Responds to {@code GET /wire/history}; called on the exchange's event loop. */
+    public void history(Exchange exchange) throws RequestException {
+        EventQuery query = EventQuery.of(exchange.request());
+        histories.start(
+                exchange, () -> history(exchange, query).send(exchange, "application/x-ndjson"));
+    }
+
+    /** Returns the latest lines that fit, from a snapshot on. */
+    private EncodedBody history(Exchange exchange, EventQuery query) throws IOException {
+        List<Line> lines =
+                journal.after(0, Integer.MAX_VALUE).stream().filter(query::wants).toList();
+        while (true) {
+            lines = lines.stream().dropWhile(line -> !line.type().equals(Line.SNAPSHOT)).toList();
+            StringBuilder text = new StringBuilder();
+            lines.forEach(line -> text.append(line.text()).append('\n'));
+            EncodedBody body =
+                    EncodedBody.of(exchange, text.toString().getBytes(StandardCharsets.UTF_8));
+            if (body.bytes().length <= query.maxBytes() || lines.isEmpty()) {
+                return body;
+            }
+            int fitting = (int) (lines.size() * query.maxBytes() / body.bytes().length);
+            lines = lines.subList(lines.size() - fitting, lines.size());
+        }
     }
 
     /** Ends all streams and rejects new ones. Events are still written. */
@@ -247,7 +219,7 @@ public final class EventBus implements AutoCloseable {
             LOG.error("event thread failed, /wire is no longer updated", e);
             isStopping = true;
         }
-        readers.forEach(EventReader::end);
+        readers.forEach(LiveReader::end);
     }
 
     private void runOnce(LongConsumer ticker) throws InterruptedException {
@@ -257,12 +229,15 @@ public final class EventBus implements AutoCloseable {
         ticker.accept(now);
         List<Event> events = new ArrayList<>(first == null ? List.of() : List.of(first));
         queue.drainTo(events, BATCH);
-        for (Event event : events) {
-            if (!tryAppend(event)) {
-                dropped.increment();
+        events.forEach(this::append);
+        readers.removeIf(LiveReader::isClosed);
+        for (LiveReader reader : readers) {
+            if (isStopping) {
+                reader.end();
+            } else {
+                reader.advance(journal, this::snapshot, now);
             }
         }
-        serve(now);
     }
 
     private Event snapshot() {
@@ -270,55 +245,17 @@ public final class EventBus implements AutoCloseable {
                 clock.millis(), node, 0, projection.snapshot(journal.oldest(), journal.newest()));
     }
 
-    private void serve(long now) {
-        for (Iterator<EventReader> each = readers.iterator(); each.hasNext(); ) {
-            EventReader reader = each.next();
-            if (reader.isClosed()) {
-                each.remove();
-            } else if (isStopping) {
-                reader.end();
-            } else {
-                try {
-                    reader.advance(journal, now);
-                } catch (IOException e) {
-                    warn("cannot read the event journal", e);
-                    reader.end();
-                }
-            }
-        }
-    }
-
-    /** Logs at most one warning per minute, because a full disk stays full. */
-    private void warn(String message, IOException cause) {
-        long now = nanoClock.getAsLong();
-        if (now - warnedNanos >= WARN_NANOS) {
-            warnedNanos = now;
-            LOG.warn("{}: {}", message, cause.getMessage());
-        }
-    }
-
-    /** Ends all streams and stops the thread. Returns whether it ended in time. */
-    public boolean stop() {
+    /** Ends all streams and stops the thread. */
+    public void stop() {
         isStopping = true;
         isClosed = true;
         Thread started = thread;
         try {
             if (started != null && !started.join(STOP_TIMEOUT)) {
                 LOG.warn("the event thread did not stop in time");
-                return false;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return false;
-        }
-        return true;
-    }
-
-    /** Stops the thread and closes the journal. */
-    @Override
-    public void close() throws IOException {
-        if (stop()) {
-            journal.close();
         }
     }
 }

@@ -11,34 +11,15 @@ import org.jspecify.annotations.Nullable;
  * The parameters of a request for events, from its query and header fields.
  *
  * @param after the last event that the client has, or {@link #NOTHING}
- * @param from the first event requested, or {@link #NOTHING}
- * @param to the last event requested; {@link Long#MAX_VALUE} for all
- * @param limit the maximum number of events
+ * @param maxBytes the maximum size of the history as it is sent
  * @param types the event types requested; empty for all
  * @param node the node whose events are requested; 0 for all
  * @param isBatched whether one message may contain several events
- * @param hasState whether to start from the snapshot before {@code from}
  */
-record EventQuery(
-        long after,
-        long from,
-        long to,
-        long limit,
-        Set<String> types,
-        int node,
-        boolean isBatched,
-        boolean hasState) {
+record EventQuery(long after, long maxBytes, Set<String> types, int node, boolean isBatched) {
     static final long NOTHING = -1;
-    static final int DEFAULT_LIMIT = 10_000;
-    static final int MAX_LIMIT = 100_000;
 
-    private static final List<String> NAMES =
-            List.of("after", "from", "to", "limit", "types", "node", "batch", "state");
-
-    /**
-     * Snapshots are always included, because the other events cannot be interpreted without them.
-     */
-    private static final String SNAPSHOT = "snapshot";
+    private static final List<String> NAMES = List.of("after", "bytes", "types", "node", "batch");
 
     /**
      * Parses a request.
@@ -60,13 +41,10 @@ record EventQuery(
         String types = query.text("types");
         return new EventQuery(
                 after,
-                query.number("from", NOTHING),
-                query.number("to", Long.MAX_VALUE),
-                query.count("limit", DEFAULT_LIMIT, MAX_LIMIT),
+                query.number("bytes", Long.MAX_VALUE),
                 types.isEmpty() ? Set.of() : Set.copyOf(List.of(types.split(",", -1))),
                 (int) Math.min(query.number("node", 0), Integer.MAX_VALUE),
-                isSet(query, "batch"),
-                isSet(query, "state"));
+                isSet(query, "batch"));
     }
 
     private static boolean isSet(Query query, String name) throws RequestException {
@@ -77,15 +55,12 @@ record EventQuery(
         return "1".equals(value);
     }
 
-    /** Whether the query excludes some events. */
-    boolean isSelective() {
-        return !types.isEmpty() || node != 0;
-    }
-
-    /** Whether the query includes a line. */
+    /**
+     * Whether the query includes a line. Without snapshots, the others could not be interpreted.
+     */
     boolean wants(Line line) {
-        boolean isWantedType =
-                types.isEmpty() || types.contains(line.type()) || line.type().equals(SNAPSHOT);
-        return isWantedType && (node == 0 || node == line.node() || line.type().equals(SNAPSHOT));
+        return line.type().equals(Line.SNAPSHOT)
+                || ((types.isEmpty() || types.contains(line.type()))
+                        && (node == 0 || node == line.node()));
     }
 }

@@ -3,7 +3,6 @@ package io.neurocache.neurod.events.journal;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +19,8 @@ import java.util.stream.Stream;
  * @param dataStart the offset of the fields after the type
  */
 record Line(long id, String type, long millis, int node, long source, String text, int dataStart) {
+    static final String SNAPSHOT = "snapshot";
+
     private static final Pattern START =
             Pattern.compile(
                     "\\{\"seq\":(\\d{1,18}),\"type\":\"([a-z][a-z-]{0,31})\","
@@ -29,15 +30,23 @@ record Line(long id, String type, long millis, int node, long source, String tex
             Stream.of(EventBody.class.getPermittedSubclasses())
                     .collect(Collectors.toMap(EventBody::typeOf, record -> record));
 
+    static Line of(long id, Event event) {
+        String text = event.line(id);
+        return new Line(
+                id,
+                event.body().type(),
+                event.millis(),
+                event.node(),
+                event.source(),
+                text,
+                text.indexOf("\"t\":"));
+    }
+
     /**
      * Parses a line.
      *
      * @throws IOException if it is not a line of a journal
      */
-    static Line parse(byte[] bytes, int offset, int length) throws IOException {
-        return parse(new String(bytes, offset, length, StandardCharsets.UTF_8));
-    }
-
     static Line parse(String text) throws IOException {
         Matcher start = START.matcher(text);
         if (!start.lookingAt() || !text.endsWith("}") || number(start, 5) > Integer.MAX_VALUE) {

@@ -1,116 +1,112 @@
 package io.neurocache.neurod.events.journal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.Unpooled;
 import io.neurocache.edge.exchange.Exchange;
-import java.io.IOException;
+import io.neurocache.edge.http.Fields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
-/** Streams events to a client as they happen. */
-final class LiveReader extends EventReader {
+/**
+ * Streams events to one client. The next chunk is sent only after the client has accepted the
+ * previous one, so a client that stops reading costs one chunk and its connection's buffers.
+ *
+ * <p>{@link #advance} runs on the event bus thread, the callbacks of the exchange on its event
+ * loop.
+ */
+final class LiveReader implements Exchange.Listener {
     private static final long PING_NANOS = 15_000_000_000L;
     private static final int MAX_BATCH = 500;
+    private static final int CHUNK_CHARS = 64 << 10;
 
+    private final Exchange exchange;
+    private final BooleanSupplier isAllowed;
     private final EventQuery query;
-    private final Supplier<Event> snapshot;
-    private Journal.@Nullable Cursor cursor;
+    private final Runnable onClose;
+
+    /**
+     * Whether the next chunk may be sent. Set on the event loop, cleared by the event bus thread.
+     */
+    private volatile boolean isReady = true;
+
+    private volatile boolean isClosed;
+    private boolean hasBegun;
+    private long position;
     private long sentNanos;
 
+    /**
+     * Creates a reader that checks on the event loop, before each chunk, if the client may have it.
+     */
     LiveReader(
             Exchange exchange,
             BooleanSupplier isAllowed,
             EventQuery query,
-            Supplier<Event> snapshot,
+            Runnable onClose,
             long nowNanos) {
-        super(exchange, isAllowed);
+        this.exchange = exchange;
+        this.isAllowed = isAllowed;
         this.query = query;
-        this.snapshot = snapshot;
+        this.onClose = onClose;
+        this.position = query.after();
         this.sentNanos = nowNanos;
     }
 
-    @Override
-    boolean isComplete() {
-        return false;
-    }
-
-    @Override
-    boolean fill(Journal journal, long nowNanos, StringBuilder out) throws IOException {
-        Journal.Cursor at = cursor;
-        if (at == null) {
-            at = begin(journal, out);
-        } else if (journal.isExpired(at)) {
-            at = skip(journal, at, out);
+    /** Sends the next events if the client can take them. */
+    void advance(Journal journal, Supplier<Event> snapshot, long nowNanos) {
+        if (!isReady || isClosed) {
+            return;
         }
-        cursor = at;
+        StringBuilder out = new StringBuilder();
+        if (position < journal.oldest() - 1 || position > journal.newest()) {
+            restart(snapshot.get(), journal.newest(), out);
+        }
+        hasBegun = true;
         List<Line> lines = new ArrayList<>();
-        boolean hasMore =
-                journal.read(
-                        at,
-                        CHUNK_BYTES,
-                        line -> {
-                            if (lines.size() == MAX_BATCH) {
-                                return false;
-                            }
-                            if (query.wants(line)) {
-                                lines.add(line);
-                            }
-                            return true;
-                        });
+        int chars = 0;
+        for (Line line : journal.after(position, MAX_BATCH)) {
+            if (chars >= CHUNK_CHARS) {
+                break;
+            }
+            position = line.id();
+            if (query.wants(line)) {
+                lines.add(line);
+                chars += line.text().length();
+            }
+        }
         write(lines, out);
-        if (!out.isEmpty()) {
+        if (!out.isEmpty() || nowNanos - sentNanos >= PING_NANOS) {
             sentNanos = nowNanos;
-        } else if (nowNanos - sentNanos >= PING_NANOS) {
-            sentNanos = nowNanos;
-            out.append(":\n\n");
+            send(out.isEmpty() ? ":\n\n" : out.toString());
         }
-        return hasMore || lines.size() >= MAX_BATCH;
     }
 
-    private Journal.Cursor begin(Journal journal, StringBuilder out) throws IOException {
-        long after = query.after();
-        if (after != EventQuery.NOTHING
-                && after >= journal.oldest() - 1
-                && after <= journal.newest()) {
-            return journal.cursor(after + 1);
+    /** Continues with the current state, and says why if the client expects events. */
+    private void restart(Event state, long newest, StringBuilder out) {
+        if (hasBegun) {
+            var gap = new EventBody.Gap(position + 1, newest, newest - position);
+            event(out, gap.type(), newest, new Event(state.millis(), state.node(), 0, gap).data());
+        } else if (position != EventQuery.NOTHING) {
+            var reset = new EventBody.Reset(position > newest ? "future" : "expired");
+            event(
+                    out,
+                    reset.type(),
+                    EventQuery.NOTHING,
+                    new Event(state.millis(), state.node(), 0, reset).data());
         }
-        if (after != EventQuery.NOTHING) {
-            String reason = after > journal.newest() ? "future" : "expired";
-            notice(out, EventQuery.NOTHING, new EventBody.Reset(reason));
-        }
-        return snapshot(journal, out);
-    }
-
-    /** Reports the events that were deleted before this client could read them. */
-    private Journal.Cursor skip(Journal journal, Journal.Cursor at, StringBuilder out)
-            throws IOException {
-        long to = journal.newest();
-        notice(out, to, new EventBody.Gap(at.id(), to, to + 1 - at.id()));
-        return snapshot(journal, out);
-    }
-
-    private void notice(StringBuilder out, long id, EventBody body) {
-        Event now = snapshot.get();
-        event(out, body.type(), id, new Event(now.millis(), now.node(), 0, body).data());
-    }
-
-    private Journal.Cursor snapshot(Journal journal, StringBuilder out) throws IOException {
-        event(out, "snapshot", journal.newest(), snapshot.get().data());
-        return journal.cursor(journal.newest() + 1);
+        event(out, Line.SNAPSHOT, newest, state.data());
+        position = newest;
     }
 
     private void write(List<Line> lines, StringBuilder out) {
         if (lines.size() > 1 && query.isBatched()) {
-            StringBuilder data = new StringBuilder("[");
-            for (Line line : lines) {
-                data.append(data.length() > 1 ? "," : "").append(line.text());
-            }
-            event(out, "batch", lines.getLast().id(), data.append(']').toString());
-            return;
-        }
-        for (Line line : lines) {
-            event(out, line.type(), line.id(), line.data());
+            String data = lines.stream().map(Line::text).collect(Collectors.joining(",", "[", "]"));
+            event(out, "batch", lines.getLast().id(), data);
+        } else {
+            lines.forEach(line -> event(out, line.type(), line.id(), line.data()));
         }
     }
 
@@ -120,5 +116,44 @@ final class LiveReader extends EventReader {
             out.append("id: ").append(id).append('\n');
         }
         out.append("data: ").append(data).append("\n\n");
+    }
+
+    private void send(String text) {
+        isReady = false;
+        byte[] bytes = text.getBytes(UTF_8);
+        exchange.eventLoop()
+                .execute(() -> {
+                    if (!isAllowed.getAsBoolean()) {
+                        exchange.finish(Fields.EMPTY);
+                        return;
+                    }
+                    exchange.writeBody(Unpooled.wrappedBuffer(bytes));
+                    if (exchange.isWritable()) {
+                        isReady = true;
+                    }
+                });
+    }
+
+    /** Ends the response because the node is stopping. */
+    void end() {
+        if (!isClosed) {
+            isClosed = true;
+            exchange.eventLoop().execute(() -> exchange.finish(Fields.EMPTY));
+        }
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    @Override
+    public void writable() {
+        isReady = true;
+    }
+
+    @Override
+    public void closed(boolean complete) {
+        isClosed = true;
+        onClose.run();
     }
 }

@@ -7,10 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.neurocache.neurod.http.FakeExchange;
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.neurocache.neurod.http.RequestException;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -32,7 +29,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,11 +46,9 @@ class EventBusTest {
 
     private static EventLoop loop;
 
-    @TempDir Path directory;
-
     private final AtomicLong nanos = new AtomicLong(1);
     private final AtomicInteger applied = new AtomicInteger();
-    private final List<EventBody> restored = new ArrayList<>();
+
     private final AtomicBoolean isAllowed = new AtomicBoolean(true);
     private final Queue<Runnable> inTick = new ConcurrentLinkedQueue<>();
     private EventBus eventBus;
@@ -67,13 +61,8 @@ class EventBusTest {
         }
 
         @Override
-        public void restore(Event event) {
-            restored.add(event.body());
-        }
-
-        @Override
         public EventBody.Snapshot snapshot(long oldest, long newest) {
-            return new EventBody.Snapshot(1, "", oldest, newest, 0, 0, List.of(), List.of());
+            return new EventBody.Snapshot(1, "", oldest, newest, 0, 0, 0, List.of(), List.of());
         }
     }
 
@@ -88,12 +77,12 @@ class EventBusTest {
     }
 
     @BeforeEach
-    void open() throws IOException {
-        open(JournalLimits.DEFAULT);
+    void open() {
+        open(EventBus.JOURNAL_CHARS);
     }
 
-    private void open(JournalLimits limits) throws IOException {
-        eventBus = new EventBus(directory, limits, 1, new EventCounter(), CLOCK, nanos::get);
+    private void open(int journalChars) {
+        eventBus = new EventBus(journalChars, 1, new EventCounter(), CLOCK, nanos::get);
         eventBus.start(_ -> {
             for (Runnable task = inTick.poll(); task != null; task = inTick.poll()) {
                 task.run();
@@ -102,8 +91,8 @@ class EventBusTest {
     }
 
     @AfterEach
-    void close() throws IOException {
-        eventBus.close();
+    void close() {
+        eventBus.stop();
     }
 
     private FakeExchange exchange(String target, String... fields) {
@@ -112,13 +101,23 @@ class EventBusTest {
 
     private FakeExchange stream(String parameters, String... fields) {
         FakeExchange exchange = exchange("/wire" + parameters, fields);
-        exchange.on(() -> eventBus.stream(exchange, isAllowed::get));
+        return stream(exchange);
+    }
+
+    private FakeExchange stream(FakeExchange exchange) {
+        exchange.on(() -> {
+            try {
+                eventBus.stream(exchange, isAllowed::get);
+            } catch (RequestException e) {
+                e.send(exchange);
+            }
+        });
         return exchange;
     }
 
-    private String history(String parameters) {
+    private String history(String parameters) throws RequestException {
         FakeExchange exchange = exchange("/wire/history" + parameters);
-        exchange.on(() -> eventBus.history(exchange));
+        eventBus.history(exchange);
         return exchange.awaitEnd().body();
     }
 
@@ -140,8 +139,8 @@ class EventBusTest {
     }
 
     /** Appends an event on the bus's thread, as replication does. */
-    private boolean append(Event event) {
-        return CompletableFuture.supplyAsync(() -> eventBus.tryAppend(event), inTick::add).join();
+    private void append(Event event) {
+        CompletableFuture.runAsync(() -> eventBus.append(event), inTick::add).join();
     }
 
     private void awaitApplied(int count) {
@@ -287,7 +286,7 @@ class EventBusTest {
     // ---- Slow readers and limits.
 
     @Test
-    void aStalledReaderGetsOneChunkAndDoesNotDelayOthers() throws IOException {
+    void aStalledReaderGetsOneChunkAndDoesNotDelayOthers() {
         FakeExchange slow = stream("").awaitText("event: snapshot");
         FakeExchange fast = stream("").awaitText("event: snapshot");
         slow.stopReading();
@@ -304,14 +303,14 @@ class EventBusTest {
 
         slow.resumeReading();
         slow.awaitText("x2999\"");
-        // The first snapshot, then the journal, which also starts with a snapshot.
-        assertEquals(range(FIRST - 1, FIRST + 3_000), ids(slow));
+        // The first snapshot, then the journal, which has two of its own by now.
+        assertEquals(range(FIRST - 1, FIRST + 3_001), ids(slow));
     }
 
     @Test
-    void reportsAGapToAReaderThatIsTooSlow() throws IOException {
-        eventBus.close();
-        open(new JournalLimits(4 << 10, 2));
+    void reportsAGapToAReaderThatIsTooSlow() {
+        eventBus.stop();
+        open(8 << 10);
         FakeExchange slow = stream("").awaitText("event: snapshot");
         FakeExchange fast = stream("").awaitText("event: snapshot");
         slow.stopReading();
@@ -329,9 +328,9 @@ class EventBusTest {
         eventBus.publish(LEADER);
         slow.awaitText("event: leader");
 
-        List<Long> ids = ids(slow);
-        long newest = ids.getLast() - 1;
-        assertEquals(List.of(newest, newest, newest + 1), ids.subList(ids.size() - 3, ids.size()));
+        List<Long> ids = numbers(ID, slow.body().substring(slow.body().indexOf("event: gap")));
+        long newest = ids.getFirst();
+        assertEquals(range(newest, ids.getLast()), ids.subList(1, ids.size()));
         String gap =
                 "\"from\":"
                         + (last + 1)
@@ -391,9 +390,7 @@ class EventBusTest {
 
     @Test
     void respondsToHeadWithoutCountingAReader() {
-        FakeExchange exchange = new FakeExchange(loop, "HEAD", "/wire");
-        exchange.on(() -> eventBus.stream(exchange, isAllowed::get));
-        exchange.awaitEnd();
+        FakeExchange exchange = stream(new FakeExchange(loop, "HEAD", "/wire")).awaitEnd();
         assertEquals(200, exchange.status());
         assertEquals("text/event-stream", exchange.fields().first("Content-Type"));
         assertEquals("", exchange.body());
@@ -411,146 +408,69 @@ class EventBusTest {
     // ---- History.
 
     @Test
-    void historyReturnsTheRequestedRange() {
-        publish(9);
-        long last = FIRST + 9;
-        assertEquals(range(FIRST, last), numbers(SEQ, history("")));
-        assertEquals(range(FIRST + 3, last), numbers(SEQ, history("?from=" + (FIRST + 3))));
-        assertEquals(
-                range(FIRST + 3, FIRST + 5),
-                numbers(SEQ, history("?from=" + (FIRST + 3) + "&to=" + (FIRST + 5))));
-        assertEquals(range(last - 1, last), numbers(SEQ, history("?limit=2")));
-        assertEquals(
-                range(FIRST + 3, FIRST + 4), numbers(SEQ, history("?limit=2&from=" + (FIRST + 3))));
-        assertEquals(range(FIRST, FIRST + 1), numbers(SEQ, history("?to=" + (FIRST + 1))));
-        assertEquals("", history("?from=" + (last + 1)));
-        assertEquals("", history("?from=" + (FIRST + 5) + "&to=" + (FIRST + 4)));
-        assertEquals(range(FIRST, last), numbers(SEQ, history("?from=1")));
+    void historyHasTheRequestedTypesAfterASnapshot() throws Exception {
+        eventBus.publish(VOTE);
+        awaitApplied(1);
+        publish(2);
+        assertEquals(range(FIRST, FIRST + 3), numbers(SEQ, history("")));
+        assertEquals(range(FIRST, FIRST + 1), numbers(SEQ, history("?types=vote")));
+        assertEquals(List.of(FIRST), numbers(SEQ, history("?node=7")));
     }
 
-    @Test
-    void historyWithStateStartsAtTheSnapshotBefore() throws IOException {
-        eventBus.close();
-        open(new JournalLimits(4 << 10, 10));
-        FakeExchange reader = stream("").awaitText("event: snapshot");
-        for (int i = 0; i < 40; i++) {
-            eventBus.publish(new EventBody.Annotation("x".repeat(300) + i));
-            reader.awaitText("x" + i + "\"");
+    @ParameterizedTest
+    @ValueSource(ints = {12_000, 30_000, 1_000_000})
+    void historyHasTheLatestEventsThatFitFromASnapshotOn(int bytes) throws Exception {
+        eventBus.stop();
+        open(64 << 10);
+        for (int i = 1; i <= 2_000; i++) {
+            eventBus.publish(new EventBody.Annotation("" + i));
         }
-        long newest = ids(reader).getLast();
-        String text = history("?state=1&from=" + newest + "&types=none");
-        assertTrue(text.contains("\"type\":\"snapshot\""), text);
-        List<Long> all = numbers(SEQ, history("?state=1&from=" + newest));
-        assertTrue(all.getFirst() > FIRST && all.getFirst() < newest, all::toString);
-        assertEquals(range(all.getFirst(), newest), all);
-    }
-
-    @Test
-    void findsTheLastMatchesInOlderSegments() throws IOException {
-        eventBus.close();
-        open(new JournalLimits(4 << 10, 64));
-        for (int i = 0; i < 5; i++) {
-            eventBus.publish(VOTE);
-            publish(150);
-        }
-        awaitApplied(5 * 151);
-        List<Long> votes = new ArrayList<>();
-        List<Long> snapshots = new ArrayList<>();
-        for (String line : history("?from=1&limit=100000").split("\n", -1)) {
-            if (line.contains("\"type\":\"vote\"")) {
-                votes.addAll(numbers(SEQ, line));
-            } else if (line.contains("\"type\":\"snapshot\"")) {
-                snapshots.addAll(numbers(SEQ, line));
-            }
-        }
-        assertEquals(5, votes.size());
-        assertTrue(snapshots.size() > 5, "segments: " + snapshots.size());
-        List<Long> both = new ArrayList<>(votes);
-        both.addAll(snapshots);
-        both.sort(null);
-        for (int limit : new int[] {1, 2, 7, both.size(), both.size() + 5}) {
-            int first = Math.max(0, both.size() - limit);
-            assertEquals(
-                    both.subList(first, both.size()),
-                    numbers(SEQ, history("?types=vote&limit=" + limit)),
-                    "limit " + limit);
-        }
-        long middle = votes.get(2);
-        assertEquals(
-                both.stream().filter(id -> id <= middle).toList(),
-                numbers(SEQ, history("?types=vote&to=" + middle)));
-        assertEquals(snapshots, numbers(SEQ, history("?node=7")));
-    }
-
-    @Test
-    void aSlowReaderGetsTheCompleteHistory() {
-        publish(2_500);
-        FakeExchange slow = exchange("/wire/history?limit=100000");
-        slow.stopReading();
-        slow.on(() -> eventBus.history(slow));
-        slow.await(() -> slow.writes() == 1, "the first chunk");
-        while (!slow.isEnded()) {
-            int writes = slow.writes();
-            slow.resumeReading();
-            slow.await(() -> slow.writes() > writes || slow.isEnded(), "another chunk");
-        }
-        assertEquals(range(FIRST, FIRST + 2_500), numbers(SEQ, slow.body()));
+        awaitApplied(2_000);
+        String text = history("?bytes=" + bytes);
+        int room = Math.min(bytes, 64 << 10);
+        assertTrue(text.length() <= room && text.length() > room - (9 << 10), "" + text.length());
+        assertTrue(text.lines().findFirst().orElseThrow().contains("snapshot"));
+        assertTrue(text.endsWith("\"2000\"}\n"));
+        List<Long> ids = numbers(SEQ, text);
+        assertEquals(range(ids.getFirst(), ids.getLast()), ids);
+        assertEquals("", history("?bytes=10"));
     }
 
     // ---- Other nodes.
 
     @Test
-    void returnsOnlyOwnEventsToAnotherNodeAlsoAfterARestart() throws Exception {
+    void returnsOnlyOwnEventsToAnotherNode() {
         for (int i = 0; i < 2; i++) {
             append(new Event(NOW, 2, 70 + i, VOTE));
             eventBus.publish(new EventBody.Annotation("" + i));
             awaitApplied(2 * i + 2);
         }
-        eventBus.close();
+        append(
+                new Event(
+                        NOW,
+                        1,
+                        0,
+                        new EventBody.Archived(
+                                "a", "deploy", 1, 1, false, "", "a", "", 0, 0, List.of(1))));
+        eventBus.stop();
         EventBus.EventBatch batch = eventBus.ownEventsAfter(0, true);
-        assertEquals(FIRST + 4, batch.reached());
+        assertEquals(FIRST + 5, batch.reached());
         assertEquals(List.of(FIRST + 2, FIRST + 4), numbers(SEQ, String.join("\n", batch.lines())));
-
-        eventBus =
-                new EventBus(
-                        directory, JournalLimits.DEFAULT, 1, new EventCounter(), CLOCK, nanos::get);
-        assertEquals(batch, eventBus.ownEventsAfter(0, true));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                ",nonsense",
-                ",\"nodes\":[1,\"a\",{\"id\":2,\"slab\":{\"occ\":7}}]",
-                ",\"nodes\":{}",
-                ""
-            })
-    void ignoresAMalformedLineOfAnEarlierProcess(String fields) throws IOException {
-        eventBus.close();
-        String snapshot =
-                "{\"seq\":" + FIRST + ",\"type\":\"snapshot\",\"t\":1,\"node\":1" + fields + "}";
-        Files.write(
-                directory.resolve(FIRST + ".ndjson"),
-                List.of(snapshot, new Event(NOW, 1, 0, LEADER).line(FIRST + 1)));
-
-        open(JournalLimits.DEFAULT);
-
-        assertEquals(List.of(LEADER), restored);
     }
 
     // ---- Shutdown.
 
     @Test
-    void closingEndsAllReaders() throws IOException {
+    void closingEndsAllReaders() {
         FakeExchange reader = stream("").awaitText("event: snapshot");
-        eventBus.close();
+        eventBus.stop();
         reader.awaitEnd();
         FakeExchange late = stream("").awaitEnd();
         assertEquals(503, late.status());
     }
 
     @Test
-    void endReadersKeepsWritingEvents() throws IOException {
+    void endReadersKeepsWritingEvents() throws Exception {
         publish(1);
         FakeExchange reader = stream("").awaitText("event: snapshot");
         eventBus.endReaders();
@@ -558,46 +478,12 @@ class EventBusTest {
         assertEquals(503, stream("").awaitEnd().status());
         eventBus.publish(LEADER);
         awaitApplied(2);
-        eventBus.close();
-        open(JournalLimits.DEFAULT);
         assertEquals(range(FIRST, FIRST + 2), numbers(SEQ, history("")));
     }
 
     @Test
-    void reportsLostEventsOfOtherNodesAndCountsItsOwn() throws IOException {
-        eventBus.close();
-        open(new JournalLimits(4 << 10, 4));
-        eventBus.publish(new EventBody.Annotation("x".repeat(4 << 10)));
-        awaitApplied(1);
-        // The next event needs a new segment, but a file is in the place of the directory.
-        deleteAll();
-        Files.createFile(directory);
-        assertFalse(append(new Event(NOW, 2, 70, VOTE)));
-        eventBus.publish(new EventBody.Annotation("lost"));
-        exchange("").await(() -> eventBus.dropped() == 1, "lost");
-        Files.delete(directory);
-        assertTrue(append(new Event(NOW, 2, 73, VOTE)));
-        assertTrue(
-                history("?from=" + (FIRST + 2)).contains("\"src\":73"),
-                "the event is in the journal");
-        assertEquals(1, eventBus.dropped());
-    }
-
-    private void deleteAll() throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-            for (Path file : files) {
-                Files.delete(file);
-            }
-        }
-        Files.delete(directory);
-    }
-
-    @Test
-    void countsEventsDroppedBecauseTheQueueIsFull() throws IOException {
-        eventBus.close();
-        eventBus =
-                new EventBus(
-                        directory, JournalLimits.DEFAULT, 1, new EventCounter(), CLOCK, nanos::get);
+    void countsEventsDroppedBecauseTheQueueIsFull() {
+        eventBus.stop();
         for (int i = 0; i < 4_096 + 5; i++) {
             eventBus.publish(VOTE);
         }

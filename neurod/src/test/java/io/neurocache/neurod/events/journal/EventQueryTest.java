@@ -30,19 +30,16 @@ class EventQueryTest {
     void anEmptyQueryMatchesEverything(String parameters) throws Exception {
         EventQuery eventQuery = query(parameters);
         assertEquals(EventQuery.NOTHING, eventQuery.after());
-        assertEquals(EventQuery.NOTHING, eventQuery.from());
-        assertEquals(Long.MAX_VALUE, eventQuery.to());
-        assertEquals(EventQuery.DEFAULT_LIMIT, eventQuery.limit());
+        assertEquals(Long.MAX_VALUE, eventQuery.maxBytes());
         assertFalse(eventQuery.isBatched());
-        assertFalse(eventQuery.hasState());
+
         assertTrue(eventQuery.wants(line("vote", 3)));
     }
 
     @Test
     void parsesEveryParameter() throws Exception {
-        EventQuery eventQuery =
-                query("?after=5&from=6&to=7&limit=8&types=a,node-up&node=9&batch=1&state=1");
-        assertEquals(new EventQuery(5, 6, 7, 8, Set.of("a", "node-up"), 9, true, true), eventQuery);
+        EventQuery eventQuery = query("?after=5&bytes=6&types=a,node-up&node=9&batch=1");
+        assertEquals(new EventQuery(5, 6, Set.of("a", "node-up"), 9, true), eventQuery);
     }
 
     @Test
@@ -86,9 +83,7 @@ class EventQueryTest {
                 "?after=%zz|after has an invalid percent-encoding",
                 "?after=1&after=2|after must not be repeated",
                 "?batch=yes|batch must be 0 or 1",
-                "?state=true|state must be 0 or 1",
-                "?limit=0|limit must be between 1 and 100000",
-                "?limit=100001|limit must be between 1 and 100000",
+                "?bytes=1k|bytes must be a whole number",
                 "?since=5|unknown parameter",
                 "?node=1&&to=2|unknown parameter",
             })

@@ -57,7 +57,7 @@ class EventTest {
     void parsesALineAsItWasWritten() throws IOException {
         Event event = new Event(7, 12, 0, new EventBody.Annotation(",\"node\":3"));
         byte[] bytes = event.line(42).getBytes(UTF_8);
-        Line line = Line.parse(bytes, 0, bytes.length);
+        Line line = Line.parse(new String(bytes, java.nio.charset.StandardCharsets.UTF_8));
         assertEquals(42, line.id());
         assertEquals("annotation", line.type());
         assertEquals(12, line.node());
@@ -107,13 +107,5 @@ class EventTest {
 
         assertThrows(IllegalArgumentException.class, () -> new Event(1, 0, 0, LEADER));
         assertThrows(IllegalArgumentException.class, () -> new Event(1, 1, -1, LEADER));
-    }
-
-    @Test
-    void journalLimitsHaveARange() {
-        assertThrows(IllegalArgumentException.class, () -> new JournalLimits(4095, 3));
-        assertThrows(IllegalArgumentException.class, () -> new JournalLimits((64 << 20) + 1, 3));
-        assertThrows(IllegalArgumentException.class, () -> new JournalLimits(4096, 1));
-        assertThrows(IllegalArgumentException.class, () -> new JournalLimits(4096, 4097));
     }
 }

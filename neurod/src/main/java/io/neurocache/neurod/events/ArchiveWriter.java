@@ -1,0 +1,100 @@
+package io.neurocache.neurod.events;
+
+import io.neurocache.edge.coherence.Purge;
+import io.neurocache.neurod.events.archive.EventArchive;
+import io.neurocache.neurod.events.archive.EventArchive.Kind;
+import io.neurocache.neurod.events.journal.EventBody;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Describes purges and changes of the cluster for the archive. */
+final class ArchiveWriter {
+    /** Of each target. Further ones share an entry, so that the archive covers days of a flood. */
+    static final int PURGES_PER_MINUTE = 5;
+
+    private static final int MAX_NAMES = 4;
+
+    private final EventArchive archive;
+    private final int self;
+    private final Map<Purge.Target, Integer> purges = new EnumMap<>(Purge.Target.class);
+    private long minute;
+
+    ArchiveWriter(EventArchive archive, int self) {
+        this.archive = archive;
+        this.self = self;
+    }
+
+    /** Records an event about Raft if it matters to operators. */
+    void raft(EventBody event) {
+        switch (event) {
+            case EventBody.Leader leader when leader.id() == self ->
+                    archive.add(
+                            Kind.LEADER,
+                            "" + leader.term(),
+                            "n" + self + " became leader",
+                            "term " + leader.term());
+            case EventBody.Member member ->
+                    archive.add(Kind.CLUSTER, "n" + member.id() + change(member), member.addr());
+            case EventBody.Annotation(String why) -> archive.add(Kind.CLUSTER, why, "");
+            default -> {
+                // Only for the journal.
+            }
+        }
+    }
+
+    private static String change(EventBody.Member member) {
+        return switch (member.op()) {
+            case "add" -> " joined";
+            case "promote" -> " became a voter";
+            case "demote" -> " became a learner";
+            case "move" -> " is in zone " + (member.zone().isEmpty() ? "default" : member.zone());
+            default -> " left the cluster";
+        };
+    }
+
+    /**
+     * Records a purge on the leader. A purge of keys is recorded where it removed something
+     * instead, because every PUT causes one.
+     */
+    synchronized void purged(long index, Purge purge, int found, boolean isLeader, long nowMillis) {
+        if (purge.isImmediate() ? found == 0 : !isLeader) {
+            return;
+        }
+        if (nowMillis / 60_000 != minute) {
+            minute = nowMillis / 60_000;
+            purges.clear();
+        }
+        int count = purges.merge(purge.target(), 1, Integer::sum);
+        if (count <= PURGES_PER_MINUTE) {
+            archive.add(
+                    Kind.PURGE,
+                    "" + index,
+                    (purge.isSoft() ? "Marked stale: " : "Purged ") + names(purge),
+                    "");
+        } else if (count == PURGES_PER_MINUTE + 1) {
+            archive.add(
+                    Kind.PURGE,
+                    "more-" + minute,
+                    "More purges in this minute",
+                    "such as " + names(purge));
+        }
+    }
+
+    private static String names(Purge purge) {
+        int more = purge.names().size() - MAX_NAMES;
+        String names =
+                purge.names().stream()
+                        .limit(MAX_NAMES)
+                        .map(ObjectEvents::shown)
+                        .collect(
+                                Collectors.joining(
+                                        ", ", "", more > 0 ? " and " + more + " more" : ""));
+        return switch (purge.target()) {
+            case KEYS -> names;
+            case PREFIX -> names + "**";
+            case TAGS -> "tag " + names;
+            case ALL -> "everything";
+        };
+    }
+}

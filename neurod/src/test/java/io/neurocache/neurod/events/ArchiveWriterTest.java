@@ -1,0 +1,78 @@
+package io.neurocache.neurod.events;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.coherence.Purge.Target;
+import io.neurocache.neurod.events.archive.EventArchive;
+import io.neurocache.neurod.events.journal.EventBody;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ArchiveWriterTest {
+    @TempDir Path folder;
+    private long now = 60_000_000;
+    private EventArchive archive;
+    private ArchiveWriter writer;
+
+    @BeforeEach
+    void open() throws IOException {
+        archive = new EventArchive(folder, 1, () -> Instant.ofEpochMilli(now++));
+        writer = new ArchiveWriter(archive, 1);
+    }
+
+    private void purge(Target target, int found, boolean isLeader, String... names) {
+        writer.purged(now, new Purge(target, List.of(names), false), found, isLeader, now);
+    }
+
+    private List<String> texts() {
+        return archive.tick().stream().map(EventBody.Archived::text).toList();
+    }
+
+    @Test
+    void theLeaderRecordsPurgesAndAnyNodeTheKeysThatItRemoved() {
+        purge(Target.PREFIX, 0, false, "a/follower");
+        purge(Target.KEYS, 0, true, "a/put");
+        purge(Target.PREFIX, 0, true, "a/img/");
+        purge(Target.KEYS, 1, false, "a/1", "a/2", "a/3", "a/4", "a/5", "a/6");
+        purge(Target.ALL, 0, true);
+        assertEquals(
+                List.of(
+                        "Purged a/img/**",
+                        "Purged a/1, a/2, a/3, a/4 and 2 more",
+                        "Purged everything"),
+                texts());
+    }
+
+    @Test
+    void aFloodTakesFewEntriesAndHidesNoPurgeOfAnotherTarget() {
+        for (int i = 0; i < 1_000; i++) {
+            purge(Target.TAGS, 0, true, "t" + i);
+        }
+        purge(Target.ALL, 0, true);
+        now += 60_000;
+        purge(Target.TAGS, 0, true, "later");
+        List<String> texts = texts();
+        assertEquals(
+                List.of(
+                        "Purged tag t4",
+                        "More purges in this minute",
+                        "Purged everything",
+                        "Purged tag later"),
+                texts.subList(ArchiveWriter.PURGES_PER_MINUTE - 1, texts.size()));
+    }
+
+    @Test
+    void onlyTheNewLeaderRecordsItsElection() {
+        writer.raft(new EventBody.Leader(2, 6, 0));
+        writer.raft(new EventBody.Leader(1, 7, 0));
+        writer.raft(new EventBody.Member("add", 4, "h:7000", ""));
+        writer.raft(new EventBody.Commit(1, 1, 7, "leader"));
+        assertEquals(List.of("n1 became leader", "n4 joined"), texts());
+    }
+}
