@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class PinsTest {
@@ -20,6 +22,17 @@ class PinsTest {
 
     private boolean makeRoom(String client, long bytes) {
         return pins.makeRoom(client, bytes, bytes);
+    }
+
+    @Test
+    void aSmallFillDoesNotWaitForTheLock() throws Exception {
+        synchronized (pins) {
+            assertTrue(
+                    CompletableFuture.supplyAsync(() -> makeRoom("a", 4096))
+                            .get(5, TimeUnit.MINUTES));
+        }
+        assertTrue(pins.isNegligible(4096));
+        assertFalse(pins.isNegligible(MIB));
     }
 
     @Test
