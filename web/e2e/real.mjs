@@ -127,6 +127,7 @@ async function watchOrigin(page) {
 /** Loads the page again, and adds up the data that it needs: the first snapshot and all responses. */
 async function weighLoad(page) {
     await page.reload();
+    await page.getByRole("button", { name: "Skip" }).click();
     await page.waitForSelector("h1 >> text=failing since");
     const bytes = await eventually("journal, history and archive are loaded", () =>
         page.evaluate(() => {

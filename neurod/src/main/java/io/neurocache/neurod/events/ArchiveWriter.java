@@ -5,7 +5,9 @@ import io.neurocache.neurod.events.archive.EventArchive;
 import io.neurocache.neurod.events.archive.EventArchive.Kind;
 import io.neurocache.neurod.events.journal.EventBody;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Describes purges and changes of the cluster for the archive. */
@@ -15,10 +17,14 @@ final class ArchiveWriter {
 
     private static final int MAX_NAMES = 4;
 
+    /** The host of a URL without a scheme, with its port. */
+    private static final Pattern HOST = Pattern.compile("^//([^/]*?)(:\\d+)?(?=/|$)");
+
     private final EventArchive archive;
     private final int self;
     private final Map<Purge.Target, Integer> purges = new EnumMap<>(Purge.Target.class);
     private long minute;
+    private String lastText = "";
 
     ArchiveWriter(EventArchive archive, int self) {
         this.archive = archive;
@@ -64,14 +70,17 @@ final class ArchiveWriter {
         if (nowMillis / 60_000 != minute) {
             minute = nowMillis / 60_000;
             purges.clear();
+            lastText = "";
         }
+        String text = (purge.isSoft() ? "Marked stale: " : "Purged ") + names(purge);
+        // One request purges a prefix once for each spelling of its host.
+        if (purge.target() == Purge.Target.PREFIX && text.equals(lastText)) {
+            return;
+        }
+        lastText = text;
         int count = purges.merge(purge.target(), 1, Integer::sum);
         if (count <= PURGES_PER_MINUTE) {
-            archive.add(
-                    Kind.PURGE,
-                    "" + index,
-                    (purge.isSoft() ? "Marked stale: " : "Purged ") + names(purge),
-                    "");
+            archive.add(Kind.PURGE, "" + index, text, "");
         } else if (count == PURGES_PER_MINUTE + 1) {
             archive.add(
                     Kind.PURGE,
@@ -82,9 +91,14 @@ final class ArchiveWriter {
     }
 
     private static String names(Purge purge) {
-        int more = purge.names().size() - MAX_NAMES;
-        String names =
+        List<String> all =
                 purge.names().stream()
+                        .map(name -> HOST.matcher(name).replaceFirst("$1"))
+                        .distinct()
+                        .toList();
+        int more = all.size() - MAX_NAMES;
+        String names =
+                all.stream()
                         .limit(MAX_NAMES)
                         .map(ObjectEvents::shown)
                         .collect(

@@ -38,6 +38,8 @@ class ArchiveWriterTest {
     void theLeaderRecordsPurgesAndAnyNodeTheKeysThatItRemoved() {
         purge(Target.PREFIX, 0, false, "a/follower");
         purge(Target.KEYS, 0, true, "a/put");
+        purge(Target.PREFIX, 0, true, "//a/img/");
+        purge(Target.PREFIX, 0, true, "//a:8080/img/");
         purge(Target.PREFIX, 0, true, "a/img/");
         purge(Target.KEYS, 1, false, "a/1", "a/2", "a/3", "a/4", "a/5", "a/6");
         purge(Target.ALL, 0, true);

@@ -48,14 +48,15 @@ final class Entries {
     }
 
     /**
-     * Returns an entry that spans two. It has the text of the later one, unless that is less
-     * severe.
+     * Returns an entry that spans two. It has the text of the first, unless the later one is more
+     * severe or follows at once: the last seconds of an outage say little about it.
      */
     static Archived union(Archived first, Archived later) {
-        Archived worst =
-                first.severity().equals("error") && !later.severity().equals("error")
-                        ? first
-                        : later;
+        boolean isReplaced =
+                first.severity().equals(later.severity())
+                        ? later.until() - first.since() <= BEFORE_MILLIS
+                        : later.severity().equals("error");
+        Archived worst = isReplaced ? later : first;
         return new Archived(
                 first.id(),
                 first.kind(),

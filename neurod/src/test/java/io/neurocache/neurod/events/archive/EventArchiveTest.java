@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.neurod.events.archive.EventArchive.Kind;
+import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBody.Archived;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
@@ -77,6 +78,22 @@ class EventArchiveTest {
             assertEquals(List.of(expected), nodes.find(id, ""));
         }
         assertEquals(expected, nodes.published.getLast());
+    }
+
+    @Test
+    void anIncidentKeepsTheTextOfItsStartUnlessItGetsWorse() throws Exception {
+        for (String each :
+                List.of("warning slow", "error down", "error recovering", "warning slow")) {
+            String[] parts = each.split(" ", 2);
+            nodes.now += 20_000;
+            nodes.of(1)
+                    .problems(
+                            List.of(
+                                    new EventBody.Alert(
+                                            ORIGIN, parts[0], "", START, 1, parts[1], "", "")));
+        }
+        nodes.run(1);
+        assertEquals(List.of("down"), texts(1, ""));
     }
 
     @Test
