@@ -168,9 +168,7 @@ final class TrafficApi {
                             requests(parts, Kind.ERROR),
                             parts.stream().mapToLong(Part::bytes).sum(),
                             hits.stream().mapToLong(Part::bytes).sum(),
-                            found.traffic.savedMillis(
-                                    name,
-                                    hits.stream().flatMap(part -> part.sample().stream()).toList()),
+                            found.traffic.savedMillis(name, requests(parts, Kind.CACHE)),
                             all.stream()
                                     .map(host -> OriginsJson.site(active, edge, host))
                                     .toList()));

@@ -1,14 +1,12 @@
 package io.neurocache.neurod.traffic;
 
 import static java.util.Comparator.comparing;
-import static java.util.stream.Collectors.averagingLong;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.neurocache.neurod.traffic.SampledRequest.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 
@@ -58,29 +56,18 @@ public record Traffic(long seconds, List<Part> parts, List<SampledRequest> fills
     }
 
     /**
-     * Estimates how long the origins would have taken for some hits of one site: as long as for the
-     * fills of their URL, or else as for the site's median URL. Returns 0 if no fill is known.
+     * Estimates how long the origin of a site would have taken for some hits, by its median fill.
+     * Popular URLs are filled right after a start, when all is slow, so their own times would
+     * exaggerate. Returns 0 if no fill is known.
      */
-    public long savedMillis(String site, List<SampledRequest> hits) {
-        Map<String, Double> micros =
+    public long savedMillis(String site, long hits) {
+        long[] micros =
                 fills.stream()
                         .filter(fill -> fill.site().equals(site))
-                        .collect(
-                                groupingBy(
-                                        SampledRequest::url,
-                                        averagingLong(SampledRequest::originMicros)));
-        double median =
-                micros.values().stream()
+                        .mapToLong(SampledRequest::originMicros)
                         .sorted()
-                        .skip(Math.max(0, micros.size() - 1) / 2)
-                        .findFirst()
-                        .orElse(0.0);
-        return Math.round(
-                hits.stream()
-                                .mapToDouble(hit ->
-                                        hit.weight() * micros.getOrDefault(hit.url(), median))
-                                .sum()
-                        / 1000);
+                        .toArray();
+        return micros.length == 0 ? 0 : hits * micros[(micros.length - 1) / 2] / 1000;
     }
 
     /**

@@ -218,19 +218,17 @@ class TrafficSamplerTest {
     }
 
     @Test
-    void aHitSavesTheTimeOfItsOwnFillOrElseOfTheMedianUrl() {
+    void aHitSavesTheTimeOfTheMedianUrlAlsoFromBeforeTheWindow() {
         for (long millis : new long[] {10, 20, 5_000}) {
             Request fill = new Request("/" + millis, Outcome.MISS);
             fill.waitMillis = millis;
             send(millis == 5_000 ? 100 : 1, fill);
         }
         IntStream.rangeClosed(1, 10).forEach(minute -> sampler.advance(MINUTES.toNanos(minute)));
-        send(3, new Request("/10", Outcome.HIT));
-        send(2, new Request("/unknown", Outcome.HIT));
 
         Traffic traffic = read(Window.MINUTES);
-        assertEquals(3 * 10 + 2 * 20, traffic.savedMillis("shop.example", traffic.requests()));
-        assertEquals(0, traffic.savedMillis("docs.example", traffic.requests()));
+        assertEquals(5 * 20, traffic.savedMillis("shop.example", 5));
+        assertEquals(0, traffic.savedMillis("docs.example", 5));
     }
 
     @Test
