@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.RouteKey;
@@ -57,6 +58,8 @@ class DocumentedFilesTest {
         } else {
             NodesFileTest.read(file);
         }
+        String schema = example.isOfOrigins() ? "origins" : "nodes";
+        assertEquals(List.of(), FileSchemaTest.schemaErrors(schema, Files.readString(file)));
     }
 
     @Test
