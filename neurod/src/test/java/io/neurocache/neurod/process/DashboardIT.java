@@ -6,6 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.neurocache.edge.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +23,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -252,6 +260,37 @@ class DashboardIT {
             assertEquals(405, send(command(request(node, "/admin/purge"), "{}")).statusCode());
             String slab = text(send(request(node, "/admin/slab")));
             assertTrue(slab.contains("\"used_slots\":"), slab);
+            assertRepliesMatchOpenApi(node);
+        }
+    }
+
+    private void assertRepliesMatchOpenApi(NeurodProcess node) throws Exception {
+        ObjectNode api =
+                (ObjectNode)
+                        new ObjectMapper()
+                                .readTree(Path.of("../docs/reference/openapi.json").toFile());
+        for (Map.Entry<String, JsonNode> path : api.get("paths").properties()) {
+            JsonNode schema =
+                    path.getValue().at("/get/responses/200/content/application~1json/schema");
+            if (schema.has("$ref")) {
+                ObjectNode whole = schema.deepCopy();
+                whole.set("components", api.get("components"));
+                String query = path.getKey().endsWith("explain") ? "?url=/cache/a" : "?key=a";
+                String reply =
+                        text(
+                                send(
+                                        request(
+                                                node,
+                                                path.getKey().replace("{index}", "1")
+                                                        + query
+                                                        + PATIENT)));
+                assertEquals(
+                        List.of(),
+                        SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
+                                .getSchema(whole)
+                                .validate(reply, InputFormat.JSON),
+                        () -> path.getKey() + ": " + reply);
+            }
         }
     }
 
