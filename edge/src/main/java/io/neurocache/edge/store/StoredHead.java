@@ -341,9 +341,16 @@ public final class StoredHead {
 
     /** Returns a copy of the field lines in HTTP/1.1 syntax, which the caller must release. */
     public ByteBuf block() {
-        MemorySegment lines = meta.asSlice(blockOffset(), blockLength());
-        ByteBuf copy = ByteBufAllocator.DEFAULT.ioBuffer((int) lines.byteSize());
-        copy.writeBytes(lines.asByteBuffer());
+        int at = blockOffset();
+        int end = at + blockLength();
+        ByteBuf copy = ByteBufAllocator.DEFAULT.ioBuffer(end - at);
+        // A bulk copy would allocate three views.
+        for (; at + Long.BYTES <= end; at += Long.BYTES) {
+            copy.writeLong(meta.get(LONG, at));
+        }
+        for (; at < end; at++) {
+            copy.writeByte(meta.get(ValueLayout.JAVA_BYTE, at));
+        }
         MappedCopy.throwIfLost();
         return copy;
     }
