@@ -147,7 +147,10 @@ export function answerAdmin(server, request, url, response) {
                 error: { code: "NotFound", message: "No such object." },
             });
         else json(response, 200, { ...found, here });
-    } else json(response, 404, { error: { code: "NotFound", message: "No such resource." } });
+    } else if (url.pathname === "/admin/findings")
+        json(response, 200, { findings: [], missing_nodes: [] });
+    else if (url.pathname === "/admin/config/history") json(response, 200, { versions: [] });
+    else json(response, 404, { error: { code: "NotFound", message: "No such resource." } });
 }
 
 async function write(server, request, url, response) {

@@ -3,6 +3,7 @@
 import "./accessTests.mjs";
 import "./actionTests.mjs";
 import "./explainTests.mjs";
+import "./findingTests.mjs";
 import "./linkTests.mjs";
 import "./memoryTests.mjs";
 import "./pastTests.mjs";

@@ -1,6 +1,7 @@
 import { duration, timeOfDay } from "../domain/format";
 import { kindOf } from "../domain/problems";
 import { explainQuery } from "../screens/screens";
+import type { FoundFindings } from "../store/findings";
 import { useDisplayedTime } from "../store/hooks";
 import { linkTo } from "../store/location";
 import type { ShownProblem } from "../store/traffic";
@@ -11,19 +12,23 @@ interface ProblemsProps {
     problems: readonly ShownProblem[];
     /** The key of a URL that fails, or null. */
     failing: string | null;
+    found: FoundFindings;
     /** Null if there was none in the loaded events. */
     lastEndedAt: number | null;
 }
 
 /** What needs attention, worst first, with the next step. */
-export function Problems({ problems, failing, lastEndedAt }: ProblemsProps) {
+export function Problems({ problems, failing, found, lastEndedAt }: ProblemsProps) {
     const now = useDisplayedTime();
     if (problems.length === 0) {
+        if (found.shown.length > 0) return null;
         return (
             <p className="calm">
                 <StatusSign tone="good" />
                 <span>
-                    Nothing needs you.
+                    {found.isComplete && found.hiddenCount === 0
+                        ? "Nothing needs you."
+                        : "Nodes and origins are well."}
                     {lastEndedAt === null
                         ? null
                         : ` The last problem ended at ${timeOfDay(lastEndedAt)}.`}

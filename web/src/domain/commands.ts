@@ -1,7 +1,7 @@
 import type { ClusterState } from "./state";
 
 /** Commands that talk to an edge; all others talk to the nodes of the cluster. */
-const FOR_EDGES = /^neuroctl (config|cache (put|get|origins)) /;
+const FOR_EDGES = /^neuroctl (config|site|cache (put|get|origins)) /;
 
 const DEFAULT_NODE = "127.0.0.1:7000";
 const DEFAULT_EDGE = "127.0.0.1:8080";

@@ -1,6 +1,7 @@
 import { lazy, useEffect, useState } from "react";
 import { ErrorBoundary } from "../components/ErrorBoundary";
 import { EventSign } from "../components/EventSign";
+import { Findings } from "../components/Findings";
 import { FlowLegend } from "../components/FlowLegend";
 import { LatestEvents } from "../components/LatestEvents";
 import { Link } from "../components/Link";
@@ -16,6 +17,7 @@ import type { Happening } from "../domain/happenings";
 import type { Headline } from "../domain/headline";
 import { kindOf } from "../domain/problems";
 import { useHappenings } from "../store/archive";
+import { useFindings } from "../store/findings";
 import { useDelay, useIsCurrent, useView } from "../store/hooks";
 import { linkTo } from "../store/location";
 import { useSiteTraffic } from "../store/siteTraffic";
@@ -52,10 +54,16 @@ function Overview() {
     const series = useRequestSeries();
     const peak = scaleOf(Math.max(peakOf(series), traffic.total));
     const happened = useHappenings(useView().state.t);
+    const found = useFindings("");
+    const first = found.shown[0];
+    const shown: Headline =
+        headline.tone === "good" && first !== undefined
+            ? { ...headline, tone: "warn", rest: `${first.title}.` }
+            : headline;
     const purgedAt = happened.find((each) => each.kind === "purge")?.t ?? null;
     return (
         <>
-            <HeadlineLine headline={headline} isCurrent={isCurrent} />
+            <HeadlineLine headline={shown} isCurrent={isCurrent} />
             <div className={`overview${isCurrent ? "" : " dimmed"}`}>
                 <section className="panel" aria-label="Traffic">
                     <ErrorBoundary what="the traffic">
@@ -81,11 +89,13 @@ function Overview() {
                                     top.traffic?.paths.find(({ errors }) => errors > 0)?.name ??
                                     null
                                 }
+                                found={found}
                                 lastEndedAt={happened.find(({ kind }) => kind === "up")?.t ?? null}
                             />
                         ) : (
                             <p className="calm">Unknown while the node does not answer.</p>
                         )}
+                        <Findings found={found} />
                     </section>
                     <ErrorBoundary what="the paths">
                         <TopPaths top={top} by={by} />

@@ -1,6 +1,8 @@
 import type { ReactNode } from "react";
+import { Findings } from "../components/Findings";
 import { Link } from "../components/Link";
 import { Empty, Failed, Loading, OnlyLive } from "../components/PanelState";
+import { SiteChanges } from "../components/SiteChanges";
 import { TableScroll } from "../components/TableScroll";
 import { TopList } from "../components/TopList";
 import { bytes, count, duration, NO_DATA, nodeName, percent } from "../domain/format";
@@ -17,6 +19,7 @@ import {
     shortNames,
     totalOf,
 } from "../domain/siteTraffic";
+import { useFindings } from "../store/findings";
 import { useDisplayedTime, useLocation } from "../store/hooks";
 import { linkTo, pushQuery } from "../store/location";
 import { useSiteTraffic } from "../store/siteTraffic";
@@ -65,6 +68,7 @@ export function SiteScreen() {
         [...query].filter(([name]) => LISTS.some(({ filter }) => filter === name)),
     );
     const polled = useSiteTraffic({ site, window: last, by, limit, ...filters });
+    const found = useFindings(site);
     const { traffic, failure } = polled;
     const only = traffic?.sites.length === 1 ? traffic.sites[0] : undefined;
     return (
@@ -88,7 +92,11 @@ export function SiteScreen() {
             {traffic === null ? null : (
                 <div className="site" aria-busy={polled.isLoading}>
                     <Saved traffic={traffic} only={only} />
-                    {/* findings */}
+                    <SiteChanges site={only?.site ?? ""} />
+                    <section aria-label="Findings">
+                        {found.shown.length > 0 ? <h2>Findings</h2> : null}
+                        <Findings found={found} />
+                    </section>
                     {traffic.sites.length > 1 ? <Sites sites={traffic.sites} last={last} /> : null}
                     <div className="title-row">
                         <Choice label="Rank by" name="by" value={by} choices={TITLES} />

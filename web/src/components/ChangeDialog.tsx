@@ -1,0 +1,107 @@
+import { useEffect, useState } from "react";
+import { type Applied, apply, type Change, type Preview, preview, undo } from "../api/config";
+import type { Outcome } from "../api/http";
+import { Command } from "./CopyButton";
+import { Modal } from "./Modal";
+
+/** Shows a change to origins.yaml, applies it on all nodes, and offers to undo it. */
+export function ChangeDialog({ change, onClose }: { change: Change | null; onClose: () => void }) {
+    return (
+        <Modal isOpen={change !== null} title={change?.title ?? ""} onClose={onClose}>
+            {change === null ? null : <Review change={change} onClose={onClose} />}
+        </Modal>
+    );
+}
+
+function Review({ change, onClose }: { change: Change; onClose: () => void }) {
+    const [shown, setShown] = useState<Preview | null>(null);
+    const [applied, setApplied] = useState<Applied | null>(null);
+    const [undone, setUndone] = useState<Applied | null>(null);
+    const [error, setError] = useState("");
+    const [isBusy, setBusy] = useState(false);
+    async function run<T>(step: Promise<Outcome<T>>, done: (value: T) => void) {
+        setBusy(true);
+        const outcome = await step;
+        setBusy(false);
+        setError(outcome.ok ? "" : outcome.message);
+        if (outcome.ok) done(outcome.value);
+    }
+    // biome-ignore lint/correctness/useExhaustiveDependencies: once for each change.
+    useEffect(() => void run(preview(change), setShown), [change]);
+    const isSame = shown?.changes.length === 0;
+    const result = undone ?? applied;
+    return (
+        <div className="stack">
+            <p>{change.effect}</p>
+            {shown === null || isSame ? null : <Diff lines={shown.changes} />}
+            {shown?.base === 0 && !isSame && result === null ? (
+                <p className="soft">
+                    From then on, also after an undo, all nodes share one origins.yaml and ignore
+                    their own files. <code>neuroctl config view</code> prints it.
+                </p>
+            ) : null}
+            <Command line={change.command} />
+            <div role="status">
+                {isSame ? <p className="message good">origins.yaml already says so.</p> : null}
+                {error !== "" ? <p className="message report">{error}</p> : null}
+                {error === "" && result !== null ? (
+                    <Result done={undone === null ? "Applied" : "Undone"} applied={result} />
+                ) : null}
+            </div>
+            <div className="dialog-end">
+                {applied === null || undone !== null ? null : (
+                    <button
+                        type="button"
+                        disabled={isBusy}
+                        onClick={() => void run(undo(applied.version), setUndone)}
+                    >
+                        Undo
+                    </button>
+                )}
+                <button type="button" data-autofocus="" onClick={onClose}>
+                    {applied === null ? "Cancel" : "Close"}
+                </button>
+                {applied !== null ? null : (
+                    <button
+                        type="button"
+                        className="primary"
+                        disabled={shown === null || isSame || isBusy}
+                        onClick={() => shown !== null && void run(apply(shown), setApplied)}
+                    >
+                        Apply
+                    </button>
+                )}
+            </div>
+        </div>
+    );
+}
+
+const TAGS = { "+": "ins", "-": "del" } as const;
+
+function Diff({ lines }: { lines: readonly string[] }) {
+    return (
+        <figure className="diff">
+            <figcaption>origins.yaml</figcaption>
+            {lines.map((line, i) => {
+                const Tag = TAGS[line[0] as keyof typeof TAGS] ?? "span";
+                // biome-ignore lint/suspicious/noArrayIndexKey: lines repeat, and never move.
+                return <Tag key={i}>{line}</Tag>;
+            })}
+        </figure>
+    );
+}
+
+function Result({ done, applied }: { done: string; applied: Applied }) {
+    const failed = applied.nodes.filter(({ problem }) => problem !== "");
+    if (failed.length === 0) {
+        return (
+            <p className="message good">{`${done}. All nodes use version ${applied.version}.`}</p>
+        );
+    }
+    return (
+        <p className="message report">
+            {`${done} as version ${applied.version}, but not every node uses it:`}
+            {failed.map(({ node, problem }) => `\nn${node}: ${problem}`)}
+        </p>
+    );
+}

@@ -1,0 +1,62 @@
+import { useState } from "react";
+import type { Change } from "../api/config";
+import { counted } from "../domain/format";
+import { explainQuery } from "../screens/screens";
+import type { Finding, Fix, FoundFindings } from "../store/findings";
+import { useCanModify } from "../store/hooks";
+import { linkTo } from "../store/location";
+import { ChangeDialog } from "./ChangeDialog";
+import { Link } from "./Link";
+
+/** What costs the origins most, each with its fixes. Empty while there is nothing. */
+export function Findings({ found }: { found: FoundFindings }) {
+    const canModify = useCanModify();
+    // The dialog outlives its finding, which the fix removes.
+    const [change, setChange] = useState<Change | null>(null);
+    return (
+        <div className="findings">
+            {found.shown.map((finding) => (
+                <article key={finding.id} className="problem">
+                    <h3 className="warn">{finding.title}</h3>
+                    <p>{finding.text}</p>
+                    <div className="buttons">
+                        {finding.fixes.map((fix) => (
+                            <button
+                                key={fix.label}
+                                type="button"
+                                title={fix.saving}
+                                disabled={!canModify}
+                                onClick={() => setChange(changeOf(finding, fix))}
+                            >
+                                {fix.label}
+                            </button>
+                        ))}
+                        <Link href={linkTo("/explain", explainQuery(finding.url))}>Explain</Link>
+                        <button
+                            type="button"
+                            className="hide"
+                            onClick={() => found.hide(finding.id)}
+                        >
+                            Hide
+                        </button>
+                    </div>
+                </article>
+            ))}
+            {found.hiddenCount === 0 ? null : (
+                <button type="button" className="hide" onClick={found.showAll}>
+                    Show {counted(found.hiddenCount, "hidden finding")}
+                </button>
+            )}
+            <ChangeDialog change={change} onClose={() => setChange(null)} />
+        </div>
+    );
+}
+
+function changeOf({ site }: Finding, fix: Fix): Change {
+    return {
+        title: `${site}: ${fix.label}`,
+        effect: `${fix.saving} ${fix.risk}`,
+        query: { site, path: fix.paths.join(" "), set: fix.settings.join(" ") },
+        command: fix.command,
+    };
+}

@@ -1,0 +1,107 @@
+import { type FormEvent, type ReactNode, useState } from "react";
+import type { Change } from "../api/config";
+import { addSite, LIFETIMES, type LifetimeKey, rollBack, setLifetime } from "../domain/changes";
+import { useCanModify, useResource } from "../store/hooks";
+import { ChangeDialog } from "./ChangeDialog";
+import { Modal } from "./Modal";
+
+const HISTORY_MS = 5_000;
+const ADD = "Add a site";
+
+/** The buttons that change origins.yaml; those for one site only if it is named. */
+export function SiteChanges({ site }: { site: string }) {
+    const canModify = useCanModify();
+    const [form, setForm] = useState<string | null>(null);
+    const [change, setChange] = useState<Change | null>(null);
+    const { data } = useResource(canModify ? "/admin/config/history" : null, HISTORY_MS);
+    const last = (data as { versions: { version: number }[] } | null)?.versions[0]?.version;
+    const choose = (event: FormEvent<HTMLFormElement>) => {
+        event.preventDefault();
+        const data = new FormData(event.currentTarget);
+        const value = (name: string) => String(data.get(name)).replace(/\s/g, "");
+        setForm(null);
+        setChange(
+            form === ADD
+                ? addSite(value("host"), value("origin"))
+                : setLifetime(site, value("path"), value("key") as LifetimeKey, value("time")),
+        );
+    };
+    return (
+        <div className="buttons">
+            {(site === "" ? [ADD] : ["Change a lifetime", ADD]).map((title) => (
+                <button
+                    key={title}
+                    type="button"
+                    disabled={!canModify}
+                    onClick={() => setForm(title)}
+                >
+                    {title}
+                </button>
+            ))}
+            {last === undefined ? null : (
+                <button
+                    type="button"
+                    disabled={!canModify}
+                    onClick={() => setChange(rollBack(last))}
+                >
+                    Undo the last change
+                </button>
+            )}
+            <Modal isOpen={form !== null} title={form ?? ""} onClose={() => setForm(null)}>
+                <form className="stack" onSubmit={choose}>
+                    {form === ADD ? SITE : LIFETIME}
+                    <div className="dialog-end">
+                        <button type="button" onClick={() => setForm(null)}>
+                            Cancel
+                        </button>
+                        <button type="submit" className="primary">
+                            Show the change
+                        </button>
+                    </div>
+                </form>
+            </Modal>
+            <ChangeDialog change={change} onClose={() => setChange(null)} />
+        </div>
+    );
+}
+
+function field(name: string, label: string, example: string, required = true): ReactNode {
+    return (
+        <label>
+            {label}
+            <input
+                type="text"
+                name={name}
+                placeholder={example}
+                required={required}
+                autoComplete="off"
+                autoCapitalize="off"
+                spellCheck={false}
+            />
+        </label>
+    );
+}
+
+const SITE = (
+    <>
+        {field("host", "Host name", "shop.example")}
+        {field("origin", "Its server", "http://10.0.0.5:3000")}
+    </>
+);
+
+const LIFETIME = (
+    <>
+        {field("path", "Paths, or nothing for the whole site", "/img/**", false)}
+        {field("time", "Lifetime", "30s, 10m, 1h or 7d")}
+        <label>
+            Applies
+            <select name="key">
+                {Object.entries(LIFETIMES).map(([key, { label }]) => (
+                    <option key={key} value={key}>
+                        {label}
+                    </option>
+                ))}
+            </select>
+        </label>
+    </>
+);
