@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One search for the segments that follow another in the templates of a DASH manifest (ISO/IEC
- * 23009-1 §5.3.9.4). Reads no DTD. Not thread-safe.
+ * 23009-1 §5.3.9.4). Rejects a DTD. Not thread-safe.
  */
 final class DashSearch {
     private static final int MAX_VALUE_CHARS = 256;
@@ -63,10 +63,12 @@ final class DashSearch {
     /** Returns the next URLs. Throws {@link IllegalArgumentException} if the text is not valid. */
     List<String> in(URI manifest, String text) {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
-        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+        // Skipping a malformed DTD would throw an undeclared exception.
+        factory.setProperty("jdk.xml.dtd.support", "deny");
         factory.setProperty("jdk.xml.maxElementDepth", MAX_DEPTH);
         try {
-            XMLStreamReader xml = factory.createXMLStreamReader(new StringReader(text));
+            String withoutBom = text.startsWith("\uFEFF") ? text.substring(1) : text;
+            XMLStreamReader xml = factory.createXMLStreamReader(new StringReader(withoutBom));
             xml.nextTag();
             read(xml, manifest, new HashMap<>(), new long[0]);
             return next;
@@ -90,7 +92,12 @@ final class DashSearch {
             switch (xml.getLocalName()) {
                 case "Period", "AdaptationSet", "Representation" ->
                         read(xml, base, new HashMap<>(values), times);
-                case "BaseURL" -> base = resolve(outer, xml.getElementText().strip());
+                // Players use the others only if the first fails.
+                case "BaseURL" ->
+                        base =
+                                base.equals(outer)
+                                        ? resolve(outer, xml.getElementText().strip())
+                                        : base;
                 case "SegmentTemplate" -> readAttributes(xml, values);
                 case "SegmentTimeline" -> times = readTimeline(xml);
                 default -> {}
@@ -159,6 +166,7 @@ final class DashSearch {
                                                 n,
                                                 media.group(4)))
                                 .toString();
+        String pathEnd = media.group(4).split("\\?", -1)[0];
         long first = number(values.get("SegmentTemplate@startNumber"), 1);
         LongStream numbers =
                 media.group(2).equals("Time")
@@ -171,8 +179,7 @@ final class DashSearch {
                                                 : countByDuration(values)));
         next =
                 numbers.takeWhile(_ -> steps-- > 0)
-                        .dropWhile(n ->
-                                !key.contains(Long.toString(n)) || !isCurrent.test(url.apply(n)))
+                        .dropWhile(n -> !key.contains(n + pathEnd) || !isCurrent.test(url.apply(n)))
                         .skip(1)
                         .limit(count)
                         .mapToObj(url)

@@ -386,6 +386,28 @@ class EdgeWarmerTest implements PredictionListener {
     }
 
     @Test
+    void aMalformedDtdIsIgnored() throws IOException {
+        open("/a.mpd", "<!DOCTYPE MPD [\1]><MPD/>");
+        assertEquals(List.of(), play("/1.m4s"));
+    }
+
+    @Test
+    void aLongFilmWithManyTracksIsSearchedBelowItsFirstBaseUrl() throws IOException {
+        String base = "/2026/12/27/4f1c2a90-7713-4b58-9e26-3851d0472c69/";
+        String track = "<Representation id='%s'/>";
+        open(
+                "/a.mpd",
+                """
+                \357\273\277<MPD mediaPresentationDuration="PT2H">
+                  <BaseURL>%s</BaseURL><BaseURL>//backup.test/</BaseURL>
+                  <SegmentTemplate media="$RepresentationID$-$Number$.m4s" duration="2"/>%s
+                </MPD>
+                """
+                        .formatted(base, track.formatted("a").repeat(30) + track.formatted("b")));
+        assertEquals(List.of(base + "b-1235.m4s", base + "b-1236.m4s"), play(base + "b-1234.m4s"));
+    }
+
+    @Test
     void aManifestCannotDeclareEntities() throws IOException {
         open(
                 "/a.mpd",
