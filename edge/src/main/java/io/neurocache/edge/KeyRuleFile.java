@@ -7,6 +7,7 @@ import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.KeyRule;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.VariantName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,8 +81,12 @@ final class KeyRuleFile {
                 purge.target() == Purge.Target.KEYS ? routes::keysOf : routes::prefixesOf;
         List<String> names =
                 purge.names().stream()
-                        .flatMap(name -> CacheKey.atPorts(name, ports))
-                        .flatMap(name -> spellings.apply(name).stream())
+                        .flatMap(name ->
+                                VariantName.isOne(name)
+                                        ? Stream.of(name)
+                                        : CacheKey.atPorts(name, ports)
+                                                .map(spellings)
+                                                .flatMap(List::stream))
                         .distinct()
                         .toList();
         return new Purge(purge.target(), names, purge.isSoft());

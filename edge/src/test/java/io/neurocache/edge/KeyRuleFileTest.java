@@ -21,6 +21,7 @@ class KeyRuleFileTest {
     @ParameterizedTest
     @CsvSource({
         "//a/p?z&b, //a/p?z&b //a/p?b&z //a:8081/p?z&b //a:8081/p?b&z",
+        "//a/p?z&b#variant=0, //a/p?z&b#variant=0",
         "//[::1]/p, //[::1]/p //[::1]:8081/p",
         "//a:8080/p, //a:8080/p",
         "//[::1]:8080/p, //[::1]:8080/p",

@@ -209,8 +209,8 @@ final class SlicedBody implements BodyReader {
 
     private String headName() {
         String key = request.key();
-        return VariantName.of(
-                key, cache.variants.vary(key, request.routeIdentity(), request.head().fields()));
+        long route = request.routeIdentity();
+        return VariantName.of(key, route, cache.variants.vary(key, route, request.head().fields()));
     }
 
     /** Returns false if another request has already removed or replaced the head. */

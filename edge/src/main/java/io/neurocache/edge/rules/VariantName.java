@@ -12,9 +12,16 @@ public final class VariantName {
 
     private VariantName() {}
 
-    /** Returns the name of the response that is stored under a cache key for some field values. */
-    public static String of(String key, VaryKey vary) {
-        return CacheKey.withoutScheme(CacheKey.unconditional(key)) + MARK + digest(key, vary);
+    /** Returns the name of the response that a route stores under a key for some field values. */
+    public static String of(String key, long route, VaryKey vary) {
+        return CacheKey.withoutScheme(CacheKey.unconditional(key))
+                + MARK
+                + digest(key, route, vary);
+    }
+
+    /** Returns whether a name selects one response. It then has no other spellings. */
+    public static boolean isOne(String name) {
+        return name.contains(MARK);
     }
 
     /** Returns a name or key without the part that selects a response, if it has one. */
@@ -24,13 +31,15 @@ public final class VariantName {
     }
 
     /** Returns whether a name or key covers a response of its {@link #object}. */
-    public static boolean covers(String name, String key, VaryKey vary) {
-        return !name.contains(MARK) || name.endsWith(MARK + digest(key, vary));
+    public static boolean covers(String name, String key, long route, VaryKey vary) {
+        return !isOne(name) || name.endsWith(MARK + digest(key, route, vary));
     }
 
     /** Clients choose the values, and must not find any that name the response for others. */
-    private static String digest(String key, VaryKey vary) {
-        String text = key + '\n' + vary.names() + '\n' + String.join("\n", vary.values());
+    private static String digest(String key, long route, VaryKey vary) {
+        // Other keys hold the responses of one route at a time.
+        String owner = CacheKey.isConditional(key) ? key + route : key;
+        String text = owner + '\n' + vary.names() + '\n' + String.join("\n", vary.values());
         return DigestUtils.sha256Hex(text).substring(0, 32);
     }
 }

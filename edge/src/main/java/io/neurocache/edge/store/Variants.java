@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongBiFunction;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -359,10 +358,14 @@ public final class Variants {
 
     private boolean purgeOne(String cacheKey, String name, long index) {
         byte[] key = CacheKey.bytes(cacheKey);
-        ToLongFunction<VaryKey> before =
-                vary -> VariantName.covers(name, cacheKey, vary) ? index : Long.MIN_VALUE;
+        ToLongBiFunction<Long, VaryKey> before =
+                (route, vary) ->
+                        VariantName.covers(name, cacheKey, route, vary) ? index : Long.MIN_VALUE;
         synchronized (lock(cacheKey)) {
-            boolean isRemoved = store.slab().volumeFor(key).guard(() -> removeOlder(key, before));
+            boolean isRemoved =
+                    store.slab()
+                            .volumeFor(key)
+                            .guard(() -> !isSpared(key, name) && removeOlder(key, before));
             // After the removal: a fetch that does not see this change sees that the object is
             // gone.
             changes.changed(cacheKey);
@@ -371,6 +374,11 @@ public final class Variants {
             }
             return isRemoved;
         }
+    }
+
+    /** Returns whether an upload has replaced the origin's response that a purge names. */
+    private boolean isSpared(byte[] key, String name) {
+        return VariantName.isOne(name) && hasUploadAfter(key, Long.MIN_VALUE);
     }
 
     /** Removes variants from a list that are no longer stored, and the list if it is empty. */
@@ -383,7 +391,7 @@ public final class Variants {
             if (isList(handle)) {
                 // No object is older than the start of the log, so only missing variants are
                 // removed.
-                removeOlder(key, read(handle), _ -> Long.MIN_VALUE);
+                removeOlder(key, read(handle), (_, _) -> Long.MIN_VALUE);
             }
             store.slab().release(handle);
         }
@@ -444,7 +452,7 @@ public final class Variants {
     }
 
     /** Removes each response under a key that is older than its index. Returns false for none. */
-    private boolean removeOlder(byte[] key, ToLongFunction<VaryKey> index) {
+    private boolean removeOlder(byte[] key, ToLongBiFunction<Long, VaryKey> index) {
         long handle = store.acquire(key);
         if (handle == Slab.NONE) {
             return false;
@@ -452,7 +460,7 @@ public final class Variants {
         boolean removed =
                 isList(handle)
                         ? removeOlder(key, read(handle), index)
-                        : isOlder(handle, index.applyAsLong(VaryKey.ANY))
+                        : isOlder(handle, index.applyAsLong(VariantSet.ANY_ROUTE, VaryKey.ANY))
                                 && store.slab().remove(handle);
         store.slab().release(handle);
         return removed;
@@ -463,13 +471,13 @@ public final class Variants {
         return head == null || head.asOfIndex() < index;
     }
 
-    private boolean removeOlder(byte[] key, VariantSet set, ToLongFunction<VaryKey> index) {
+    private boolean removeOlder(byte[] key, VariantSet set, ToLongBiFunction<Long, VaryKey> index) {
         boolean removed = false;
         VariantSet kept = set;
         for (VariantSet.Variant variant : set.variants()) {
             long handle = store.acquire(StoredKey.ofVariant(key, variant.variantId()));
             boolean lives = handle != Slab.NONE;
-            if (!lives || isOlder(handle, index.applyAsLong(variant.key()))) {
+            if (!lives || isOlder(handle, index.applyAsLong(variant.route(), variant.key()))) {
                 kept = kept.without(variant.variantId());
                 removed |= lives && store.slab().remove(handle);
             }

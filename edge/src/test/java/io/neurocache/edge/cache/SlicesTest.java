@@ -9,8 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.Conditions;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.config.NamedPattern;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.rules.Slice;
@@ -21,6 +26,7 @@ import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.FileOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -457,6 +463,23 @@ class SlicesTest {
         // The purge reaches other nodes' copies, so it also covers the head that has replaced it.
         get("Range", "bytes=-1", "Accept-Language", "xx");
         assertTrue(requests() > before);
+    }
+
+    @Test
+    void thePurgeOfAVariantSparesOtherRoutes() throws Exception {
+        file.before = (request, _) -> file.tag = () -> request.field("X-Flavor") == null ? 1 : 2;
+        start();
+        Rule all = Rules.of(Glob.of("**"), List.of(origin.address()));
+        Rule a = all.when(Conditions.of(NamedPattern.Place.COOKIE, "a"));
+        Rule b = all.when(Conditions.of(NamedPattern.Place.COOKIE, "b"));
+        rig.edge().activate(new Routes(List.of(a, b)));
+        get("Range", "bytes=0-0", "Cookie", "a=1");
+        get("Range", "bytes=0-0", "Cookie", "b=1", "X-Flavor", "z");
+        assertEquals("\"1\"", field(get("Range", "bytes=-1", "Cookie", "b=1"), "ETag"));
+        rig.pass(Duration.ofSeconds(2));
+        int before = requests();
+        assertEquals(206, get("Range", "bytes=0-0", "Cookie", "a=1").statusCode());
+        assertEquals(before, requests());
     }
 
     /** Sends a response that may not be stored to each request without a token. */

@@ -16,6 +16,8 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.ResponseTimes;
+import io.neurocache.edge.rules.VariantName;
+import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.StagedPuts.Result;
 import io.neurocache.edge.store.StagedPuts.Staged;
 import io.neurocache.edge.testing.FakeCluster;
@@ -90,6 +92,18 @@ class StagedPutsTest {
 
         assertEquals("one", published());
         assertEquals(1, store.slab().stats().objects());
+    }
+
+    @Test
+    void anUploadOutlivesThePurgeOfASlicedResponseThatItHasReplaced() throws IOException {
+        stage(1, "one");
+        commit(1);
+        pass(SOON);
+        assertEquals("one", published());
+
+        objects.apply(20, Purges.key(VariantName.of(KEY, 0, VaryKey.ANY)));
+
+        assertEquals("one", published());
     }
 
     @Test
