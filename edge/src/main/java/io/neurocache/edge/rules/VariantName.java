@@ -1,6 +1,7 @@
 package io.neurocache.edge.rules;
 
-import org.apache.commons.codec.digest.DigestUtils;
+import io.neurocache.base.Sha256;
+import java.util.HexFormat;
 
 /**
  * The name by which a purge covers one stored response, and not the other variants, schemes or
@@ -40,6 +41,6 @@ public final class VariantName {
         // Other keys hold the responses of one route at a time.
         String owner = CacheKey.isConditional(key) ? key + route : key;
         String text = owner + '\n' + vary.names() + '\n' + String.join("\n", vary.values());
-        return DigestUtils.sha256Hex(text).substring(0, 32);
+        return HexFormat.of().formatHex(Sha256.of(text), 0, 16);
     }
 }
