@@ -1,37 +1,30 @@
 package io.neurocache.edge.server;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
-import io.netty.handler.codec.http2.DefaultHttp2GoAwayFrame;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
-import io.netty.handler.codec.http2.DefaultHttp2WindowUpdateFrame;
-import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Connection.PropertyKey;
 import io.netty.handler.codec.http2.Http2ConnectionDecoder;
 import io.netty.handler.codec.http2.Http2ConnectionEncoder;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2EventAdapter;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Exception.HeaderListSizeException;
 import io.netty.handler.codec.http2.Http2Exception.StreamException;
-import io.netty.handler.codec.http2.Http2FrameCodec;
-import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2FrameReader;
-import io.netty.handler.codec.http2.Http2MultiplexHandler;
-import io.netty.handler.codec.http2.Http2PingFrame;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
-import io.netty.handler.codec.http2.Http2SettingsFrame;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.netty.handler.codec.http2.Http2StreamChannel;
-import io.netty.handler.codec.http2.Http2StreamChannelOption;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
-import io.netty.util.ReferenceCountUtil;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
@@ -44,9 +37,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Manages an HTTP/2 connection: settings, flow-control windows, limits on frames that cost the
- * server more than the client, idle timeout and GOAWAY.
+ * server more than the client, idle timeout and GOAWAY. Passes each frame straight to its {@link
+ * Http2RequestStream}; Netty's multiplexer would create a channel and a pipeline for each.
  */
-final class Http2Connection extends ChannelInboundHandlerAdapter {
+final class Http2Connection extends Http2ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Http2Connection.class);
 
     /** The window of a new stream. It grows with an upload. */
@@ -70,68 +64,48 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     final StreamInput.Connection streams;
     private final ServerContext serverContext;
 
-    private final Http2FrameCodec codec;
+    private final PropertyKey streamKey = connection().newKey();
     private final Channel channel;
     private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::checkIdle);
 
     private boolean hasSentData;
+    private boolean isCompletingRead;
+    private int emptyDataFrames;
     private long lastBusyNanos = System.nanoTime();
 
     private Http2Connection(
-            ServerContext serverContext, Http2FrameCodec codec, Channel channel, boolean secure) {
+            ServerContext serverContext,
+            Channel channel,
+            boolean secure,
+            Http2ConnectionDecoder decoder,
+            Http2ConnectionEncoder encoder,
+            Http2Settings settings) {
+        super(decoder, encoder, settings);
         Share share = TcpGuard.of(channel.pipeline()).share;
         this.serverContext = serverContext;
-        this.codec = codec;
+
         this.channel = channel;
         this.flush = new FlushConsolidator(channel, share);
         this.streams =
                 new StreamInput.Connection(
                         serverContext,
+                        channel,
                         HttpVersion.HTTP_2,
                         ProxyProtocol.clientAddress(channel),
                         secure,
                         share,
                         new FrequencyLimit(System.nanoTime(), this::endExcess));
+        var frames = new Frames();
+        decoder.frameListener(frames);
+        connection().addListener(frames);
     }
 
     static void addTo(ChannelPipeline pipeline, ServerContext serverContext, boolean secure) {
-        CodecBuilder builder =
-                new CodecBuilder(error ->
-                        countRejection(
-                                serverContext,
-                                pipeline.channel(),
-                                error instanceof HeaderListSizeException ? 431 : 400));
-        Http2FrameCodec codec =
-                builder.initialSettings(
-                                new Http2Settings()
-                                        .maxConcurrentStreams(serverContext.limits.streams())
-                                        .maxHeaderListSize(serverContext.limits.headerBytes())
-                                        .initialWindowSize(STREAM_WINDOW_BYTES))
-                        .gracefulShutdownTimeoutMillis(NO_SHUTDOWN_TIMEOUT)
-                        .encoderEnforceMaxQueuedControlFrames(MAX_QUEUED_CONTROL_FRAMES)
-                        .build();
-        Http2StreamOrder frames = Objects.requireNonNull(builder.frames);
-        TcpGuard guard = TcpGuard.of(pipeline);
-        codec.setCumulator(guard.frameInput);
-        guard.measureProtocol(() -> CODEC_BYTES + frames.heldBytes());
-        var connection = new Http2Connection(serverContext, codec, pipeline.channel(), secure);
-        Http2MultiplexHandler multiplexer =
-                new Http2MultiplexHandler(
-                        new ChannelInitializer<Http2StreamChannel>() {
-                            @Override
-                            protected void initChannel(Http2StreamChannel stream) {
-                                connection.opened(stream);
-                            }
-                        });
-        pipeline.addLast(codec, multiplexer, connection);
+        pipeline.addLast(new Builder(serverContext, pipeline.channel(), secure).create());
     }
 
-    private void opened(Http2StreamChannel stream) {
-        stream.config().setOption(Http2StreamChannelOption.AUTO_STREAM_FLOW_CONTROL, false);
-        stream.pipeline().addLast(new Http2RequestStream(stream, this));
-        if (serverContext.drainAnnounced()) {
-            announceDrain();
-        }
+    ChannelHandlerContext context() {
+        return encoder().flowController().channelHandlerContext();
     }
 
     /**
@@ -139,38 +113,20 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
      * otherwise a client that can reach only this server could never send one.
      */
     private void announceDrain() {
-        if (codec.connection().remote().lastStreamCreated() > 0
-                && !codec.connection().goAwaySent()) {
-            var goAway = new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR);
-            var _ = channel.writeAndFlush(goAway.setExtraStreamIds(Integer.MAX_VALUE));
+        if (connection().remote().lastStreamCreated() > 0 && !connection().goAwaySent()) {
+            goAway(Integer.MAX_VALUE, Http2Error.NO_ERROR);
         }
+    }
+
+    private void goAway(int lastStream, Http2Error error) {
+        ChannelHandlerContext ctx = context();
+        var _ = goAway(ctx, lastStream, error.code(), Unpooled.EMPTY_BUFFER, ctx.newPromise());
+        flush(ctx);
     }
 
     /** Called for each DATA frame of a response. */
     void sentData() {
         hasSentData = true;
-    }
-
-    /** Enlarges the window of a stream if memory is plentiful. Returns whether it did. */
-    boolean growWindow(Http2StreamChannel stream, int bytes) {
-        Http2Stream state = codec.connection().stream(stream.stream().id());
-        if (state == null || !streams.share().isPlentiful()) {
-            return false;
-        }
-        try {
-            codec.connection().local().flowController().incrementWindowSize(state, bytes);
-            return true;
-        } catch (Http2Exception e) {
-            throw new IllegalStateException("a window is far below the maximum", e);
-        }
-    }
-
-    /** Drops the frames of a reset stream. Netty keeps them until RST_STREAM has been sent. */
-    void dropFrames(Http2StreamChannel stream) {
-        Http2Stream state = codec.connection().stream(stream.stream().id());
-        if (state != null) {
-            state.close();
-        }
     }
 
     /** Counts and records a request that the codec rejects before a handler learns of it. */
@@ -189,27 +145,45 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
      * of RFC 7540, which RFC 9113 §5.3 deprecates, and writes 1 KiB at a time. That makes sixteen
      * times as many frames for large bodies and takes most of the CPU time.
      */
-    private static final class CodecBuilder extends Http2FrameCodecBuilder {
+    private static final class Builder
+            extends AbstractHttp2ConnectionHandlerBuilder<Http2Connection, Builder> {
         private static final int CHUNK_BYTES = 16 << 10;
 
-        private final Consumer<StreamException> rejections;
-        private @Nullable Http2StreamOrder frames;
+        private final ServerContext serverContext;
+        private final Channel channel;
+        private final boolean secure;
 
-        CodecBuilder(Consumer<StreamException> rejections) {
-            this.rejections = rejections;
+        Builder(ServerContext serverContext, Channel channel, boolean secure) {
+            this.serverContext = serverContext;
+            this.channel = channel;
+            this.secure = secure;
+        }
+
+        Http2Connection create() {
             DefaultHttp2Connection connection = new DefaultHttp2Connection(true);
             UniformStreamByteDistributor scheduler = new UniformStreamByteDistributor(connection);
             scheduler.minAllocationChunk(CHUNK_BYTES);
             connection
                     .remote()
                     .flowController(new DefaultHttp2RemoteFlowController(connection, scheduler));
-            connection(connection);
+            return connection(connection)
+                    .initialSettings(
+                            new Http2Settings()
+                                    .maxConcurrentStreams(serverContext.limits.streams())
+                                    .maxHeaderListSize(serverContext.limits.headerBytes())
+                                    .initialWindowSize(STREAM_WINDOW_BYTES))
+                    .gracefulShutdownTimeoutMillis(NO_SHUTDOWN_TIMEOUT)
+                    .encoderEnforceMaxQueuedControlFrames(MAX_QUEUED_CONTROL_FRAMES)
+                    .build();
         }
 
-        /** Inserts {@link Http2StreamOrder} between the frame reader and the decoder. */
+        /**
+         * Inserts {@link Http2StreamOrder} between the frame reader and a decoder of our own.
+         * Netty's would count every RST_STREAM; see {@link StreamInput#cancelled}.
+         */
         @Override
-        protected Http2FrameCodec build(
-                Http2ConnectionDecoder decoder,
+        protected Http2Connection build(
+                Http2ConnectionDecoder unused,
                 Http2ConnectionEncoder encoder,
                 Http2Settings settings) {
             Http2FrameReader reader =
@@ -217,97 +191,193 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
                             new DefaultHttp2HeadersDecoder(
                                     true, Objects.requireNonNull(settings.maxHeaderListSize())),
                             MAX_SMALL_CONTINUATIONS);
-            frames = new Http2StreamOrder(reader, encoder.connection(), rejections);
-            return new OrderedBuilder(
-                            new DefaultHttp2ConnectionDecoder(
-                                    encoder.connection(),
-                                    encoder,
-                                    frames,
-                                    promisedRequestVerifier(),
-                                    true,
-                                    true,
-                                    true,
-                                    true),
-                            encoder)
-                    .initialSettings(settings)
-                    .gracefulShutdownTimeoutMillis(gracefulShutdownTimeoutMillis())
-                    .build();
+            Consumer<StreamException> rejections =
+                    error ->
+                            countRejection(
+                                    serverContext,
+                                    channel,
+                                    error instanceof HeaderListSizeException ? 431 : 400);
+            var frames = new Http2StreamOrder(reader, encoder.connection(), rejections);
+            var decoder =
+                    new DefaultHttp2ConnectionDecoder(
+                            encoder.connection(),
+                            encoder,
+                            frames,
+                            promisedRequestVerifier(),
+                            true,
+                            true,
+                            true,
+                            true);
+            var handler =
+                    new Http2Connection(serverContext, channel, secure, decoder, encoder, settings);
+            TcpGuard guard = TcpGuard.of(channel.pipeline());
+            handler.setCumulator(guard.frameInput);
+            guard.measureProtocol(() -> CODEC_BYTES + frames.heldBytes());
+            return handler;
         }
     }
 
-    /**
-     * Builds a codec around our own decoder. The encoder comes from {@link CodecBuilder}, which has
-     * already applied the limits on output. The limits on input are added around the decoder here.
-     */
-    private static final class OrderedBuilder extends Http2FrameCodecBuilder {
-        OrderedBuilder(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder) {
-            // Netty would count every RST_STREAM; see StreamInput.cancelled.
-            decoderEnforceMaxRstFramesPerWindow(0, 0);
-            decoderEnforceMaxConsecutiveEmptyDataFrames(MAX_EMPTY_DATA_FRAMES);
-            codec(decoder, encoder);
+    /** Gets the frames that the decoder has found valid. */
+    private final class Frames extends Http2EventAdapter {
+        @Override
+        public void onStreamActive(Http2Stream stream) {
+            stream.setProperty(streamKey, new Http2RequestStream(stream, Http2Connection.this));
+            if (serverContext.drainAnnounced()) {
+                announceDrain();
+            }
         }
-    }
 
-    @Override
-    public void handlerAdded(ChannelHandlerContext ctx) {
-        serverContext.sweeper(channel.eventLoop()).add(deadlineCheck);
-        var _ =
-                ctx.write(
-                        new DefaultHttp2WindowUpdateFrame(
-                                CONNECTION_WINDOW_BYTES - DEFAULT_WINDOW_BYTES));
-    }
+        @Override
+        public void onHeadersRead(
+                ChannelHandlerContext ctx,
+                int id,
+                Http2Headers headers,
+                int dependency,
+                short weight,
+                boolean exclusive,
+                int padding,
+                boolean end) {
+            emptyDataFrames = 0;
+            request(connection().stream(id)).headersRead(headers, end);
+        }
 
-    @Override
-    public void handlerRemoved(ChannelHandlerContext ctx) {
-        serverContext.sweeper(channel.eventLoop()).remove(deadlineCheck);
-    }
+        @Override
+        public int onDataRead(
+                ChannelHandlerContext ctx, int id, ByteBuf data, int padding, boolean end)
+                throws Http2Exception {
+            emptyDataFrames = end || data.isReadable() ? 0 : emptyDataFrames + 1;
+            if (emptyDataFrames > MAX_EMPTY_DATA_FRAMES) {
+                throw Http2Exception.connectionError(
+                        Http2Error.ENHANCE_YOUR_CALM, "too many empty DATA frames");
+            }
+            request(connection().stream(id)).dataRead(data.retain(), end);
+            return padding;
+        }
 
-    @Override
-    public void channelRead(ChannelHandlerContext ctx, Object msg) {
-        if (msg instanceof Http2PingFrame && hasSentData) {
+        @Override
+        public void onRstStreamRead(ChannelHandlerContext ctx, int id, long errorCode) {
+            request(connection().stream(id)).resetRead();
+        }
+
+        @Override
+        public void onStreamClosed(Http2Stream stream) {
+            request(stream).closed();
+        }
+
+        @Override
+        public void onPingRead(ChannelHandlerContext ctx, long data) {
             // gRPC clients respond to data with a ping, to measure the bandwidth.
+            if (!hasSentData) {
+                streams.waste().count(System.nanoTime());
+            }
             hasSentData = false;
-        } else if (msg instanceof Http2PingFrame || msg instanceof Http2SettingsFrame) {
+        }
+
+        @Override
+        public void onPingAckRead(ChannelHandlerContext ctx, long data) {
+            onPingRead(ctx, data);
+        }
+
+        @Override
+        public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings) {
             streams.waste().count(System.nanoTime());
         }
-        ReferenceCountUtil.release(msg);
+    }
+
+    private Http2RequestStream request(Http2Stream stream) {
+        return stream.getProperty(streamKey);
     }
 
     @Override
-    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    public void handlerAdded(ChannelHandlerContext ctx) throws Exception {
+        super.handlerAdded(ctx);
+        serverContext.sweeper(channel.eventLoop()).add(deadlineCheck);
+        decoder()
+                .flowController()
+                .incrementWindowSize(
+                        connection().connectionStream(),
+                        CONNECTION_WINDOW_BYTES - DEFAULT_WINDOW_BYTES);
+    }
+
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext ctx) throws Exception {
+        serverContext.sweeper(channel.eventLoop()).remove(deadlineCheck);
+        super.handlerRemoved0(ctx);
+    }
+
+    /** Netty would flush here, and the responses once more at the end of the loop's iteration. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+        isCompletingRead = true;
+        try {
+            super.channelReadComplete(ctx);
+        } finally {
+            isCompletingRead = false;
+        }
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext ctx) {
+        if (isCompletingRead) {
+            flush.schedule();
+        } else {
+            super.flush(ctx);
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
         if (event == ServerContext.Drain.ANNOUNCED) {
             announceDrain();
         } else if (event == ServerContext.Drain.EVENT) {
-            // This GOAWAY names the last stream. The codec waits for open streams to finish.
-            var _ = ctx.write(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR));
-            var _ = ctx.close();
+            // This GOAWAY names the last stream. Closing waits for open streams to finish.
+            goAway(connection().remote().lastStreamCreated(), Http2Error.NO_ERROR);
+            var _ = channel.close();
         }
-        ctx.fireUserEventTriggered(event);
+        super.userEventTriggered(ctx, event);
     }
 
-    /** The codec itself sends GOAWAY after a protocol error, once the exception has passed here. */
+    /** An outbound error means that the stream was closed with frames pending. */
+    @Override
+    protected void onStreamError(
+            ChannelHandlerContext ctx, boolean outbound, Throwable cause, StreamException error) {
+        Http2Stream stream = connection().stream(error.streamId());
+        if (stream == null) {
+            super.onStreamError(ctx, outbound, cause, error);
+        } else if (!outbound) {
+            request(stream).rejected(error.error());
+        }
+    }
+
+    @Override
+    protected void onConnectionError(
+            ChannelHandlerContext ctx,
+            boolean outbound,
+            Throwable cause,
+            @Nullable Http2Exception error) {
+        if (error == null) {
+            LOG.debug("closed an HTTP/2 connection after an error", cause);
+        } else if (!outbound) {
+            countRejection(serverContext, channel, 400);
+        }
+        super.onConnectionError(ctx, outbound, cause, error);
+    }
+
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (Http2CodecUtil.getEmbeddedHttp2Exception(cause) != null) {
-            countRejection(serverContext, channel, 400);
-        } else {
-            LOG.debug("closed an HTTP/2 connection after an error", cause);
-            var _ = ctx.close();
-        }
+        LOG.debug("closed an HTTP/2 connection after an error", cause);
+        var _ = channel.close();
     }
 
     /** Ends the connection without waiting for a client that may not be reading. */
     private void endExcess() {
         serverContext.counters.countRejection(RejectReason.MALFORMED);
-        var _ =
-                channel.writeAndFlush(
-                        new DefaultHttp2GoAwayFrame(
-                                Http2Error.ENHANCE_YOUR_CALM, Unpooled.EMPTY_BUFFER));
-        var _ = channel.pipeline().context(codec).close();
+        goAway(connection().remote().lastStreamCreated(), Http2Error.ENHANCE_YOUR_CALM);
+        var _ = context().close();
     }
 
     private void checkIdle(long nowNanos) {
-        if (codec.connection().numActiveStreams() > 0) {
+        if (connection().numActiveStreams() > 0) {
             lastBusyNanos = nowNanos;
         } else if (nowNanos - lastBusyNanos > serverContext.timeouts.idle().toNanos()) {
             var _ = channel.close();

@@ -2,32 +2,22 @@ package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
-import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
-import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
-import io.netty.handler.codec.http2.DefaultHttp2WindowUpdateFrame;
-import io.netty.handler.codec.http2.Http2DataFrame;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.netty.handler.codec.http2.Http2FrameStream;
 import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.handler.codec.http2.Http2HeadersFrame;
-import io.netty.handler.codec.http2.Http2ResetFrame;
+import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
-import io.netty.util.ReferenceCountUtil;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.server.codec.FieldSectionEncoder;
-import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 
 /** Receives and writes the frames of one HTTP/2 stream. */
-final class Http2RequestStream extends ChannelInboundHandlerAdapter implements StreamOutput {
+final class Http2RequestStream implements StreamOutput {
     private static final AsciiString[] STATUSES = new AsciiString[600];
 
     static {
@@ -39,26 +29,47 @@ final class Http2RequestStream extends ChannelInboundHandlerAdapter implements S
     /** Enough for 160 Mbit/s or more from 100 ms away. */
     private static final int MAX_WINDOW_BYTES = 4 << 20;
 
-    private final Http2StreamChannel channel;
+    /** A stream is not writable above the first amount of queued bytes, until below the second. */
+    private static final int HIGH_WATER_BYTES = 66 << 10;
+
+    private static final int LOW_WATER_BYTES = 32 << 10;
+
+    private final Http2Stream stream;
+    private final ChannelHandlerContext ctx;
     private final Http2Connection connection;
     private final StreamInput input;
     private int windowBytes = Http2Connection.STREAM_WINDOW_BYTES;
     private long consumedBytes;
+    private long queuedBytes;
+    private boolean isFull;
 
-    Http2RequestStream(Http2StreamChannel channel, Http2Connection connection) {
-        this.channel = channel;
+    Http2RequestStream(Http2Stream stream, Http2Connection connection) {
+        this.stream = stream;
         this.connection = connection;
+        this.ctx = connection.context();
         this.input = new StreamInput(connection.streams, this);
+        input.opened();
     }
 
     @Override
-    public Channel channel() {
-        return channel;
+    public boolean isWritable() {
+        return !isFull;
+    }
+
+    @Override
+    public void queued(int bytes) {
+        queuedBytes += bytes + Integer.signum(bytes) * Http2CodecUtil.FRAME_HEADER_LENGTH;
+        if (queuedBytes > HIGH_WATER_BYTES) {
+            isFull = true;
+        } else if (isFull && queuedBytes < LOW_WATER_BYTES && !isClosed()) {
+            isFull = false;
+            contain(input::writable);
+        }
     }
 
     @Override
     public boolean isClosed() {
-        return !channel.parent().isActive() || channel.stream().state() == Http2Stream.State.CLOSED;
+        return stream.state() == Http2Stream.State.CLOSED || !ctx.channel().isActive();
     }
 
     @Override
@@ -66,7 +77,15 @@ final class Http2RequestStream extends ChannelInboundHandlerAdapter implements S
         AsciiString[] section = FieldSectionEncoder.ofThisLoop().section(fields, block);
         Http2Headers headers =
                 ReadOnlyHttp2Headers.serverHeaders(false, statusText(status), section);
-        return channel.write(new DefaultHttp2HeadersFrame(headers, end));
+        return write(headers, end);
+    }
+
+    private ChannelFuture write(Http2Headers headers, boolean end) {
+        return isClosed()
+                ? ctx.newFailedFuture(new ClosedChannelException())
+                : connection
+                        .encoder()
+                        .writeHeaders(ctx, stream.id(), headers, 0, end, ctx.newPromise());
     }
 
     static AsciiString statusText(int status) {
@@ -78,7 +97,7 @@ final class Http2RequestStream extends ChannelInboundHandlerAdapter implements S
     @Override
     public ChannelFuture data(ByteBuf data, boolean end) {
         connection.sentData();
-        return channel.write(new DefaultHttp2DataFrame(data, end));
+        return connection.encoder().writeData(ctx, stream.id(), data, 0, end, ctx.newPromise());
     }
 
     @Override
@@ -89,7 +108,7 @@ final class Http2RequestStream extends ChannelInboundHandlerAdapter implements S
         AsciiString[] section =
                 FieldSectionEncoder.ofThisLoop().section(trailers, Unpooled.EMPTY_BUFFER);
         Http2Headers headers = ReadOnlyHttp2Headers.trailers(false, section);
-        return channel.write(new DefaultHttp2HeadersFrame(headers, true));
+        return write(headers, true);
     }
 
     @Override
@@ -97,106 +116,107 @@ final class Http2RequestStream extends ChannelInboundHandlerAdapter implements S
         connection.flush.schedule();
     }
 
-    /**
-     * Does nothing. The window applies back-pressure, whereas Netty would queue any number of
-     * frames for a channel that does not read.
-     */
+    /** Does nothing: the window applies back-pressure. */
     @Override
     public void readBody(boolean isWanted) {}
 
     /** Also doubles the window whenever all of it has been used, while memory is plentiful. */
     @Override
     public void consumed(int bytes) {
-        var _ = channel.write(new DefaultHttp2WindowUpdateFrame(bytes));
-        consumedBytes += bytes;
-        if (consumedBytes >= windowBytes
-                && windowBytes < MAX_WINDOW_BYTES
-                && connection.growWindow(channel, windowBytes)) {
-            consumedBytes = 0;
-            windowBytes *= 2;
+        if (isClosed()) {
+            return;
+        }
+        Http2LocalFlowController windows = connection.decoder().flowController();
+        try {
+            windows.consumeBytes(stream, bytes);
+            consumedBytes += bytes;
+            if (consumedBytes >= windowBytes
+                    && windowBytes < MAX_WINDOW_BYTES
+                    && connection.streams.share().isPlentiful()) {
+                windows.incrementWindowSize(stream, windowBytes);
+                consumedBytes = 0;
+                windowBytes *= 2;
+            }
+        } catch (Http2Exception e) {
+            throw new IllegalStateException("only received bytes are consumed", e);
         }
         flushLater();
     }
 
     @Override
     public void reset(End why) {
-        if (channel.isActive()) {
-            Http2Error error =
-                    switch (why) {
-                        case UNWANTED -> Http2Error.NO_ERROR;
-                        case MALFORMED -> Http2Error.PROTOCOL_ERROR;
-                        case ABORTED -> Http2Error.INTERNAL_ERROR;
-                        case CANCELLED -> Http2Error.CANCEL;
-                    };
-            Http2FrameStream stream = channel.stream();
-            var _ = channel.writeAndFlush(new DefaultHttp2ResetFrame(error).stream(stream));
-            if (why == End.CANCELLED) {
-                connection.dropFrames(channel);
-            }
-            var _ = channel.close();
+        if (why == End.UNWANTED) {
+            // RST_STREAM would overtake the response.
+            ctx.channel().flush();
+        }
+        reset(
+                switch (why) {
+                    case UNWANTED -> Http2Error.NO_ERROR;
+                    case MALFORMED -> Http2Error.PROTOCOL_ERROR;
+                    case ABORTED -> Http2Error.INTERNAL_ERROR;
+                    case CANCELLED -> Http2Error.CANCEL;
+                });
+    }
+
+    /** Also drops the pending frames, which Netty would keep until RST_STREAM has been sent. */
+    private void reset(Http2Error error) {
+        if (!isClosed()) {
+            var _ =
+                    connection
+                            .encoder()
+                            .writeRstStream(ctx, stream.id(), error.code(), ctx.newPromise());
+            stream.close();
+            flushLater();
         }
     }
 
     @Override
-    public void handlerAdded(ChannelHandlerContext ctx) {
-        input.opened();
+    public void close() {
+        reset(Http2Error.CANCEL);
     }
 
-    @Override
-    public void channelRead(ChannelHandlerContext ctx, Object msg) {
-        switch (msg) {
-            case Http2HeadersFrame frame -> {
-                input.headers(frame.headers());
-                if (frame.isEndStream()) {
-                    input.ended();
-                } else {
-                    input.headRead(false);
-                }
+    void headersRead(Http2Headers headers, boolean end) {
+        contain(() -> {
+            input.headers(headers);
+            if (end) {
+                input.ended();
+            } else {
+                input.headRead(false);
             }
-            case Http2DataFrame frame -> {
-                boolean last = frame.isEndStream();
-                if (frame.padding() > 0) {
-                    consumed(frame.padding());
-                }
-                input.data(frame.content());
-                if (last) {
-                    input.ended();
-                }
+        });
+    }
+
+    /** Takes ownership. */
+    void dataRead(ByteBuf data, boolean end) {
+        contain(() -> {
+            input.data(data);
+            if (end) {
+                input.ended();
             }
-            default -> ReferenceCountUtil.release(msg);
-        }
+        });
     }
 
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        input.writable();
+    void resetRead() {
+        contain(input::cancelled);
     }
 
-    @Override
-    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof Http2ResetFrame) {
-            input.cancelled();
-            var _ = ctx.close();
-        }
-        ReferenceCountUtil.release(event);
+    /** The decoder has found an error. */
+    void rejected(Http2Error error) {
+        contain(input::rejected);
+        reset(error);
     }
 
-    @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
-        input.closed();
-        // No client is charged for them once the stream is closed.
-        connection.dropFrames(channel);
+    /** Ends the exchange in a task, because its handler may be the one that closes the stream. */
+    void closed() {
+        ctx.executor().execute(input::closed);
     }
 
-    /** Does nothing for protocol errors: the codec sends the error code and closes the channel. */
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        switch (cause) {
-            case Http2Exception _ -> input.rejected();
-            case IOException _ -> {
-                var _ = ctx.close();
-            }
-            default -> input.failed(cause);
+    /** An exception of the handler ends this stream, not the connection. */
+    private void contain(Runnable event) {
+        try {
+            event.run();
+        } catch (Throwable e) {
+            input.failed(e);
         }
     }
 }

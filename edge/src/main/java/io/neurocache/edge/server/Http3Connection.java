@@ -66,7 +66,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         var waste = new FrequencyLimit(System.nanoTime(), this::endExcess);
         this.streams =
                 new StreamInput.Connection(
-                        serverContext, HttpVersion.HTTP_3, address, true, share, waste);
+                        serverContext, channel, HttpVersion.HTTP_3, address, true, share, waste);
         this.buffers =
                 new QuicBuffers(channel, share, serverContext.memory.quic(channel.eventLoop()));
     }

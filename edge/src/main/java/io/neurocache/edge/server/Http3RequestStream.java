@@ -141,6 +141,11 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
     }
 
     @Override
+    public void close() {
+        var _ = channel.close();
+    }
+
+    @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         input.opened();
         var meter = new InputMeter();
@@ -226,7 +231,9 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        input.writable();
+        if (channel.isWritable()) {
+            input.writable();
+        }
         ctx.fireChannelWritabilityChanged();
     }
 

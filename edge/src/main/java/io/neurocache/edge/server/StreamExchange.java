@@ -14,6 +14,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 
 /** An exchange on a stream of an HTTP/2 or HTTP/3 connection. */
 final class StreamExchange extends BaseExchange {
@@ -35,7 +36,11 @@ final class StreamExchange extends BaseExchange {
     private static final Fields EMPTY_BODY = Fields.of("content-length", "0");
 
     private final StreamOutput output;
-    private final Channel channel;
+    private final Channel connection;
+
+    /** That of an HTTP/3 stream. */
+    private final @Nullable Channel channel;
+
     private final InetSocketAddress remoteAddress;
 
     private boolean endSent;
@@ -56,16 +61,17 @@ final class StreamExchange extends BaseExchange {
             long bodyLength) {
         super(
                 connection.serverContext(),
-                output.channel().eventLoop(),
+                connection.channel().eventLoop(),
                 share,
                 ServerContext.connected(
-                        output.channel().parent(),
+                        connection.channel(),
                         connection.remoteAddress(),
                         request,
                         connection.protocol()),
                 request,
                 bodyLength);
         this.output = output;
+        this.connection = connection.channel();
         this.channel = output.channel();
         this.remoteAddress = connection.remoteAddress();
 
@@ -80,7 +86,7 @@ final class StreamExchange extends BaseExchange {
 
     @Override
     public Channel connection() {
-        return channel.parent();
+        return connection;
     }
 
     @Override
@@ -116,9 +122,7 @@ final class StreamExchange extends BaseExchange {
      * report that, and queues the next write forever although the stream still shows capacity.
      */
     boolean isCanceled(long nowNanos) {
-        return protocol() == HttpVersion.HTTP_3
-                && isUnread(nowNanos)
-                && channel.bytesBeforeUnwritable() > 0;
+        return channel != null && isUnread(nowNanos) && channel.bytesBeforeUnwritable() > 0;
     }
 
     /**
@@ -131,7 +135,7 @@ final class StreamExchange extends BaseExchange {
                 && pendingBytes == 0
                 && !endSent
                 && !ended()
-                && protocol() == HttpVersion.HTTP_3
+                && channel != null
                 && (!channel.isWritable() || request().fields().contains(PeerRequestInfo.NAME))) {
             pendingBytes++;
             progressNanos = nowNanos;
@@ -178,7 +182,7 @@ final class StreamExchange extends BaseExchange {
         Fields fields = head.fields();
         String altSvc =
                 protocol() == HttpVersion.HTTP_2 && secure()
-                        ? serverContext.altSvc(channel.parent())
+                        ? serverContext.altSvc(connection)
                         : null;
         if (altSvc != null) {
             fields = fields.toBuilder().add("alt-svc", altSvc).build();
@@ -208,6 +212,7 @@ final class StreamExchange extends BaseExchange {
             progressNanos = System.nanoTime();
         }
         pendingBytes += bytes;
+        output.queued(bytes);
         // QUIC queues a copy.
         hasUnchargedView = protocol() != HttpVersion.HTTP_3 && MemoryBudget.viewOf(data) != null;
         int memory = FRAME_BYTES + (hasUnchargedView ? 0 : bytes);
@@ -234,10 +239,11 @@ final class StreamExchange extends BaseExchange {
             progressNanos = System.nanoTime();
             if (!future.isSuccess() && !ended()) {
                 // The client has closed this stream: nothing more will arrive.
-                var _ = channel.close();
+                output.close();
             } else if (isBodyUnwanted() && !body.inputEnded()) {
                 output.reset(StreamOutput.End.UNWANTED);
             }
+            output.queued(-bytes);
         }
     }
 

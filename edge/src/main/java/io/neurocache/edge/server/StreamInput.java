@@ -2,6 +2,7 @@ package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
@@ -26,7 +27,7 @@ final class StreamInput extends DeadlineCheck {
     /** No client expects a response sooner. */
     private static final long MIN_WAIT_NANOS = 50_000_000;
 
-    /** The objects of a stream's channel and its handlers. */
+    /** The objects of a stream. */
     private static final int STREAM_BYTES = 2 << 10;
 
     /**
@@ -37,6 +38,7 @@ final class StreamInput extends DeadlineCheck {
      */
     record Connection(
             ServerContext serverContext,
+            Channel channel,
             HttpVersion protocol,
             InetSocketAddress remoteAddress,
             boolean isSecure,
@@ -67,7 +69,7 @@ final class StreamInput extends DeadlineCheck {
     }
 
     void opened() {
-        serverContext.sweeper(output.channel().eventLoop()).add(this);
+        serverContext.sweeper(connection.channel().eventLoop()).add(this);
         share.charge(STREAM_BYTES);
     }
 
@@ -147,7 +149,7 @@ final class StreamInput extends DeadlineCheck {
         exchange = started;
         if (!started.visitor().address().equals(connection.remoteAddress().getAddress())) {
             // The connections of a proxy or peer serve many visitors, and do not add up.
-            connection.share().moveTo(output.channel().parent());
+            connection.share().moveTo(connection.channel());
         }
         serverContext.handler.handle(started);
     }
@@ -194,7 +196,7 @@ final class StreamInput extends DeadlineCheck {
     }
 
     void writable() {
-        if (exchange != null && output.channel().isWritable()) {
+        if (exchange != null) {
             exchange.writable();
         }
     }
@@ -203,7 +205,7 @@ final class StreamInput extends DeadlineCheck {
     void closed() {
         done = true;
         waiting = null;
-        serverContext.sweeper(output.channel().eventLoop()).remove(this);
+        serverContext.sweeper(connection.channel().eventLoop()).remove(this);
         share.close();
         if (exchange != null) {
             exchange.transportClosed("the client disconnected");
@@ -329,7 +331,7 @@ final class StreamInput extends DeadlineCheck {
                         "content-length", Integer.toString(text.length));
         var _ = output.head(status, fields, Unpooled.EMPTY_BUFFER, false);
         ChannelFuture written = output.data(Unpooled.wrappedBuffer(text), true);
-        output.channel().flush();
+        output.flushLater();
         closeExchange(status, reason);
         if (!inputEnded) {
             var _ = written.addListener(_ -> output.reset(StreamOutput.End.UNWANTED));
@@ -341,7 +343,7 @@ final class StreamInput extends DeadlineCheck {
         StreamExchange current = exchange;
         if (output.isClosed()) {
             // Netty does not close a channel with unread frames when its stream is closed.
-            var _ = output.channel().close();
+            output.close();
         } else if (current == null) {
             if (nowNanos - startNanos > serverContext.timeouts.header().toNanos()) {
                 serverContext.counters.countRejection(RejectReason.TOO_SLOW);

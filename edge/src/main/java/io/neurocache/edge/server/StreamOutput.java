@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.neurocache.edge.http.Fields;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the frames of one HTTP/2 or HTTP/3 stream, without flushing. */
 interface StreamOutput {
@@ -19,11 +20,15 @@ interface StreamOutput {
         CANCELLED
     }
 
-    Channel channel();
+    /** Returns whether the stream takes more now. If not, {@link StreamInput#writable} follows. */
+    boolean isWritable();
 
-    /** Returns whether the stream takes more now. The channel has an event when that changes. */
-    default boolean isWritable() {
-        return channel().isWritable();
+    /** Counts bytes of the body that wait to be sent; negative ones have left. */
+    default void queued(int bytes) {}
+
+    /** Returns the channel of an HTTP/3 stream. HTTP/2 has none. */
+    default @Nullable Channel channel() {
+        return null;
     }
 
     /**
@@ -54,4 +59,7 @@ interface StreamOutput {
 
     /** Resets the stream in both directions. */
     void reset(End why);
+
+    /** Ends a stream on which nothing more can be sent. */
+    void close();
 }

@@ -95,7 +95,9 @@ final class TimeoutsIT {
         try (Http2Frames client = Http2Frames.connect(server.server.address())) {
             client.headers(1, false, post("application/grpc"));
             client.headers(3, false, post("text/plain"));
-            assertEquals("the request body is too slow", client.await(Http2Frames.DATA).text());
+            assertEquals(
+                    "the request body is too slow",
+                    client.await(Http2Frames.DATA, Http2Frames.RST_STREAM).text());
             client.data(1, true, "abc");
             assertTrue(client.await(Http2Frames.DATA).text().endsWith(" 3"));
         }
