@@ -30,6 +30,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseCheck;
 import io.neurocache.edge.http.ResponseHead;
 import java.io.IOException;
+import java.nio.channels.NotYetConnectedException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -534,6 +535,9 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
             fail(
                     Kind.MALFORMED,
                     "the response is not valid HTTP/1.1: " + OriginFailure.reason(cause));
+        } else if (cause instanceof NotYetConnectedException) {
+            // Netty's form of ENOTCONN is no IOException.
+            fail(phase == Phase.BODY ? Kind.TRUNCATED : Kind.CLOSED, "the connection was lost");
         } else if (!transport) {
             LOG.error("cannot handle a response from {}", owner.connector.address(), cause);
             fail(phase == Phase.BODY ? Kind.TRUNCATED : Kind.CLOSED, "internal error");
