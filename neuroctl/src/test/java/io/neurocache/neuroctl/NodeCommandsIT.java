@@ -616,6 +616,33 @@ class NodeCommandsIT {
     }
 
     @Test
+    void aRollbackShowsItsChangesAndNeverAppliesTheFileThatANodeLacks() {
+        edge.createContext(
+                "/admin/config",
+                exchange -> {
+                    String query = String.valueOf(exchange.getRequestURI().getQuery());
+                    methods.add(exchange.getRequestMethod());
+                    String body =
+                            switch (exchange.getRequestMethod() + " " + query) {
+                                case "PUT dry-run=true" -> "{\"changes\":[\"- ttl: 1h\"]}";
+                                case "PUT null" -> "{\"version\":3,\"nodes\":[]}";
+                                default -> "sites: {}\n";
+                            };
+                    String version = query.startsWith("version=") ? query.substring(8) : "2";
+                    exchange.getResponseHeaders().set("ETag", "\"" + version + "\"");
+                    exchange.sendResponseHeaders(200, 0);
+                    exchange.getResponseBody().write(body.getBytes(UTF_8));
+                    exchange.close();
+                });
+        assertEquals(1, run("config", "rollback", "0"), err::toString);
+        assertTrue(err.toString(UTF_8).contains("would remove all sites"), err::toString);
+        assertFalse(methods.contains("PUT"), methods::toString);
+
+        assertEquals(0, run("config", "rollback", "1"), err::toString);
+        assertTrue(err.toString(UTF_8).contains("- ttl: 1h"), err::toString);
+    }
+
+    @Test
     void theDoctorNamesProblemsAndBundlesNoSecrets() throws IOException {
         pages.put("/health", "{\"status\":\"ok\"}");
         long nodeMillis = System.currentTimeMillis() - 60_000;

@@ -73,6 +73,20 @@ record ClusterOrigins(EdgeClient edge, Io io) {
         }
     }
 
+    /** Activates an earlier version again, and prints what it changes. */
+    void rollBack(String number) throws IOException {
+        Version current = get("");
+        Version earlier = get(number);
+        // The node may have joined later, or was restarted without the file that it ignores.
+        if (earlier.number() == 0 && earlier.text().strip().equals("sites: {}")) {
+            throw CommandException.failed(
+                    "this node has no sites of its own, so version 0 would remove all sites",
+                    "name the node that has the file with --edge, or use neuroctl site remove");
+        }
+        showChanges(earlier.text(), current);
+        activate(earlier.text(), current);
+    }
+
     private void showChanges(String text, Version base) throws IOException {
         String checked = put(text, base, "?dry-run=true");
         for (String line : AdminJson.read(checked, AdminReply.ConfigChecked.class).changes()) {
@@ -81,7 +95,7 @@ record ClusterOrigins(EdgeClient edge, Io io) {
     }
 
     /** Replaces a version on all nodes, and prints what each did. Fails if one cannot use it. */
-    void activate(String text, Version base) throws IOException {
+    private void activate(String text, Version base) throws IOException {
         AdminReply.ConfigApplied applied =
                 AdminJson.read(put(text, base, ""), AdminReply.ConfigApplied.class);
         if (io.format().isObject()) {

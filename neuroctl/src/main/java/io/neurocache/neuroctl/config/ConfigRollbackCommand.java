@@ -21,8 +21,6 @@ public final class ConfigRollbackCommand implements Action {
 
     @Override
     public void run(Io io) throws IOException {
-        ClusterOrigins origins = new ClusterOrigins(edge.client(io), io);
-        ClusterOrigins.Version current = origins.get("");
-        origins.activate(origins.get(number).text(), current);
+        new ClusterOrigins(edge.client(io), io).rollBack(number);
     }
 }
