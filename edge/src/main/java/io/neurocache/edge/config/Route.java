@@ -129,7 +129,7 @@ public final class Route {
                         rules.all(RouteKey.SIGNED_URLS),
                         rules.all(RouteKey.FORWARD_AUTH).stream().distinct().toList());
         maxUploadBytes = rules.all(RouteKey.MAX_UPLOAD).stream().reduce(Long.MAX_VALUE, Math::min);
-        storePolicy = newStorePolicy(rules.keyFields(), StorePolicy.ESTIMATED);
+        storePolicy = newStorePolicy(rules.keyFields(), false);
         keyNormalizer =
                 new KeyNormalizer(
                         get(RouteKey.IGNORE_QUERY),
@@ -172,7 +172,8 @@ public final class Route {
                 get(RouteKey.ORIGIN_TLS));
     }
 
-    private StorePolicy newStorePolicy(KeyFields keyFields, long defaultTtlSeconds) {
+    private StorePolicy newStorePolicy(KeyFields keyFields, boolean hasSecret) {
+        long defaultTtlSeconds = hasSecret ? 0 : StorePolicy.ESTIMATED;
         Duration ttl = find(RouteKey.TTL);
         Duration lifetime = ttl == null ? find(RouteKey.DEFAULT_TTL) : ttl;
         Map<Integer, Long> byStatus = new HashMap<>();
@@ -193,7 +194,7 @@ public final class Route {
                 get(RouteKey.STALE_WHILE_REVALIDATE).toSeconds(),
                 Set.copyOf(get(RouteKey.IGNORE_CACHE_CONTROL)),
                 keyFields,
-                get(RouteKey.MIN_TTL).toSeconds());
+                hasSecret ? 0 : get(RouteKey.MIN_TTL).toSeconds());
     }
 
     private long newIdentity(List<String> distinctions, List<String> hosts) {
@@ -354,10 +355,13 @@ public final class Route {
         return storePolicy;
     }
 
-    /** Returns the policy for a key. A link with a secret may expire, so it gets no estimate. */
+    /**
+     * Returns the policy for a key. A link with a secret may expire, so it gets no estimate and no
+     * min-ttl.
+     */
     public StorePolicy storePolicy(String key) {
         boolean hasSecret = isCached() && !UrlText.of(key).equals(key);
-        return hasSecret ? newStorePolicy(storePolicy.keyFields(), 0) : storePolicy;
+        return hasSecret ? newStorePolicy(storePolicy.keyFields(), true) : storePolicy;
     }
 
     /** Returns whether responses may be stored and served from the cache. */

@@ -362,4 +362,16 @@ class FindingsTest {
         rig.pass(Duration.ofMinutes(2));
         assertFalse(get(VISITOR, "/news/a").contains("; hit"));
     }
+
+    @Test
+    void aLongerLifetimeDoesNotExtendALinkWithASecret() throws Exception {
+        start("min-ttl: 1h");
+        get(VISITOR, "/invoice?page=2");
+        get(VISITOR, "/invoice?token=abc");
+        assertHit(get(VISITOR, "/invoice?token=abc"));
+
+        rig.pass(Duration.ofMinutes(2));
+        assertHit(get(VISITOR, "/invoice?page=2"));
+        assertFalse(get(VISITOR, "/invoice?token=abc").contains("; hit"));
+    }
 }
