@@ -174,7 +174,8 @@ final class Findings {
         List<Fix> fixes = new ArrayList<>();
         // Otherwise it is most likely a proxy, and either fix would lock out the visitors.
         if (!isLocal || !isShared) {
-            if (isPlain(path(url)) && !isLimited && percent(ofPage, own) >= 50) {
+            // Without a route, the fix might replace a stricter limit.
+            if (route != null && !isLimited && isPlain(path(url)) && percent(ofPage, own) >= 50) {
                 fixes.add(fix(Remedy.LIMIT, ofPage, List.of(path(url)), warning));
             }
             fixes.add(fix(Remedy.BLOCK, own, List.of(client), warning));

@@ -173,6 +173,19 @@ class FindingsTest {
     }
 
     @Test
+    void aHostThatCannotBeExplainedDoesNotReplaceAStricterLimit() throws Exception {
+        start("routes: [{ path: /login, rate-limit: 300/24h }]");
+        text = text.replace("shop.example", "'*.shop.example'");
+        rig.edge().activate(parse());
+        String host = "a".repeat(64) + ".shop.example";
+        String client = "X-Forwarded-For: " + SCRAPER;
+        for (int i = 0; i < 200; i++) {
+            rig.ask("GET", host, "/login?n=" + i, "X-Forwarded-Proto: https", client);
+        }
+        assertEquals(List.of("Block"), only().fixes().stream().map(Fix::label).toList());
+    }
+
+    @Test
     void aNetworkOfIpv6IsBlockedAsOneClientAndOtherRulesStay() throws Exception {
         start("deny: 192.0.2.1");
         get(VISITOR, "/");
