@@ -90,7 +90,8 @@ final class Findings {
                 "set-cookie=strip pass-cookies=none",
                 """
                 The origin can no longer read or set cookies at %s, with any query. Signed-in \
-                visitors get what guests get, so logins, carts and forms there may break.\
+                visitors get what guests get, so logins, carts and forms there may break. \
+                All get one guest's copy, with any session ID or form token in it.\
                 """),
         KEEP(
                 "Keep 1 h",

@@ -232,6 +232,8 @@ class FindingsTest {
                         "set-cookie=strip pass-cookies=none '--path=/category/**'"),
                 commands(only()));
 
+        assertTrue(only().fixes().getLast().risk().contains("any session ID or form token"));
+
         apply(only().fixes().getLast());
         assertEquals(List.of(), findings());
         assertTrue(get(VISITOR, "/category/c", "Cookie: session=alice").endsWith("for null"));
