@@ -53,7 +53,7 @@ final class Http2RequestStream implements StreamOutput {
 
     @Override
     public boolean isWritable() {
-        return !isFull;
+        return !isFull && !isClosed();
     }
 
     @Override

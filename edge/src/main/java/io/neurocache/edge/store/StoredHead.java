@@ -344,15 +344,20 @@ public final class StoredHead {
         int at = blockOffset();
         int end = at + blockLength();
         ByteBuf copy = ByteBufAllocator.DEFAULT.ioBuffer(end - at);
-        // A bulk copy would allocate three views.
-        for (; at + Long.BYTES <= end; at += Long.BYTES) {
-            copy.writeLong(meta.get(LONG, at));
+        try {
+            // A bulk copy would allocate three views.
+            for (; at + Long.BYTES <= end; at += Long.BYTES) {
+                copy.writeLong(meta.get(LONG, at));
+            }
+            for (; at < end; at++) {
+                copy.writeByte(meta.get(ValueLayout.JAVA_BYTE, at));
+            }
+            MappedCopy.throwIfLost();
+            return copy;
+        } catch (InternalError lost) {
+            copy.release();
+            throw lost;
         }
-        for (; at < end; at++) {
-            copy.writeByte(meta.get(ValueLayout.JAVA_BYTE, at));
-        }
-        MappedCopy.throwIfLost();
-        return copy;
     }
 
     /** Returns the offset of the field lines in the encoded head. */
