@@ -50,14 +50,18 @@ public final class PolicyEviction implements EvictionPolicy {
     /** A fill holds a lock for about 2 % of its time, so a few cores seldom meet at one. */
     private static final int CORES_PER_SHARD = 4;
 
-    /** A shard must dwarf the largest objects, and see enough requests to learn from. */
+    /** A shard must dwarf most objects, and see enough requests to learn from. */
     private static final long MIN_SHARD_BYTES = 1L << 30;
 
     private static final int MAX_SHARDS = 16;
 
+    /** Objects up to this part of a shard count with their whole size. */
+    private static final int WHOLE_SIZE_PART = 16;
+
     private final ObjectWords words;
     private final CacheObjective objective;
     private final Shard[] shards;
+    private final long maxWholeBytes;
 
     /** Is added to places. It differs in each process, as the words may outlive that in a file. */
     private final long salt = ThreadLocalRandom.current().nextLong(1L << 48, 1L << 62);
@@ -92,6 +96,7 @@ public final class PolicyEviction implements EvictionPolicy {
         this.words = words;
         this.objective = objective;
         this.shards = new Shard[shardCount];
+        this.maxWholeBytes = slabBytes / shardCount / WHOLE_SIZE_PART;
         Arrays.setAll(shards, index -> new Shard(index, slabBytes / shardCount, policies, clock));
     }
 
@@ -105,6 +110,14 @@ public final class PolicyEviction implements EvictionPolicy {
     private Shard shardOfKey(long keyHash) {
         return shards[
                 (int) Math.unsignedMultiplyHigh(keyHash * 0x9E3779B97F4A7C15L, shards.length)];
+    }
+
+    /**
+     * Returns the size that an object has for its shard. A large one takes the same part of that as
+     * of the slab, or it could never fit. All shards make up for the rest when the slab is full.
+     */
+    private long inShard(long bytes) {
+        return Math.max(Math.min(bytes, maxWholeBytes), bytes / shards.length);
     }
 
     private @Nullable Shard shardOf(int id) {
@@ -122,14 +135,17 @@ public final class PolicyEviction implements EvictionPolicy {
         Shard shard = shardOfKey(keyHash);
         return shard.locked(() ->
                 shard.inSlab.admit(
-                        keyHash, bytes, missCost, shard.originWeights.group(cost.busyHours())));
+                        keyHash,
+                        inShard(bytes),
+                        missCost,
+                        shard.originWeights.group(cost.busyHours())));
     }
 
     @Override
     public void added(int id, long keyHash, long bytes) {
         removed(id);
         Shard shard = shardOfKey(keyHash);
-        shard.run(() -> shard.add(id, keyHash, bytes));
+        shard.run(() -> shard.add(id, keyHash, inShard(bytes)));
     }
 
     @Override
@@ -167,7 +183,7 @@ public final class PolicyEviction implements EvictionPolicy {
     @Override
     public int surplus(long keyHash, long bytes) {
         Shard shard = shardOfKey(keyHash);
-        return shard.locked(() -> shard.skipLost(() -> shard.inSlab.surplus(bytes)));
+        return shard.locked(() -> shard.skipLost(() -> shard.inSlab.surplus(inShard(bytes))));
     }
 
     /** Returns the comparison with the fixed policies, of the shard that fell back most often. */

@@ -92,6 +92,24 @@ class ShardsTest {
         assertTrue(four > one - .002, four + " with four shards, " + one + " with one");
     }
 
+    /** The largest object is a quarter of the slab, and for S3-FIFO a tenth. */
+    @ParameterizedTest
+    @CsvSource({"LRU, 4", "S3FIFO, 11", "GDSF, 4", "LEARNED, 4"})
+    void anObjectLargerThanAShardIsKeptWhileTheSlabHasRoom(PolicyKind kind, int part) {
+        long slabBytes = 16L << 30;
+        long bytes = slabBytes / part;
+        EvictionPolicy policy =
+                new PolicyEviction(
+                        new MapWords(), CacheObjective.HITS, slabBytes, 16, kind::create);
+        for (int id = 1; id <= 200; id++) {
+            long hash = Hashes.mix(id);
+            long size = id == 100 ? bytes : OBJECT_BYTES;
+            assertTrue(policy.admit(hash, size, 1, OriginCost.NONE), "object " + id);
+            assertEquals(EvictionPolicy.NONE, policy.surplus(hash, size), "object " + id);
+            policy.added(id, hash, size);
+        }
+    }
+
     /** Popularity follows Zipf's law. An object's id is its key. */
     private static double hitRatio(PolicyKind kind, int shards) {
         EvictionPolicy policy =
