@@ -33,7 +33,7 @@ import org.openjdk.jmh.annotations.TearDown;
 public class ScalingBenchmark extends Measured {
     private static final int BODY_BYTES = 1024;
 
-    private final ByteBuf body = Unpooled.directBuffer(BODY_BYTES).writeZero(BODY_BYTES);
+    private final ByteBuf body = Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(BODY_BYTES));
     private final ByteBuffer key = ByteBuffer.wrap("example.com/01234567".getBytes(US_ASCII));
     private final byte[] meta = new byte[200];
     private final SplittableRandom random = new SplittableRandom();
