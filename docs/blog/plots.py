@@ -89,34 +89,6 @@ class Plot:
         (IMAGES / self.name).write_text("\n".join(self.parts + ["</svg>", ""]), encoding="utf-8")
 
 
-def cpu_of_a_hit():
-    rows = tables("benchmarks/README.md", "CPU time of a hit")[0]
-    plot = Plot("cpu-of-a-hit.svg", 840, 330, "CPU time of a hit beside nginx and Varnish",
-                "Two rounds of four kinds of hits. neurod is far below Varnish everywhere, level with nginx on "
-                "small hits, below it on HTTP/1.1 with 64 KB and above it on h2c with 64 KB.")
-    left, right, top, step = 150, 810, 76, 52
-
-    def at(value):
-        return left + (right - left) * value / 150
-
-    plot.text(20, 30, "CPU of the server for a hit, µs", "name")
-    plot.key(376, 30, (("ours", "neurod", 92), ("first", "nginx proxy_cache", 170), ("second", "Varnish", 0)))
-    for tick in range(0, 151, 25):
-        plot.line(at(tick), top - 22, at(tick), top + step * 3 + 26)
-        plot.text(at(tick), top + step * 3 + 46, str(tick), "soft", "middle")
-    for number, (kind, nginx, varnish, neurod, *_) in enumerate(rows):
-        y = top + number * step
-        plot.text(left - 16, y + 5, kind, anchor="end")
-        # Seconds per 100,000 hits, times ten, are microseconds a hit.
-        for css, cell, lift in (("second", varnish, 0), ("first", nginx, -8), ("ours", neurod, 8)):
-            pair = [value * 10 for value in numbers(cell)]
-            plot.line(at(min(pair)), y + lift, at(max(pair)), y + lift, css, 2.5)
-            for value in pair:
-                plot.dot(at(value), y + lift, css, 5, f"{kind}: {value:.1f} µs")
-    plot.text(left, top + step * 3 + 72, "two rounds, one dot each; a shared machine, so compare within a row", "soft")
-    plot.save()
-
-
 def eviction():
     rows = tables("internals/eviction.md", "Object hits (the default)")[0]
     traces = list(dict.fromkeys(row[0] for row in rows))
@@ -153,5 +125,4 @@ def eviction():
 
 
 if __name__ == "__main__":
-    cpu_of_a_hit()
     eviction()

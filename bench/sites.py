@@ -1,0 +1,385 @@
+#!/usr/bin/env python3
+"""Compares the CPU time per request of NeuroCache, nginx, Varnish and Caddy, each set up as a site.
+
+A site has TLS, an access log and default settings, and its 64 clients have their own addresses and
+a browser's header fields. A server runs on the first core, clients and origin on the second, all in
+a network namespace of their own. Prints a Markdown table. Takes about 20 minutes.
+
+On Debian: apt install nginx varnish hitch caddy nghttp2-client ngtcp2-client openssl iproute2
+"""
+
+import argparse
+import contextlib
+import itertools
+import os
+import re
+import shutil
+import signal
+import socket
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from dataclasses import dataclass
+from html import escape
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+ORIGIN_PORT = 9000
+SIZES = {"1k": 1 << 10, "4k": 4 << 10, "64k": 64 << 10, "10m": 10 << 20}
+BROWSER = [
+    ":authority: localhost",
+    "user-agent: Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0",
+    "accept: image/avif,image/webp,image/png,image/svg+xml,image/*;q=0.8,*/*;q=0.5",
+    "accept-language: en-US,en;q=0.5",
+    "accept-encoding: gzip, deflate, br, zstd",
+    "referer: https://localhost/",
+    "sec-fetch-dest: image",
+    "sec-fetch-mode: no-cors",
+    "sec-fetch-site: same-origin",
+]
+
+
+@dataclass(frozen=True)
+class Row:
+    name: str
+    kind: str  # hit, uncacheable or fill
+    size: str
+    requests: int  # of each client in a round
+    protocol: str = "h1"
+    streams: int = 1
+    clients: int = 64
+
+
+ROWS = [
+    Row("hit, 1 KB", "hit", "1k", 800),
+    Row("hit, 64 KB", "hit", "64k", 250),
+    Row("hit, 10 MB", "hit", "10m", 10, clients=16),
+    Row("HTTP/2 hit, 1 KB, one stream", "hit", "1k", 600, "h2"),
+    Row("HTTP/2 hit, 1 KB, ten streams", "hit", "1k", 800, "h2", 10),
+    Row("HTTP/2 hit, 64 KB, ten streams", "hit", "64k", 200, "h2", 10),
+    Row("HTTP/3 hit, 1 KB, many streams", "hit", "1k", 3000, "h3", clients=8),
+    Row("HTTP/3 hit, 64 KB, many streams", "hit", "64k", 400, "h3", clients=8),
+    Row("uncacheable, 4 KB", "uncacheable", "4k", 250),
+    Row("miss that is stored, 4 KB", "fill", "4k", 100),
+]
+URL_NUMBERS = itertools.count()
+
+
+def output(*command):
+    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    return done.stdout
+
+
+def version(*command):
+    return re.search(r"\d+\.\d+", output(*command))[0]
+
+
+class Server:
+    """Processes on one core, which end with the benchmark."""
+
+    def __init__(self, cleanup, work, port, core):
+        self.cleanup, self.work, self.port, self.core = cleanup, work, port, core
+        self.home = work / str(port)
+        self.home.mkdir()
+        self.groups = set()
+        self.name = ""
+        self.has_cache, self.has_h3 = True, False
+
+    def file(self, name, text):
+        (self.home / name).write_text(text)
+        return self.home / name
+
+    def run(self, *command, port=None, **env):
+        with open(self.home / "output", "ab") as log:
+            process = subprocess.Popen(
+                ["taskset", "-c", str(self.core), *map(str, command)],
+                stdout=log, stderr=log, env=os.environ | env, start_new_session=True)
+        self.groups.add(process.pid)
+        self.cleanup.callback(stop, process)
+        deadline = time.monotonic() + 300
+        while port is not None:
+            with socket.socket() as probe:
+                if probe.connect_ex(("127.0.0.1", port)) == 0:
+                    return
+            if process.poll() is not None or time.monotonic() > deadline:
+                sys.exit(f"{command[0]} did not start:\n{(self.home / 'output').read_text()}")
+            time.sleep(0.1)
+
+    def cpu_seconds(self):
+        ticks = 0
+        for stat in Path("/proc").glob("[0-9]*/stat"):
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # It has just ended.
+                fields = stat.read_text().rpartition(")")[2].split()
+                session, user, system = int(fields[3]), int(fields[11]), int(fields[12])
+                ticks += user + system if session in self.groups else 0
+        return ticks / os.sysconf("SC_CLK_TCK")
+
+
+def stop(process):
+    with contextlib.suppress(ProcessLookupError):  # It did not start.
+        os.killpg(process.pid, signal.SIGKILL)
+    process.wait()
+
+
+def run_nginx(server, http):
+    home = server.home
+    built = output("nginx", "-V")
+    temporary = "".join(
+        f"{kind}_temp_path {home}/{kind};"
+        for kind in ("client_body", "proxy", "fastcgi", "scgi", "uwsgi")
+        if f"without-http_{kind}" not in built)
+    user = "user root root;" if os.geteuid() == 0 else ""
+    config = server.file("nginx.conf", f"""
+        daemon off; master_process off; pid {home}/pid; {user}
+        events {{ worker_connections 4096; }}
+        http {{ {temporary} keepalive_requests 1000000; open_file_cache max=1000; {http} }}""")
+    server.run("nginx", "-e", "stderr", "-p", home, "-c", config, port=server.port)
+
+
+def origin(server):
+    run_nginx(server, f"""
+        default_type image/jpeg; sendfile on;
+        server {{
+            listen {ORIGIN_PORT}; root {server.work}/files;
+            location /hit/ {{ expires 1d; }}
+            location /fill/ {{ expires 1d; }}
+            location /uncacheable/ {{ add_header Cache-Control private; }}
+            access_log {server.home}/access.log combined buffer=64k flush=100ms;
+        }}""")
+
+
+def neurocache(server):
+    server.name, server.has_h3 = "NeuroCache", True
+    sites = server.file("origins.yaml", f"""
+        sites:
+          - hosts: localhost
+            origin: http://127.0.0.1:{ORIGIN_PORT}
+            cert: {server.work}/cert.pem
+            key: {server.work}/key.pem
+        listen: [{{ https: "0.0.0.0:{server.port}" }}]""")
+    nodes = server.file(
+        "nodes.yaml", 'nodes: [{ id: 1, raft: "127.0.0.1:7000", edge: "127.0.0.1:8080" }]')
+    server.run("neurod", "--id", 1, "--config", nodes, "--origins", sites,
+               "--data-dir", server.home / "data", "--slab-size", "2g", port=server.port)
+
+
+def nginx(server):
+    server.name = "nginx " + version("nginx", "-v")
+    server.has_h3 = "http_v3" in output("nginx", "-V")
+    quic = f"listen {server.port} quic; quic_gso on;" if server.has_h3 else ""
+    run_nginx(server, f"""
+        access_log {server.home}/access.log combined buffer=64k flush=1s;
+        proxy_cache_path {server.home}/cache levels=1:2 keys_zone=all:64m max_size=2g use_temp_path=off;
+        upstream origin {{ server 127.0.0.1:{ORIGIN_PORT}; keepalive 256; keepalive_requests 1000000; }}
+        server {{
+            listen {server.port} ssl http2; {quic}
+            ssl_certificate {server.work}/cert.pem; ssl_certificate_key {server.work}/key.pem;
+            ssl_protocols TLSv1.3;
+            location / {{
+                proxy_pass http://origin; proxy_cache all;
+                proxy_http_version 1.1; proxy_set_header Connection "";
+                proxy_set_header Host $host; proxy_set_header X-Forwarded-For $remote_addr;
+            }}
+        }}""")
+
+
+def varnish(server):
+    """TLS and the access log are programs of their own. All three count."""
+    server.name = "Varnish " + version("varnishd", "-V")
+    inner, state = server.port + 100, server.home / "state"
+    server.run("varnishd", "-F", "-j", "none", "-n", state, "-a", f"127.0.0.1:{inner},PROXY",
+               "-b", f"127.0.0.1:{ORIGIN_PORT}", "-s", "malloc,2g", "-p", "feature=+http2",
+               "-p", "thread_pool_min=400", port=inner)
+    server.run("varnishncsa", "-n", state, "-w", server.home / "access.log")
+    pem = "".join((server.work / name).read_text() for name in ("key.pem", "cert.pem"))
+    server.run("hitch", f"--frontend=[0.0.0.0]:{server.port}", f"--backend=[127.0.0.1]:{inner}",
+               "--write-proxy-v2", "--alpn-protos=h2,http/1.1", "--backlog=1024",
+               *(["--user=nobody"] if os.geteuid() == 0 else []),
+               server.file("site.pem", pem), port=server.port)
+
+
+def caddy(server):
+    """Without a module it has no cache, so it serves the hits from files."""
+    server.name = "Caddy " + version("caddy", "version")
+    server.has_cache, server.has_h3 = False, True
+    config = server.file("Caddyfile", f"""{{
+            admin off
+            auto_https off
+        }}
+        https://:{server.port} {{
+            tls {server.work}/cert.pem {server.work}/key.pem
+            log {{
+                output file {server.home}/access.log
+            }}
+            root * {server.work}/files
+            file_server /hit/*
+            reverse_proxy /uncacheable/* 127.0.0.1:{ORIGIN_PORT} {{
+                transport http {{
+                    keepalive_idle_conns_per_host 256
+                }}
+            }}
+        }}""")
+    home = str(server.home)
+    server.run("caddy", "run", "--config", config, port=server.port,
+               XDG_CONFIG_HOME=home, XDG_DATA_HOME=home)
+
+
+SERVERS = {each.__name__: each for each in (neurocache, nginx, varnish, caddy)}
+
+
+def client(row, server, number):
+    """Returns a command. Its connection comes from the address that it goes to."""
+    address, path = f"10.0.0.{number + 1}", f"/{row.kind}/{row.size}"
+    if row.protocol == "h3":
+        return ["gtlsclient", "--quiet", "--exit-on-all-streams-close", f"--nstreams={row.requests}",
+                address, str(server.port), f"https://localhost{path}"]
+    queries = [f"?{next(URL_NUMBERS)}" for _ in range(row.requests)] if row.kind == "fill" else [""]
+    return ["h2load", f"-n{row.requests}", f"-m{row.streams}", "-w24", "-W24",
+            "--tls13-ciphers=TLS_AES_128_GCM_SHA256", *(["--h1"] if row.protocol == "h1" else []),
+            *(f"--header={field}" for field in BROWSER),
+            *(f"https://{address}:{server.port}{path}{query}" for query in queries)]
+
+
+def bytes_sent():
+    return int(re.search(r"lo: *(\d+)", Path("/proc/net/dev").read_text())[1])
+
+
+def measure(row, server, source):
+    """Returns microseconds per request, and the share of the requests that reached the origin."""
+    log = source.home / "access.log"
+    os.truncate(log, 0)
+    total, cpu, sent = row.requests * row.clients, server.cpu_seconds(), bytes_sent()
+    clients = [
+        subprocess.Popen(["timeout", "120", "taskset", "-c", str(source.core), *client(row, server, i)],
+                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        for i in range(row.clients)]
+    reports = [each.communicate()[0] for each in clients]
+    cpu = server.cpu_seconds() - cpu
+    # gtlsclient reports nothing, so only the traffic shows whether it got the bodies.
+    failed = [text for text in reports if row.protocol != "h3" and f" {row.requests} 2xx" not in text]
+    if failed or bytes_sent() - sent < total * SIZES[row.size]:
+        sys.exit(f"{server.name}, {row.name}: requests failed\n{(failed or reports)[0]}")
+    time.sleep(0.2)  # The origin's log is buffered.
+    return cpu * 1e6 / total, log.read_bytes().count(b"\n") / total
+
+
+def takes_part(row, server):
+    return (server.has_h3 or row.protocol != "h3") and (server.has_cache or row.kind != "fill")
+
+
+def compare(row, servers, source, rounds):
+    """Returns, by server, the median time and the median of its ratios to NeuroCache in a round."""
+    times = {server.name: [] for server in servers if takes_part(row, server)}
+    for number in range(rounds + 1):
+        for server in [each for each in servers if each.name in times][::1 if number % 2 else -1]:
+            micros, forwarded = measure(row, server, source)
+            if number == 0:
+                continue  # It has filled the cache.
+            if abs(forwarded - (row.kind != "hit")) > 0.01:
+                sys.exit(f"{server.name}, {row.name}: {forwarded:.0%} reached the origin")
+            times[server.name].append(micros)
+    ours = times[servers[0].name]
+    return {name: (statistics.median(each), statistics.median(a / b for a, b in zip(each, ours)))
+            for name, each in times.items()}
+
+
+def chart(results, names):
+    """Returns an SVG with a group of bars for each row. The longest of a group has the full width."""
+    parts, y = [], 52
+    for row, cells in results.items():
+        parts.append(f'<text x="16" y="{y + 11}">{escape(row)}</text>')
+        longest = max(ratio for _, ratio in cells.values())
+        for name, (_, ratio) in cells.items():
+            width = 340 * ratio / longest
+            parts.append(f'<rect x="260" y="{y}" width="{width:.0f}" height="12" class="c{names.index(name)}"/>')
+            parts.append(f'<text x="{266 + width:.0f}" y="{y + 11}" class="soft">{ratio:.2g} {escape(name)}</text>')
+            y += 15
+        y += 11
+    title = "CPU time per request with TLS, relative to NeuroCache; shorter is better"
+    return "\n".join([
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 760 {y}" width="760" height="{y}" role="img">',
+        f"<title>{title}</title>",
+        "<style>",
+        "svg { --page: #ffffff; --text: #1f2328; --soft: #57606a; }",
+        "@media (prefers-color-scheme: dark) { svg { --page: #0d1117; --text: #e6edf3; --soft: #a5adb8; } }",
+        "text { font: 13px system-ui, sans-serif; fill: var(--text); }",
+        ".soft { font-size: 12px; fill: var(--soft); } .title { font-size: 15px; font-weight: 600; }",
+        ".c0 { fill: #1f87d0; } .c1 { fill: #6e7681; } .c2 { fill: #8c959f; } .c3 { fill: #afb8c1; }",
+        "</style>",
+        '<rect width="100%" height="100%" rx="8" style="fill: var(--page)"/>',
+        f'<text x="16" y="28" class="title">{title}</text>',
+        *parts, "</svg>\n"])
+
+
+def prepare(work):
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    subprocess.run(["ip", "route", "add", "local", "10.0.0.0/24", "dev", "lo"], check=True)
+    subprocess.run(
+        ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+         "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost", "-days", "90",
+         "-keyout", work / "key.pem", "-out", work / "cert.pem"], check=True, capture_output=True)
+    for row in ROWS:
+        file = work / "files" / row.kind / row.size
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_bytes(os.urandom(SIZES[row.size]))
+
+
+def run(options, cleanup):
+    work = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
+    prepare(work)
+    first, second, *_ = sorted(os.sched_getaffinity(0))
+    source = Server(cleanup, work, ORIGIN_PORT, second)
+    origin(source)
+    servers = []
+    for port, name in enumerate(["neurocache", *options.peers], 8443):
+        servers.append(Server(cleanup, work, port, first))
+        SERVERS[name](servers[-1])
+    rows = [row for row in ROWS if re.search(options.rows, row.name)]
+    # As on a real site, the JIT compiler has seen every kind of request.
+    for row in rows * options.warm_up:
+        measure(row, servers[0], source)
+
+    names, results = [server.name for server in servers], {}
+    print("| µs per request (÷ NeuroCache) |", " | ".join(names), "|")
+    print("|---" * (len(names) + 1) + "|")
+    for row in rows:
+        cells = results[row.name] = compare(row, servers, source, options.rounds)
+        texts = ["{:,.0f} ({:.2f})".format(*cells[name]) if name in cells else "" for name in names]
+        print("|", row.name, "|", " | ".join(texts), "|", flush=True)
+    if options.chart:
+        options.chart.write_text(chart(results, names))
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    peers = list(SERVERS)[1:]
+    parser.add_argument("--rows", default="", metavar="REGEX", help="the rows to run (all)")
+    parser.add_argument("--peers", nargs="*", default=peers, choices=peers, help="(all)")
+    parser.add_argument("--rounds", type=int, default=5, help="for each row (5)")
+    parser.add_argument("--warm-up", type=int, default=5, metavar="ROUNDS", help="for NeuroCache (5)")
+    parser.add_argument("--chart", type=Path, metavar="FILE", help="such as docs/images/cpu.svg")
+    parser.add_argument("--bin", default=ROOT / "bin", help="the directory of neurod (this clone's)")
+    options = parser.parse_args()
+    os.environ["PATH"] = f"{options.bin}:{os.environ['PATH']}:/usr/sbin"
+    programs = {"varnish": ["varnishd", "varnishncsa", "hitch"], "caddy": ["caddy"]}
+    for program in ["unshare", "taskset", "ip", "openssl", "nginx", "h2load", "gtlsclient",
+                    *(each for peer in options.peers for each in programs.get(peer, []))]:
+        if not shutil.which(program):
+            sys.exit(f"{program} is missing; --help lists the packages")
+    if len(os.sched_getaffinity(0)) < 2:
+        sys.exit("two cores are needed")
+    if "NEURO_BENCH_NAMESPACE" not in os.environ:
+        # A clone builds neurod on first use, which needs the network.
+        subprocess.run(["neurod", "--version"], check=True, stdout=sys.stderr)
+        as_user = ["--map-current-user", "--keep-caps"] if os.geteuid() != 0 else []
+        os.execvpe("unshare", ["unshare", "--net", *as_user, sys.executable, *sys.argv],
+                   os.environ | {"NEURO_BENCH_NAMESPACE": "1"})
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    with contextlib.ExitStack() as cleanup:
+        run(options, cleanup)
+
+
+if __name__ == "__main__":
+    main()
