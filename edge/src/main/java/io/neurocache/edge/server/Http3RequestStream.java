@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -23,6 +24,7 @@ import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.util.AsciiString;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.QuicStreams;
 import io.neurocache.edge.server.codec.FieldSectionEncoder;
 import io.neurocache.edge.server.limits.InputMeter;
 import io.neurocache.edge.server.limits.QuicBuffers;
@@ -74,7 +76,7 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
         Http3Headers headers = new DefaultHttp3Headers(false, BUCKETS);
         headers.status(Http2RequestStream.statusText(status));
         add(headers, FieldSectionEncoder.ofThisLoop().section(fields, block));
-        return ended(channel.write(new DefaultHttp3HeadersFrame(headers)), end);
+        return write(new DefaultHttp3HeadersFrame(headers), end);
     }
 
     private static void add(Http3Headers headers, AsciiString[] section) {
@@ -83,9 +85,11 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
         }
     }
 
-    /** Sends FIN after the last frame has been written to the connection. */
-    private static ChannelFuture ended(ChannelFuture written, boolean end) {
-        return end ? written.addListener(QuicStreamChannel.SHUTDOWN_OUTPUT) : written;
+    private ChannelFuture write(Object frame, boolean end) {
+        return end
+                ? QuicStreams.writeLast(channel, frame)
+                        .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
+                : channel.write(frame);
     }
 
     /**
@@ -95,7 +99,7 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
      */
     @Override
     public ChannelFuture data(ByteBuf data, boolean end) {
-        return ended(channel.write(new DefaultHttp3DataFrame(data.slice())), end);
+        return write(new DefaultHttp3DataFrame(data.slice()), end);
     }
 
     @Override
@@ -105,7 +109,7 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
         }
         Http3Headers headers = new DefaultHttp3Headers(false, BUCKETS);
         add(headers, FieldSectionEncoder.ofThisLoop().section(trailers, Unpooled.EMPTY_BUFFER));
-        return ended(channel.write(new DefaultHttp3HeadersFrame(headers)), true);
+        return write(new DefaultHttp3HeadersFrame(headers), true);
     }
 
     @Override

@@ -76,9 +76,9 @@ public final class EchoHandler implements ExchangeHandler {
         } else if (target.equals("/held") || target.startsWith("/unfinished")) {
             held.add(exchange);
         } else if (target.equals("/begun")) {
+            held.add(exchange);
             exchange.respond(new ResponseHead(200, Fields.EMPTY), Unpooled.EMPTY_BUFFER, true);
             exchange.writeBody(Unpooled.copiedBuffer("begun", StandardCharsets.ISO_8859_1));
-            held.add(exchange);
         } else if (target.equals("/over") || target.equals("/under")) {
             wrongLength(exchange, target.equals("/over") ? 12 : 8);
         } else if (target.equals("/cookie")) {

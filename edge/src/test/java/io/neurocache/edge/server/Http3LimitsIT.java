@@ -90,6 +90,16 @@ final class Http3LimitsIT {
         }
     }
 
+    @Test
+    void aResponseEndsWhicheverOfItsLastPacketsIsLost() throws Exception {
+        try (TestServer server = server();
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            for (int i = 0; i < 12; i++) {
+                assertEquals("begun", client.getWithLoss("/begun", server.handler::release, i % 3));
+            }
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"/unfinished", "/unfinished?head"})
     void aResponseThatIsCanceledBetweenWritesEnds(String path) throws Exception {

@@ -26,6 +26,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
+import io.neurocache.edge.http.QuicStreams;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -65,13 +66,16 @@ final class Http3RawClient implements AutoCloseable {
         private final CompletableFuture<Void> begun = new CompletableFuture<>();
         private int left;
 
+        /** After this many packets one is lost; none if negative. */
+        private int untilLoss = -1;
+
         PacketFilter(int calls) {
             left = calls;
         }
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object packet) {
-            if (left > 0) {
+            if (untilLoss-- != 0 && left > 0) {
                 left--;
                 ctx.fireChannelRead(packet);
             } else {
@@ -215,7 +219,7 @@ final class Http3RawClient implements AutoCloseable {
         if (trailers.length == 0) {
             return response(stream, response);
         }
-        stream.writeAndFlush(frame(trailers)).addListener(QuicStreamChannel.SHUTDOWN_OUTPUT);
+        var _ = QuicStreams.writeLast(stream, frame(trailers));
         return response.text.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -239,9 +243,29 @@ final class Http3RawClient implements AutoCloseable {
     }
 
     private String response(QuicStreamChannel stream, Answer response) throws Exception {
-        stream.writeAndFlush(new DefaultHttp3DataFrame(Unpooled.EMPTY_BUFFER))
-                .addListener(QuicStreamChannel.SHUTDOWN_OUTPUT);
+        var _ = QuicStreams.writeLast(stream, new DefaultHttp3DataFrame(Unpooled.EMPTY_BUFFER));
         return response.text.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /**
+     * Sends a GET request, and loses one packet of its response.
+     *
+     * @param rest runs when the body has begun, and makes the server send the rest
+     * @param packets how many arrive after that before one is lost
+     */
+    String getWithLoss(String path, Runnable rest, int packets) throws Exception {
+        Answer response =
+                new Answer() {
+                    @Override
+                    protected void channelRead(ChannelHandlerContext ctx, Http3DataFrame frame) {
+                        if (frame.content().isReadable()) {
+                            socket.pipeline().get(PacketFilter.class).untilLoss = packets;
+                            rest.run();
+                        }
+                        super.channelRead(ctx, frame);
+                    }
+                };
+        return response(open(request("GET", path, response)), response);
     }
 
     /** Sends a GET request. Returns whether the server resets the stream before it ends. */
