@@ -7,9 +7,9 @@ import io.neurocache.base.Check;
  *
  * <p>This cannot be computed, because each page holds one size class and its unused rest is lost.
  * The estimate starts with the whole slab. When the slab is full for the first time, it becomes the
- * number of bytes in use. From then on it shrinks each time the slab is full and grows with each
- * admitted object. A part is reserved for responses in transit; otherwise a response that the
- * policy rejects would already have evicted objects.
+ * number of bytes in use. From then on it shrinks each time the slab is full, but not below them,
+ * and grows with each admitted object. A part is reserved for responses in transit; otherwise a
+ * response that the policy rejects would already have evicted objects.
  *
  * <p>Confined to one thread at a time.
  */
@@ -20,12 +20,16 @@ public final class CapacityEstimator {
     /** The estimate shrinks by 1/4096 each time the slab is full. */
     private static final int STEP_PART = 4096;
 
-    /** The estimate grows by 1/16 of the admitted bytes. */
+    /**
+     * The estimate grows by 1/16 of the admitted bytes, and by all once they are 1/16 of the slab
+     * and it has not been full again. Large responses in transit fill it only for a while.
+     */
     private static final int GROWTH_PART = 16;
 
     private final long slabBytes;
     private long bytes;
     private boolean wasFull;
+    private long admittedSinceFull;
 
     public CapacityEstimator(long slabBytes) {
         Check.argument(slabBytes > 0, "slab size must be positive", slabBytes);
@@ -44,22 +48,19 @@ public final class CapacityEstimator {
      */
     public boolean slabFull(long usedBytes) {
         long previous = bytes;
-        if (wasFull) {
-            bytes -= Math.max(1, bytes / STEP_PART);
-        } else {
-            wasFull = true;
-            bytes = Math.min(bytes, usedBytes);
-        }
-        bytes = Math.max(bytes, slabBytes / 4);
+        long lowered = wasFull ? bytes - Math.max(1, bytes / STEP_PART) : 0;
+        bytes = Math.clamp(Math.max(lowered, usedBytes), slabBytes / 4, bytes);
+        wasFull = true;
+        admittedSinceFull = 0;
         return bytes != previous;
     }
 
     /** Called when an object is admitted. Returns whether the estimate changed. */
     public boolean admitted(long addedBytes) {
         long previous = bytes;
-        if (wasFull) {
-            bytes = Math.min(slabBytes, bytes + addedBytes / GROWTH_PART);
-        }
+        boolean hasRoom = admittedSinceFull > slabBytes / GROWTH_PART;
+        admittedSinceFull += addedBytes;
+        bytes = Math.min(slabBytes, bytes + (hasRoom ? addedBytes : addedBytes / GROWTH_PART));
         return bytes != previous;
     }
 }

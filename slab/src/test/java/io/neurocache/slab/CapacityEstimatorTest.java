@@ -40,6 +40,29 @@ class CapacityEstimatorTest {
     }
 
     @Test
+    void aLargeResponseInTransitCostsNoMoreThanItsSpace() {
+        assertEquals(750_000_000 - 750_000_000 / 32, afterALargeResponse().objectBytes());
+    }
+
+    @Test
+    void theSpaceOfALargeResponseIsSoonUsedAgain() {
+        CapacityEstimator capacityEstimator = afterALargeResponse();
+        for (int i = 0; i < 32_000; i++) {
+            capacityEstimator.admitted(10_000);
+        }
+        assertEquals(1_000_000_000 - 1_000_000_000 / 32, capacityEstimator.objectBytes());
+    }
+
+    /** A response evicts a quarter of a slab of small objects, and is not stored in the end. */
+    private static CapacityEstimator afterALargeResponse() {
+        CapacityEstimator capacityEstimator = new CapacityEstimator(1_000_000_000);
+        for (long used = 1_000_000_000; used >= 750_000_000; used -= 10_000) {
+            capacityEstimator.slabFull(used);
+        }
+        return capacityEstimator;
+    }
+
+    @Test
     void doesNotChangeBeforeTheSlabIsFull() {
         assertFalse(new CapacityEstimator(1_000).admitted(500));
     }
