@@ -52,9 +52,12 @@ public final class QuicStreamCredit {
         }
     }
 
-    /** Frees the streams that were canceled, and sends the new limit. Call it periodically. */
+    /**
+     * Frees the streams that were canceled, and sends the new limit. Call it periodically. That
+     * also sends lost bytes again, which Netty omits if its loss timer expires while it sends.
+     */
     public void check() {
-        if (channel.isActive() && !closedStreams.isEmpty()) {
+        if (channel.isActive()) {
             closedStreams.removeIf(id -> Long.valueOf(FREED).equals(invoke(CAPACITY, id)));
             invoke(SEND);
         }
