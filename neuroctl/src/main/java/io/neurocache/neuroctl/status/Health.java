@@ -30,9 +30,9 @@ import java.util.stream.Collectors;
  * The state of the cluster, as reported by each member.
  *
  * @param behind names of the members that respond but lag behind the leader
- * @param zones those of the members that have one, by name
+ * @param members empty if they are not known
  */
-record Health(List<Node> nodes, List<String> behind, Map<String, String> zones) {
+record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members) {
     /** How long a member may take to apply what the leader had committed at the first look. */
     private static final long CATCH_UP_NANOS = 1_000_000_000L;
 
@@ -153,7 +153,7 @@ record Health(List<Node> nodes, List<String> behind, Map<String, String> zones) 
 
     /** Creates a report in which no member lags. */
     Health(List<Node> nodes) {
-        this(nodes, List.of(), Map.of());
+        this(nodes, List.of(), List.of());
     }
 
     /**
@@ -184,14 +184,18 @@ record Health(List<Node> nodes, List<String> behind, Map<String, String> zones) 
                 nodes.add(other);
             }
         }
-        Health health = new Health(nodes);
-        Optional<NodeStatus> leader = health.leader();
+        Optional<NodeStatus> leader = new Health(nodes).leader();
+        return new Health(
+                nodes, leader.isEmpty() ? List.of() : behind(nodes, leader.get(), io), members);
+    }
+
+    /** Returns the zones of the members that have one, by name. */
+    Map<String, String> zones() {
         Map<String, String> zones = new LinkedHashMap<>();
         members.stream()
                 .filter(member -> !member.zone().isEmpty())
                 .forEach(member -> zones.put("n" + member.id(), member.zone()));
-        return new Health(
-                nodes, leader.isEmpty() ? List.of() : behind(nodes, leader.get(), io), zones);
+        return zones;
     }
 
     /** Marks members as unreachable whose address now belongs to another member. */
@@ -364,6 +368,15 @@ record Health(List<Node> nodes, List<String> behind, Map<String, String> zones) 
     }
 
     String summary() {
+        String drained =
+                members.stream()
+                        .filter(Reply.Member::isDrained)
+                        .map(member -> "n" + member.id())
+                        .collect(Collectors.joining(", "));
+        return drained.isEmpty() ? state() : state() + "; " + drained + " drained";
+    }
+
+    private String state() {
         Optional<NodeStatus> current = leader();
         if (reachable() == 0) {
             return "No node responds";

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Json;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -31,6 +31,16 @@ public class HealthTest {
     void aFullClusterIsHealthy() {
         Health health = new Health(List.of(up(1, "leader"), up(2, "follower"), up(3, "follower")));
         assertEquals("Healthy: 3 of 3 nodes, leader n1 (term 7)", health.summary());
+    }
+
+    @Test
+    void theSummaryNamesDrainedMembers() {
+        List<Reply.Member> members =
+                List.of(
+                        new Reply.Member(1, "h:1", "", Reply.MemberKind.VOTER, false),
+                        new Reply.Member(2, "h:2", "", Reply.MemberKind.VOTER, true));
+        Health health = new Health(List.of(up(1, "leader"), up(2, "follower")), List.of(), members);
+        assertEquals("Healthy: 2 of 2 nodes, leader n1 (term 7); n2 drained", health.summary());
     }
 
     private static Health.Node learner(String name, int respondsAs) {
@@ -95,7 +105,7 @@ public class HealthTest {
     @Test
     void aLaggingMemberIsNamed() {
         List<Health.Node> nodes = List.of(up(1, "leader"), up(2, "follower"), up(3, "follower"));
-        Health health = new Health(nodes, List.of("n3"), Map.of());
+        Health health = new Health(nodes, List.of("n3"), List.of());
         assertFalse(health.isHealthy());
         assertEquals("Degraded: n3 lagging behind the leader, quorum intact", health.summary());
     }
@@ -182,7 +192,7 @@ public class HealthTest {
         Health.Node leader = reporting(1, "leader", 1, "node-down:n2", "replica-lagging:n2");
         Health.Node lost = reporting(2, NodeStatus.LOST_DISK, 0, "lost-disk", "no-leader");
         Health health =
-                new Health(List.of(leader, lost, up(3, "follower")), List.of("n2"), Map.of());
+                new Health(List.of(leader, lost, up(3, "follower")), List.of("n2"), List.of());
         assertEquals("Degraded: n2 rejected after losing data, quorum intact", health.summary());
         assertEquals(List.of("n2: lost-disk"), messages(health));
     }
@@ -233,7 +243,9 @@ public class HealthTest {
     void aNodeThatIsNoMemberDoesNotLag() {
         Health health =
                 new Health(
-                        List.of(restored(1), reporting(2, "follower", 0)), List.of("n2"), Map.of());
+                        List.of(restored(1), reporting(2, "follower", 0)),
+                        List.of("n2"),
+                        List.of());
         assertEquals("Degraded: n2 not in the cluster of n1, quorum intact", health.summary());
         assertEquals(List.of("n1: only-member"), messages(health));
     }
