@@ -25,7 +25,8 @@ final class HeadSlots {
 
     private static final int HEADER = SizeClasses.SLOT_HEADER_BYTES;
     private static final long CHAINED = 1L << 63;
-    private static final int CRC_COPY_BYTES = 4096;
+    private static final ThreadLocal<byte[]> CRC_COPY =
+            ThreadLocal.withInitial(() -> new byte[4096]);
     private static final int LENGTH_BITS = 24;
     private static final int LENGTH_MASK = (1 << LENGTH_BITS) - 1;
 
@@ -171,7 +172,7 @@ final class HeadSlots {
     int crc(long offset, int length) {
         CRC32C crc = new CRC32C();
         ByteBuffer bytes = mappedMemory.buffer(offset, length);
-        byte[] copy = new byte[Math.min(length, CRC_COPY_BYTES)];
+        byte[] copy = CRC_COPY.get();
         while (bytes.hasRemaining()) {
             int count = Math.min(copy.length, bytes.remaining());
             bytes.get(copy, 0, count);

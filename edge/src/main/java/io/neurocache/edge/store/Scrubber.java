@@ -25,7 +25,7 @@ public final class Scrubber implements AutoCloseable {
     /** The time between two walks. */
     static final Duration WALK_PAUSE = Duration.ofSeconds(30);
 
-    /** Walks a terabyte in three days. */
+    /** Walks a terabyte of large objects in three days. */
     static final long WALKED_BYTES_PER_SECOND = 4L << 20;
 
     static final long CHECKED_BYTES_PER_SECOND = 64L << 20;
@@ -40,7 +40,10 @@ public final class Scrubber implements AutoCloseable {
 
     private static final long STEP_BYTES = 1L << 20;
 
-    /** What a small object costs: a page of the file. */
+    /** The walk takes at most 64 objects a second: finding one costs as much as reading this. */
+    static final long MIN_WALKED_BYTES = 64 << 10;
+
+    /** What the check of a small object costs: a page of the file. */
     private static final long MIN_OBJECT_BYTES = 4096;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -98,7 +101,7 @@ public final class Scrubber implements AutoCloseable {
                             next,
                             1,
                             handle -> {
-                                bytes[0] += Math.max(MIN_OBJECT_BYTES, slab.bodyLength(handle));
+                                bytes[0] += Math.max(MIN_WALKED_BYTES, slab.bodyLength(handle));
                                 slab.loadHead(slab.id(handle));
                                 add(handle);
                             });

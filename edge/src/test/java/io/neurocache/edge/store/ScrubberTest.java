@@ -103,6 +103,21 @@ class ScrubberTest {
     }
 
     @Test
+    void theWalkTakesALimitedNumberOfSmallObjects() throws IOException {
+        long perSecond = Scrubber.WALKED_BYTES_PER_SECOND / Scrubber.MIN_WALKED_BYTES;
+        for (int i = 0; i < 3 * perSecond; i++) {
+            put("k" + i, 100);
+            damageEnd("k" + i);
+        }
+        scrubber.start();
+
+        pass(Scrubber.WALK_PAUSE.plusMillis(900));
+        assertEquals(perSecond, counters.corrupted.sum());
+        pass(Duration.ofSeconds(2));
+        assertEquals(3 * perSecond, counters.corrupted.sum());
+    }
+
+    @Test
     void manyHitsCauseOneCheckInTheBackgroundAtALimitedRate() throws IOException {
         put("film", LARGE);
         put("photo", 100);
