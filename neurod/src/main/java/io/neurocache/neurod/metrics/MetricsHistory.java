@@ -9,6 +9,8 @@ import io.neurocache.edge.client.OriginStats;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.raft.wire.JsonRecords;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -341,7 +343,9 @@ public final class MetricsHistory {
 
     private synchronized byte[] encoded() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(new GZIPOutputStream(bytes, 1 << 14))) {
+        // Without a buffer, each of a million bytes would be a call into zlib.
+        try (var out =
+                new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(bytes)))) {
             out.writeInt(VERSION);
             for (String origin : origins) {
                 out.writeUTF(origin == null ? "" : origin);
@@ -370,8 +374,8 @@ public final class MetricsHistory {
     }
 
     private void read(byte[] content) throws IOException {
-        try (DataInputStream in =
-                new DataInputStream(new GZIPInputStream(new ByteArrayInputStream(content)))) {
+        var unpacked = new GZIPInputStream(new ByteArrayInputStream(content));
+        try (var in = new DataInputStream(new BufferedInputStream(unpacked))) {
             int version = in.readInt();
             if (version != VERSION) {
                 throw new IOException("unknown version " + version);
