@@ -137,6 +137,8 @@ final class FillBody {
         slab.retain(writer.handle());
         Reader reader = new Reader(readersLoop);
         readers.add(reader);
+        // Before the head's flush is queued, so that a body from the same read is sent with it.
+        reader.wake();
         OverflowTail current = tail;
         if (current != null) {
             current.setPosition(reader, 0);

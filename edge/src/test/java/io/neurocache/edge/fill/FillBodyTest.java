@@ -16,6 +16,8 @@ import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.WriteResult;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,13 +43,38 @@ class FillBodyTest {
         assertEquals(0, available(0, 0, State.GROWING));
     }
 
+    @Test
+    void aBodyThatArrivesWithItsHeadIsWrittenBeforeTheHeadIsFlushed() throws IOException {
+        try (ResponseStore store = openStore()) {
+            var channel = new EmbeddedChannel();
+            EventLoop loop = channel.eventLoop();
+            ObjectWriter writer = store.writer(new byte[] {'k'}, new byte[0], 5);
+            FillBody body = new FillBody(store, writer, 5, loop, () -> {});
+            List<String> events = new ArrayList<>();
+
+            BodyReader reader = body.open(loop);
+            loop.execute(() -> events.add("flush"));
+            reader.follow(() -> events.add(reader.available() + " bytes"));
+            assertEquals(WriteResult.OK, writer.write(Unpooled.wrappedBuffer(new byte[5])));
+            body.end(State.COMPLETE);
+            channel.runPendingTasks();
+
+            assertEquals(List.of("0 bytes", "5 bytes", "flush"), events);
+            reader.release();
+            writer.abort();
+        }
+    }
+
+    private ResponseStore openStore() throws IOException {
+        return ResponseStore.open(
+                SlabConfig.of(folder.resolve("slab"), SlabConfig.MIN_SIZE_BYTES),
+                LruPolicy::new,
+                Unobserved.EVICTIONS,
+                new EdgeCounters());
+    }
+
     private long available(long length, int received, State state) throws IOException {
-        try (ResponseStore store =
-                ResponseStore.open(
-                        SlabConfig.of(folder.resolve("slab"), SlabConfig.MIN_SIZE_BYTES),
-                        LruPolicy::new,
-                        Unobserved.EVICTIONS,
-                        new EdgeCounters())) {
+        try (ResponseStore store = openStore()) {
             EventLoop loop = new EmbeddedChannel().eventLoop();
             ObjectWriter writer = store.writer(new byte[] {'k'}, new byte[0], length);
             FillBody body = new FillBody(store, writer, length, loop, () -> {});
