@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * A cache of parsed field lines, keyed by their bytes. Most lines repeat, and then need no
  * allocation and no second syntax check. Confined to its event loop; each loop has its own.
  *
- * <p>A line matches only if every byte is equal, so a hit never changes its meaning. The table is
- * direct-mapped: at most {@value #SLOTS} lines of at most {@value #MAX_LINE_BYTES} bytes, about 100
- * KB when full. A new line replaces the one in its slot, unless that one was used since the last
- * such conflict. So lines that never repeat do not evict those that do.
+ * <p>A line matches only if every byte is equal, so a hit never changes its meaning. The table has
+ * at most {@value #SLOTS} lines of at most {@value #MAX_LINE_BYTES} bytes, about 100 KB when full.
+ * A line has two possible slots, and replaces no line that was used since the last such conflict.
+ * So lines that never repeat do not evict those that do.
  *
  * @param <T> the parsed form of a line
  */
@@ -37,24 +37,34 @@ final class FieldLineCache<T> {
             return null;
         }
         int slot = slot(bytes, from, to);
-        byte[] line = lines[slot];
-        if (line == null || !Arrays.equals(line, 0, line.length, bytes, from, to)) {
-            return null;
+        if (!holds(slot, bytes, from, to)) {
+            slot ^= 1;
+            if (!holds(slot, bytes, from, to)) {
+                return null;
+            }
         }
         used[slot] = true;
         return (T) values[slot];
     }
 
-    /** Caches the parsed form of a line, unless its slot holds a line that is in use. */
+    private boolean holds(int slot, byte[] bytes, int from, int to) {
+        byte[] line = lines[slot];
+        return line != null && Arrays.equals(line, 0, line.length, bytes, from, to);
+    }
+
+    /** Caches the parsed form of a line, unless both its slots hold lines that are in use. */
     void add(byte[] bytes, int from, int to, T value) {
         if (to - from > MAX_LINE_BYTES) {
             return;
         }
         int slot = slot(bytes, from, to);
+        slot ^= used[slot] ? 1 : 0;
         if (used[slot]) {
             used[slot] = false;
+            used[slot ^ 1] = false;
             return;
         }
+        used[slot] = true;
         lines[slot] = Arrays.copyOfRange(bytes, from, to);
         values[slot] = value;
     }

@@ -46,6 +46,20 @@ final class FieldLineCacheProperties {
         assertNull(table.find(line, 0, line.length - 1));
     }
 
+    /** There are more pairs than slots, so some have the same hash. */
+    @Example
+    void twoLinesOfOneHeadNeverEvictEachOther() {
+        byte[] one = "Host: a".getBytes(StandardCharsets.ISO_8859_1);
+        for (int i = 0; i < 10 * FieldLineCache.SLOTS; i++) {
+            FieldLineCache<String> table = new FieldLineCache<>();
+            byte[] other = ("Age: " + i).getBytes(StandardCharsets.ISO_8859_1);
+            table.add(one, 0, one.length, "one");
+            table.add(other, 0, other.length, "other");
+            assertEquals("one", table.find(one, 0, one.length));
+            assertEquals("other", table.find(other, 0, other.length));
+        }
+    }
+
     @Example
     void doesNotCacheOverlongLines() {
         FieldLineCache<Object> table = new FieldLineCache<>();
