@@ -237,11 +237,12 @@ public record CacheRequest(
      * unreachable address and one silent one before the one that responds.
      */
     private Duration fillTimeout() {
-        return route == null
-                ? RouteKey.RESPONSE_TIMEOUT.defaultValue()
-                : route.get(RouteKey.CONNECT_TIMEOUT)
-                        .plus(route.get(RouteKey.RESPONSE_TIMEOUT))
-                        .multipliedBy(2);
+        if (route == null) {
+            return RouteKey.RESPONSE_TIMEOUT.defaultValue();
+        }
+        Duration once =
+                route.get(RouteKey.CONNECT_TIMEOUT).plus(route.get(RouteKey.RESPONSE_TIMEOUT));
+        return once.plus(once);
     }
 
     /** Returns what may be stored and for how long it is fresh. */

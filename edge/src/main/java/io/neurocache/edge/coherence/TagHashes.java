@@ -8,6 +8,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Base64;
+import java.util.List;
 import java.util.stream.LongStream;
 
 /**
@@ -34,11 +35,13 @@ public final class TagHashes {
 
     /** Does the same, and includes more hashes. */
     public static long[] of(Fields fields, long[] more) {
-        long[] own = NameHashes.tags(CacheTag.of(fields).tags());
-        return LongStream.concat(LongStream.of(own), LongStream.of(more))
-                .sorted()
-                .distinct()
-                .toArray();
+        List<String> tags = CacheTag.of(fields).tags();
+        return tags.isEmpty() && more.length == 0
+                ? more
+                : LongStream.concat(LongStream.of(NameHashes.tags(tags)), LongStream.of(more))
+                        .sorted()
+                        .distinct()
+                        .toArray();
     }
 
     /** Returns the hashes for the response of a peer. */

@@ -140,7 +140,9 @@ public final class Fields {
 
     /** Returns the lines that do not meet a condition; the same instance if none does. */
     public Fields without(Predicate<Field> condition) {
-        return findName(condition) == null ? this : toBuilder().removeIf(condition).build();
+        return findName(condition) == null
+                ? this
+                : builder(count).addUnless(this, condition).build();
     }
 
     /** Calls the visitor with the name and value of each line, in order. */
@@ -175,11 +177,15 @@ public final class Fields {
      * Returns the index of the first line with this name at or after {@code from}, or the count.
      */
     int find(String name, int from) {
-        int at = (slots & 1L << Field.slot(name)) == 0 ? count : from;
+        int at = mayHave(slots, name) ? from : count;
         while (at < count && !lines[at].isNamed(name)) {
             at++;
         }
         return at;
+    }
+
+    private static boolean mayHave(long slots, String name) {
+        return (slots & 1L << Field.slot(name)) != 0;
     }
 
     @Override
@@ -234,7 +240,9 @@ public final class Fields {
 
         /** Removes every line with this name. */
         public Builder remove(String name) {
-            return build().contains(name) ? removeIf(line -> line.isNamed(name)) : this;
+            return mayHave(slots, name) && build().contains(name)
+                    ? removeIf(line -> line.isNamed(name))
+                    : this;
         }
 
         private Builder removeIf(Predicate<Field> condition) {
@@ -242,9 +250,13 @@ public final class Fields {
             lines = new Field[lines.length];
             count = 0;
             slots = 0;
-            for (int i = 0; i < before.count; i++) {
-                if (!condition.test(before.lines[i])) {
-                    add(before.lines[i]);
+            return addUnless(before, condition);
+        }
+
+        private Builder addUnless(Fields more, Predicate<Field> condition) {
+            for (int i = 0; i < more.count; i++) {
+                if (!condition.test(more.lines[i])) {
+                    add(more.lines[i]);
                 }
             }
             return this;

@@ -34,24 +34,23 @@ public final class HopByHop {
      * the client, because the edge must see them to distrust them.
      */
     static Fields withoutConnectionOptions(Fields request) {
-        String connection = request.combined("Connection");
-        if (connection == null || connection.equalsIgnoreCase("keep-alive")) {
-            return request;
-        }
         Set<String> listed = connectionOptions(request);
-        return request.without(line ->
-                isListed(line, listed)
-                        && !line.is(FieldKind.FRAMING)
-                        && UpstreamFields.isEndToEnd(line));
+        return listed.isEmpty()
+                ? request
+                : request.without(line ->
+                        isListed(line, listed)
+                                && !line.is(FieldKind.FRAMING)
+                                && UpstreamFields.isEndToEnd(line));
     }
 
     private static boolean isListed(Field line, Set<String> listed) {
         return !listed.isEmpty() && listed.contains(Tokens.lower(line.name()));
     }
 
-    /** Returns the names that Connection lists, in lower case. */
+    /** Returns the names that Connection lists, in lower case. Keep-Alive need not be listed. */
     private static Set<String> connectionOptions(Fields fields) {
-        if (!fields.contains("Connection")) {
+        String connection = fields.combined("Connection");
+        if (connection == null || connection.equalsIgnoreCase("keep-alive")) {
             return Set.of();
         }
         Set<String> listed = new HashSet<>();

@@ -100,18 +100,18 @@ public final class UpstreamFields {
     public static Fields forSharedResponse(Fields client) {
         Map<String, Fields.Builder> byName = new LinkedHashMap<>();
         for (int i = 0; i < client.count(); i++) {
-            byName.computeIfAbsent(Tokens.lower(client.name(i)), _ -> Fields.builder(1))
-                    .add(client.line(i));
+            if (isShared(client.line(i))) {
+                byName.computeIfAbsent(Tokens.lower(client.name(i)), _ -> Fields.builder(1))
+                        .add(client.line(i));
+            }
         }
         Fields.Builder kept = Fields.builder(byName.size());
         for (Fields.Builder each : byName.values()) {
             Fields lines = each.build();
-            String value = sharedValue(lines, lines.name(0));
+            Field first = lines.line(0);
+            String value = normalized(lines, first.name());
             if (value != null) {
-                kept.add(
-                        value.equals(lines.value(0))
-                                ? lines.line(0)
-                                : new Field(lines.name(0), value));
+                kept.add(value.equals(first.value()) ? first : new Field(first.name(), value));
             }
         }
         return kept.build();
@@ -119,19 +119,21 @@ public final class UpstreamFields {
 
     /** Returns the value of a field in {@link #forSharedResponse}; null if it is not there. */
     public static @Nullable String sharedValue(Fields client, String name) {
+        return client.contains(name) && isShared(name) ? normalized(client, name) : null;
+    }
+
+    private static @Nullable String normalized(Fields client, String name) {
         if (name.equalsIgnoreCase("Accept-Encoding")) {
             return acceptedCodings(client);
         }
-        List<String> lines = client.all(name);
-        if (lines.isEmpty() || !isShared(name)) {
-            return null;
-        }
         if (name.equalsIgnoreCase("Accept-Language")) {
-            return languages(String.join(",", lines));
+            return languages(String.join(",", client.all(name)));
         }
-        return lines.size() == 1
-                ? lines.getFirst()
-                : Tokens.trim(String.join(name.equalsIgnoreCase("Cookie") ? "; " : ", ", lines));
+        return client.count(name) == 1
+                ? client.first(name)
+                : Tokens.trim(
+                        String.join(
+                                name.equalsIgnoreCase("Cookie") ? "; " : ", ", client.all(name)));
     }
 
     /**

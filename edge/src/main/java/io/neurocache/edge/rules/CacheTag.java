@@ -61,7 +61,9 @@ public final class CacheTag {
                     name.equals("Cache-Tag")
                             ? COMMA
                             : name.equals("Surrogate-Key") ? BLANK : EITHER;
-            fields.all(name).forEach(line -> Collections.addAll(listed, separator.split(line)));
+            for (String line : fields.all(name)) {
+                Collections.addAll(listed, separator.split(line));
+            }
         }
         Set<String> tags = new LinkedHashSet<>();
         int dropped = 0;

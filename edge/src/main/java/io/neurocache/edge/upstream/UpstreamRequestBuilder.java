@@ -3,6 +3,8 @@ package io.neurocache.edge.upstream;
 import io.neurocache.edge.config.RequestValues;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.UrlChange;
+import io.neurocache.edge.http.Field;
+import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
@@ -71,7 +73,13 @@ public final class UpstreamRequestBuilder {
      */
     private static Fields asInHttp3(Fields fields) {
         Fields.Builder lower = Fields.builder(fields.count());
-        fields.forEach((name, value) -> lower.add(Tokens.lower(name), value));
+        for (int i = 0; i < fields.count(); i++) {
+            Field line = fields.line(i);
+            lower.add(
+                    line.is(FieldKind.LOWER_CASE)
+                            ? line
+                            : new Field(Tokens.lower(line.name()), line.value()));
+        }
         List<String> cookies = fields.all("cookie");
         return (cookies.isEmpty() ? lower : lower.set("cookie", String.join("; ", cookies)))
                 .build();
