@@ -48,7 +48,7 @@ class ArchitectureTest {
                     tls: http address config
                     access: environment http address config exchange
                     client: http address config tls
-                    client.message: http address config client
+                    client.message: http address config exchange client
                     client.transport: address config tls
                     client.pool: http address config tls client client.message client.transport
                     store: environment http rules coherence config exchange insight

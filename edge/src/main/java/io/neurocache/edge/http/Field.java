@@ -40,6 +40,11 @@ public final class Field {
         return value;
     }
 
+    /** See {@link Tokens#oneLine}. */
+    public String oneLineValue() {
+        return hasValidValue ? value : Tokens.oneLine(value);
+    }
+
     public boolean is(FieldKind kind) {
         return (kinds & kind.bit) != 0;
     }

@@ -127,6 +127,11 @@ public final class Tokens {
         return text.toLowerCase(Locale.ROOT);
     }
 
+    /** Replaces what would split a head (RFC 9110 §5.5): CR, LF, NUL and chars above U+00FF. */
+    public static String oneLine(String text) {
+        return isFieldValue(text) ? text : text.replaceAll("[^\\x01-\\xff]|[\\r\\n]", " ");
+    }
+
     /** Removes spaces and tabs at both ends. */
     public static String trim(String text) {
         int from = 0;

@@ -321,10 +321,6 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         return Objects.requireNonNull(exchange);
     }
 
-    ByteBuf buffer(int bytes) {
-        return context().alloc().ioBuffer(bytes);
-    }
-
     /** Closes after the response, without a reset that could destroy its last bytes. */
     private void closeGracefully() {
         if (state != State.CLOSING) {

@@ -1,18 +1,15 @@
 package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.neurocache.edge.exchange.HeadBuffer;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.server.codec.FieldBlockReader;
-import io.neurocache.edge.server.codec.HeadBuffer;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.server.codec.Http1Head;
 import io.neurocache.edge.server.codec.Http1Message.Request;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
@@ -22,11 +19,6 @@ import java.util.Objects;
  * stored block as it is. Body buffers go to the socket without copying.
  */
 final class Http1Exchange extends BaseExchange {
-    private static final ByteBuf CONTINUE = constant("HTTP/1.1 100 Continue\r\n\r\n");
-    private static final ByteBuf CRLF = constant("\r\n");
-
-    private static final byte[] LAST_CHUNK = "0\r\n".getBytes(StandardCharsets.ISO_8859_1);
-
     private final Http1Connection connection;
     private final Request request;
     private boolean keepAlive;
@@ -55,12 +47,6 @@ final class Http1Exchange extends BaseExchange {
         this.request = request;
         this.keepAlive = request.keepAlive();
         this.continuePending = request.expectContinue();
-    }
-
-    private static ByteBuf constant(String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
-        return Unpooled.unreleasableBuffer(
-                Unpooled.directBuffer(bytes.length).writeBytes(bytes).asReadOnly());
     }
 
     /** Returns whether the connection may be reused after this exchange. */
@@ -108,7 +94,7 @@ final class Http1Exchange extends BaseExchange {
     void bodyRequested() {
         if (continuePending && !headSent()) {
             continuePending = false;
-            connection.write(CONTINUE.duplicate());
+            write(HeadBuffer.start().text("HTTP/1.1 100 Continue").crlf().crlf());
         }
     }
 
@@ -127,9 +113,7 @@ final class Http1Exchange extends BaseExchange {
     }
 
     private void write(HeadBuffer bytes) {
-        ByteBuf buffer = connection.buffer(bytes.length());
-        bytes.copyTo(buffer);
-        connection.write(buffer);
+        connection.write(bytes.toBuffer(connection.context().alloc()));
     }
 
     @Override
@@ -151,7 +135,7 @@ final class Http1Exchange extends BaseExchange {
             bytes.add("Connection", "Upgrade")
                     .add(
                             "Upgrade",
-                            FieldBlockReader.oneLine(
+                            Tokens.oneLine(
                                     Objects.requireNonNullElse(
                                             head.fields().combined("Upgrade"), upgrade())));
         } else if (!keepAlive) {
@@ -176,11 +160,9 @@ final class Http1Exchange extends BaseExchange {
             connection.write(data);
             return;
         }
-        ByteBuf size = connection.buffer(10);
-        ByteBufUtil.writeAscii(size, Integer.toHexString(data.readableBytes()));
-        connection.write(size.writeShort(Http1Head.CRLF));
+        write(HeadBuffer.start().text(Integer.toHexString(data.readableBytes())).crlf());
         connection.write(data);
-        connection.write(CRLF.duplicate());
+        write(HeadBuffer.start().crlf());
     }
 
     @Override
@@ -188,7 +170,7 @@ final class Http1Exchange extends BaseExchange {
         if (tunnel) {
             body.fail("the tunnel was closed");
         } else if (chunked) {
-            write(HeadBuffer.start().add(LAST_CHUNK).add(trailers).crlf());
+            write(HeadBuffer.start().text("0").crlf().add(trailers).crlf());
         }
     }
 

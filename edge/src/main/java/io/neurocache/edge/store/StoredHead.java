@@ -341,17 +341,16 @@ public final class StoredHead {
 
     /** Returns a copy of the field lines in HTTP/1.1 syntax, which the caller must release. */
     public ByteBuf block() {
-        int at = blockOffset();
-        int end = at + blockLength();
-        ByteBuf copy = ByteBufAllocator.DEFAULT.ioBuffer(end - at);
+        int length = blockLength();
+        ByteBuf copy = ByteBufAllocator.DEFAULT.heapBuffer(length).writerIndex(length);
         try {
-            // A bulk copy would allocate three views.
-            for (; at + Long.BYTES <= end; at += Long.BYTES) {
-                copy.writeLong(meta.get(LONG, at));
-            }
-            for (; at < end; at++) {
-                copy.writeByte(meta.get(ValueLayout.JAVA_BYTE, at));
-            }
+            MemorySegment.copy(
+                    meta,
+                    ValueLayout.JAVA_BYTE,
+                    blockOffset(),
+                    copy.array(),
+                    copy.arrayOffset(),
+                    length);
             MappedCopy.throwIfLost();
             return copy;
         } catch (InternalError lost) {

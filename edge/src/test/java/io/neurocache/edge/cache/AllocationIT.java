@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * at a time and code that is hardly compiled: the just-in-time compiler leaves out some of these
  * objects later, so a warm server allocates less (docs/benchmarks has those numbers).
  *
- * <p>The ceilings stand a fifth above what was measured (2,331 and 8,310 bytes), and that of
- * HTTP/1.1 below the 3,537 bytes of the hit path before it was made smaller. HTTP/2 is over TLS.
+ * <p>The ceilings stand an eighth above what was measured without escape analysis (2,331 and 5,885
+ * bytes), so no compiler reaches them. HTTP/2 is over TLS.
  */
 @Isolated
 class AllocationIT {
@@ -65,7 +65,7 @@ class AllocationIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"h1, 2800", "h2, 9900"})
+    @CsvSource({"h1, 2600", "h2, 6700"})
     void aHitAllocatesLessThanTheLimit(String protocol, long maxBytes) throws Exception {
         try (FakeOrigin origin = FakeOrigin.start(cacheable());
                 EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()))) {

@@ -22,8 +22,8 @@ enum LineFormat {
             to.add("{\"ts\":\"").addTime(millis, ISO).add(".").add(Math.floorMod(millis, 1000L), 3);
             to.add("Z\",\"client_ip\":\"")
                     .add(NetUtil.toAddressString(response.visitor().address()));
-            text(to.add("\",\"method\":\""), request.method(), Escaping.JSON);
-            text(to.add("\",\"host\":\""), request.authority(), Escaping.JSON);
+            to.add("\",\"method\":\"").add(request.method(), Escaping.JSON);
+            to.add("\",\"host\":\"").add(request.authority(), Escaping.JSON);
             uri(to.add("\",\"uri\":\""), request.target(), Escaping.JSON);
             to.add("\",\"proto\":\"").add(protocol(response.protocol()));
             to.add("\",\"status\":").add(response.status(), 1);
@@ -32,10 +32,10 @@ enum LineFormat {
             to.add(",\"duration\":").add(micros / MICROS, 1).add(".").add(micros % MICROS, 6);
             to.add(",\"complete\":").add(response.isComplete() ? "true" : "false");
             to.add(",\"cache\":\"").add(response.outcome().text());
-            text(to.add("\",\"route\":\""), route == null ? "" : route.name(), Escaping.JSON);
-            text(to.add("\",\"origin\":\""), response.upstream(), Escaping.JSON);
+            to.add("\",\"route\":\"").add(route == null ? "" : route.name(), Escaping.JSON);
+            to.add("\",\"origin\":\"").add(response.upstream(), Escaping.JSON);
             uri(to.add("\",\"referer\":\""), field(request, "Referer"), Escaping.JSON);
-            text(to.add("\",\"user_agent\":\""), field(request, "User-Agent"), Escaping.JSON);
+            to.add("\",\"user_agent\":\"").add(field(request, "User-Agent"), Escaping.JSON);
             to.add("\",\"request_id\":\"").add(response.visitor().requestId()).add("\"}\n");
         }
     },
@@ -47,12 +47,12 @@ enum LineFormat {
             to.add(NetUtil.toAddressString(response.visitor().address()))
                     .add(" - - [")
                     .addTime(millis, CLF);
-            text(to.add("] \""), orDash(request.method()), Escaping.HEX);
+            to.add("] \"").add(orDash(request.method()), Escaping.HEX);
             uri(to.add(" "), orDash(request.target()), Escaping.HEX);
             to.add(" ").add(protocol(response.protocol()));
             to.add("\" ").add(response.status(), 1).add(" ").add(response.bodyBytes(), 1);
             uri(to.add(" \""), orDash(field(request, "Referer")), Escaping.HEX);
-            text(to.add("\" \""), orDash(field(request, "User-Agent")), Escaping.HEX);
+            to.add("\" \"").add(orDash(field(request, "User-Agent")), Escaping.HEX);
             to.add("\"\n");
         }
     };
@@ -95,11 +95,7 @@ enum LineFormat {
         return value.isEmpty() ? "-" : value;
     }
 
-    private static void text(LineBuffer to, String text, Escaping escaping) {
-        to.add(text, escaping);
-    }
-
     private static void uri(LineBuffer to, String uri, Escaping escaping) {
-        text(to, UrlText.of(uri), escaping);
+        to.add(UrlText.of(uri), escaping);
     }
 }

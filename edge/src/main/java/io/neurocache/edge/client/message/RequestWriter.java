@@ -3,12 +3,12 @@ package io.neurocache.edge.client.message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.neurocache.base.Check;
+import io.neurocache.edge.exchange.HeadBuffer;
 import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -25,9 +25,6 @@ public final class RequestWriter {
     /** Fields that could change the meaning of the message and are not allowed in trailers. */
     static final List<String> NOT_IN_TRAILERS =
             List.of("host", "content-length", "transfer-encoding", "connection", "trailer");
-
-    /** What a head has besides its target and fields. */
-    private static final int USUAL_EXTRA_CHARS = 96;
 
     private RequestWriter() {}
 
@@ -65,58 +62,49 @@ public final class RequestWriter {
      */
     public static ByteBuf head(
             ByteBufAllocator allocator, RequestHead head, long bodyLength, boolean keepAlive) {
-        StringBuilder out =
-                new StringBuilder(
-                        USUAL_EXTRA_CHARS
-                                + head.target().length()
-                                + (int) head.fields().sizeBytes());
-        out.append(head.method())
-                .append(' ')
-                .append(head.target())
-                .append(" HTTP/1.1\r\nHost: ")
-                .append(head.authority())
-                .append("\r\n");
+        HeadBuffer out = HeadBuffer.start().text(head.method()).text(" ");
+        out.text(Tokens.oneLine(head.target())).text(" HTTP/1.1").crlf();
+        out.add("Host", Tokens.oneLine(head.authority()));
         addLines(
                 out,
                 head.fields(),
                 line -> line.is(FieldKind.CONNECTION) || line.is(FieldKind.FRAMING));
         if (bodyLength < 0) {
-            out.append("Transfer-Encoding: chunked\r\n");
+            out.add("Transfer-Encoding", "chunked");
         } else if (bodyLength > 0 || statesLength(head)) {
-            out.append("Content-Length: ").append(bodyLength).append("\r\n");
+            out.add("Content-Length", Long.toString(bodyLength));
         }
         if (isUpgrade(head)) {
-            out.append("Connection: Upgrade\r\nUpgrade: ")
-                    .append(head.fields().combined("Upgrade"))
-                    .append("\r\n");
+            out.add("Connection", "Upgrade")
+                    .add("Upgrade", String.join(", ", head.fields().all("Upgrade")));
         } else if (!keepAlive) {
-            out.append("Connection: close\r\n");
+            out.add("Connection", "close");
         }
-        return latin1(allocator, out.append("\r\n").toString());
+        return out.crlf().toBuffer(allocator);
     }
 
     /** Encodes the size line of a chunk, which must not be empty. */
     static ByteBuf chunkLine(ByteBufAllocator allocator, int sizeBytes) {
         Check.argument(sizeBytes > 0, "an empty chunk would end the body");
-        return latin1(allocator, Integer.toHexString(sizeBytes) + "\r\n");
+        return HeadBuffer.start().text(Integer.toHexString(sizeBytes)).crlf().toBuffer(allocator);
     }
 
     /** Encodes the line end after a chunk. */
     static ByteBuf chunkEnd(ByteBufAllocator allocator) {
-        return latin1(allocator, "\r\n");
+        return HeadBuffer.start().crlf().toBuffer(allocator);
     }
 
     /** Encodes the last chunk with trailers that passed {@link #checkFields}. */
     static ByteBuf lastChunk(ByteBufAllocator allocator, Fields trailers) {
-        StringBuilder out = new StringBuilder("0\r\n");
+        HeadBuffer out = HeadBuffer.start().text("0").crlf();
         addLines(out, trailers, line -> Tokens.isAmong(line.name(), NOT_IN_TRAILERS));
-        return latin1(allocator, out.append("\r\n").toString());
+        return out.crlf().toBuffer(allocator);
     }
 
-    private static void addLines(StringBuilder out, Fields fields, Predicate<Field> isSkipped) {
+    private static void addLines(HeadBuffer out, Fields fields, Predicate<Field> isSkipped) {
         for (int i = 0; i < fields.count(); i++) {
             if (!isSkipped.test(fields.line(i))) {
-                out.append(fields.name(i)).append(": ").append(fields.value(i)).append("\r\n");
+                out.add(fields.name(i), fields.line(i).oneLineValue());
             }
         }
     }
@@ -131,11 +119,5 @@ public final class RequestWriter {
                     "0".equals(head.fields().first("Content-Length"));
             default -> true;
         };
-    }
-
-    private static ByteBuf latin1(ByteBufAllocator allocator, String text) {
-        return allocator
-                .ioBuffer(text.length())
-                .writeBytes(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 }

@@ -9,17 +9,6 @@ public final class FieldBlockReader {
 
     private FieldBlockReader() {}
 
-    /** Replaces CR, LF and NUL with spaces (RFC 9110 §5.5), because they would split a response. */
-    public static String oneLine(String value) {
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            if (c == '\r' || c == '\n' || c == 0) {
-                return value.replace('\r', ' ').replace('\n', ' ').replace('\0', ' ');
-            }
-        }
-        return value;
-    }
-
     /**
      * Returns the lines whose names are not listed. Takes ownership of the block, and returns it
      * unless a line is left out.
@@ -35,7 +24,7 @@ public final class FieldBlockReader {
             int lf = lines.indexOf('\n', line);
             next = lf < 0 ? lines.length() : lf + 1;
             if (isNamed(lines, line, names)) {
-                kept = kept == null ? block.alloc().buffer(lines.length()) : kept;
+                kept = kept == null ? block.alloc().heapBuffer(lines.length()) : kept;
                 kept.writeBytes(block, start + copied, line - copied);
                 copied = next;
             }

@@ -1,13 +1,17 @@
 package io.neurocache.edge.server.codec;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.util.AsciiString;
 import io.netty.util.concurrent.FastThreadLocal;
+import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.Tokens;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.Locale;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Converts field lines to the names and values of an HTTP/2 or HTTP/3 field section: names in lower
@@ -18,11 +22,6 @@ import java.util.Locale;
  * string objects, whose hash HPACK and QPACK compute only once.
  */
 public final class FieldSectionEncoder {
-    private static final int INITIAL_BYTES = 1024;
-
-    /** Larger buffers are released after use, because blocks of that size are rare. */
-    private static final int MAX_KEPT_BYTES = 64 << 10;
-
     private static final FastThreadLocal<FieldSectionEncoder> OF_LOOP =
             new FastThreadLocal<>() {
                 @Override
@@ -31,13 +30,12 @@ public final class FieldSectionEncoder {
                 }
             };
     private static final AsciiString AGE = AsciiString.cached("age");
+    private static final AsciiString ALT_SVC = AsciiString.cached("alt-svc");
     private static final AsciiString CACHE_STATUS = AsciiString.cached("cache-status");
     private static final AsciiString CONTENT_LENGTH = AsciiString.cached("content-length");
 
     private final FieldLineCache<Line> known = new FieldLineCache<>();
-    private byte[] bytes = new byte[INITIAL_BYTES];
-    private AsciiString[] namesAndValues = new AsciiString[64];
-    private int size;
+    private final List<AsciiString> namesAndValues = new ArrayList<>();
 
     private FieldSectionEncoder() {}
 
@@ -50,43 +48,33 @@ public final class FieldSectionEncoder {
 
     /** Returns the names and values of the fields and of a block of stored lines, alternating. */
     public AsciiString[] section(Fields fields, ByteBuf block) {
-        size = 0;
         for (int i = 0; i < fields.count(); i++) {
-            String name = fields.name(i);
-            if (!fields.line(i).is(FieldKind.CONNECTION)) {
-                add(lowerCase(name), new AsciiString(FieldBlockReader.oneLine(fields.value(i))));
+            Field line = fields.line(i);
+            if (!line.is(FieldKind.CONNECTION)) {
+                add(lowerCase(line.name()), new AsciiString(line.oneLineValue()));
             }
         }
         stored(block);
-        AsciiString[] section = Arrays.copyOf(namesAndValues, size);
-        Arrays.fill(namesAndValues, 0, size, null);
-        if (bytes.length > MAX_KEPT_BYTES) {
-            bytes = new byte[INITIAL_BYTES];
-        }
+        AsciiString[] section = namesAndValues.toArray(new AsciiString[0]);
+        namesAndValues.clear();
         return section;
     }
 
     private void stored(ByteBuf block) {
-        int length = block.readableBytes();
-        if (bytes.length < length) {
-            bytes = new byte[Math.max(length, 2 * bytes.length)];
-        }
-        block.getBytes(block.readerIndex(), bytes, 0, length);
-        int from = 0;
-        while (from < length) {
-            int to = from;
-            while (to < length && bytes[to] != '\n') {
-                to++;
-            }
-            line(from, to);
-            from = to + 1;
+        ByteBuf lines =
+                block.hasArray() ? block : Unpooled.wrappedBuffer(ByteBufUtil.getBytes(block));
+        int to;
+        for (int from = lines.readerIndex(); from < lines.writerIndex(); from = to + 1) {
+            int lf = lines.indexOf(from, lines.writerIndex(), (byte) '\n');
+            to = lf < 0 ? lines.writerIndex() : lf;
+            line(lines.array(), lines.arrayOffset() + from, lines.arrayOffset() + to);
         }
     }
 
-    private void line(int from, int to) {
+    private void line(byte[] bytes, int from, int to) {
         Line line = known.find(bytes, from, to);
         if (line == null) {
-            line = read(from, to);
+            line = read(bytes, from, to);
             known.add(bytes, from, to, line);
         }
         if (line.sent()) {
@@ -94,7 +82,7 @@ public final class FieldSectionEncoder {
         }
     }
 
-    private Line read(int from, int to) {
+    private static Line read(byte[] bytes, int from, int to) {
         int colon = from;
         while (colon < to && bytes[colon] != ':') {
             colon++;
@@ -106,24 +94,22 @@ public final class FieldSectionEncoder {
         String value = new String(bytes, colon + 1, to - colon - 1, StandardCharsets.ISO_8859_1);
         return new Line(
                 lowerCase(name),
-                new AsciiString(FieldBlockReader.oneLine(value.trim())),
+                new AsciiString(Tokens.oneLine(value.trim())),
                 !FieldKind.CONNECTION.includes(name));
     }
 
     private static AsciiString lowerCase(String name) {
         return switch (name) {
             case "Age" -> AGE;
+            case "alt-svc" -> ALT_SVC;
             case "Cache-Status" -> CACHE_STATUS;
             case "Content-Length" -> CONTENT_LENGTH;
-            default -> new AsciiString(name.toLowerCase(Locale.ROOT));
+            default -> new AsciiString(Tokens.lower(name));
         };
     }
 
     private void add(AsciiString name, AsciiString value) {
-        if (size == namesAndValues.length) {
-            namesAndValues = Arrays.copyOf(namesAndValues, 2 * size);
-        }
-        namesAndValues[size++] = name;
-        namesAndValues[size++] = value;
+        namesAndValues.add(name);
+        namesAndValues.add(value);
     }
 }

@@ -9,9 +9,6 @@ import java.nio.charset.StandardCharsets;
 
 /** Writes HTTP/1.1 response heads as bytes. */
 public final class Http1Head {
-    /** CR and LF as one short. */
-    public static final int CRLF = '\r' << 8 | '\n';
-
     private static final byte[][] STATUS_LINES = new byte[600][];
 
     static {

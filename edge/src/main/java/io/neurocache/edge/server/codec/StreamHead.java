@@ -1,5 +1,6 @@
 package io.neurocache.edge.server.codec;
 
+import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestCheck;
@@ -30,6 +31,10 @@ public final class StreamHead {
         record Malformed(RequestHead head) implements Result {}
     }
 
+    private static final ThreadLocal<@Nullable Field[]> RECENT =
+            ThreadLocal.withInitial(() -> new Field[FieldLineCache.SLOTS]);
+
+    private final @Nullable Field[] recent = RECENT.get();
     private final Fields.Builder fields = Fields.builder();
     private @Nullable StringBuilder cookies;
     private @Nullable String method;
@@ -116,12 +121,30 @@ public final class StreamHead {
      */
     private void regular(String name, String value) {
         if (!name.equals("cookie")) {
-            fields.add(name, value);
+            fields.add(recent(name, value));
         } else if (cookies == null) {
             cookies = new StringBuilder(value);
         } else {
             cookies.append("; ").append(value);
         }
+    }
+
+    /**
+     * Returns a line that was checked before, if there is an equal one. The codec's table returns
+     * the same strings for repeated fields, so their hash is known. Credentials are not kept.
+     */
+    private Field recent(String name, String value) {
+        if (name.length() + value.length() > FieldLineCache.MAX_LINE_BYTES
+                || name.endsWith("authorization")) {
+            return new Field(name, value);
+        }
+        int slot = (name.hashCode() ^ value.hashCode()) & (recent.length - 1);
+        Field line = recent[slot];
+        if (line == null || !line.name().equals(name) || !line.value().equals(value)) {
+            line = new Field(name, value);
+            recent[slot] = line;
+        }
+        return line;
     }
 
     private void pseudo(String name, String value) {

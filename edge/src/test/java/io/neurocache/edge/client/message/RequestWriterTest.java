@@ -38,6 +38,15 @@ class RequestWriterTest {
                 written(head, 0).replace("\r\n", "|"));
     }
 
+    /** The origin's path and mapped URLs are added after the check. */
+    @Test
+    void noCharBecomesALineEnd() {
+        RequestHead head = head("GET", "/\u010d\u010a", Fields.of("X", "a\u010d\u010ab"));
+        assertEquals(
+                "GET /   HTTP/1.1|Host: site.example:81|X: a  b||",
+                text(RequestWriter.head(BUFFERS, head, 0, true)).replace("\r\n", "|"));
+    }
+
     @Test
     void replacesFramingAndConnectionFields() {
         Fields theirs =

@@ -1,10 +1,12 @@
-package io.neurocache.edge.server.codec;
+package io.neurocache.edge.exchange;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.Tokens;
 import java.util.Arrays;
 
 /**
@@ -41,12 +43,9 @@ public final class HeadBuffer {
         return head;
     }
 
-    public int length() {
-        return length;
-    }
-
-    public void copyTo(ByteBuf out) {
-        out.writeBytes(bytes, 0, length);
+    /** Returns a copy of the bytes for a socket, which the caller must release. */
+    public ByteBuf toBuffer(ByteBufAllocator allocator) {
+        return allocator.ioBuffer(length).writeBytes(bytes, 0, length);
     }
 
     public HeadBuffer add(byte[] more) {
@@ -65,9 +64,13 @@ public final class HeadBuffer {
     }
 
     public HeadBuffer crlf() {
+        return add('\r', '\n');
+    }
+
+    private HeadBuffer add(char first, char second) {
         reserve(2);
-        bytes[length++] = '\r';
-        bytes[length++] = '\n';
+        bytes[length++] = (byte) first;
+        bytes[length++] = (byte) second;
         return this;
     }
 
@@ -77,12 +80,8 @@ public final class HeadBuffer {
             Field line = fields.line(i);
             if (!line.is(FieldKind.CONNECTION)) {
                 add(
-                        line.is(FieldKind.TOKEN)
-                                ? line.name()
-                                : FieldBlockReader.oneLine(line.name()),
-                        line.hasValidValue()
-                                ? line.value()
-                                : FieldBlockReader.oneLine(line.value()));
+                        line.is(FieldKind.TOKEN) ? line.name() : Tokens.oneLine(line.name()),
+                        line.oneLineValue());
             }
         }
         return this;
@@ -90,23 +89,18 @@ public final class HeadBuffer {
 
     /** Adds a line that is known to be valid. */
     public HeadBuffer add(String name, String value) {
-        text(name);
-        reserve(2);
-        bytes[length++] = ':';
-        bytes[length++] = ' ';
-        text(value);
-        return crlf();
+        return text(name).add(':', ' ').text(value).crlf();
     }
 
     /** Adds text. Each char is one byte, as everywhere in a head. */
     // The deprecated method drops the upper half of each char, which is 0 here.
     @SuppressWarnings("deprecation")
-    private void text(String text) {
+    public HeadBuffer text(String text) {
         int size = text.length();
         reserve(size);
         text.getBytes(0, size, bytes, length);
-
         length += size;
+        return this;
     }
 
     private void reserve(int more) {
