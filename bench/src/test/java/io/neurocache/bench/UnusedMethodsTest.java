@@ -54,10 +54,7 @@ class UnusedMethodsTest {
                     "LogTail.capacity",
                     "PendingHandshakes.size",
                     "PendingWrites.waiting",
-                    "SessionTable.bytes",
-
-                    // The configuration reference is checked against it.
-                    "Limit.description");
+                    "SessionTable.bytes");
 
     private static final Path PROJECT = Path.of("..");
     private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Limit;
+import io.neurocache.edge.config.Units;
 import io.neurocache.neurod.config.Options;
 import io.neurocache.neurod.config.StartException;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -200,11 +202,23 @@ final class NeurodTest {
 
     @ParameterizedTest
     @EnumSource
-    void theManualDescribesEveryLimit(Limit limit) throws Exception {
-        String text = manual().replaceAll("\\s+", " ");
+    void theManualDescribesEveryLimitWithItsRange(Limit limit) throws Exception {
+        String range = shown(limit, limit.min()) + " to " + shown(limit, limit.max());
+        String row = "| `" + limit.key() + "` |";
 
-        assertTrue(text.contains("`" + limit.key() + "`"), limit.key());
-        assertTrue(text.contains(limit.description()), limit.description());
+        assertTrue(
+                manual().lines()
+                        .map(line -> line.replaceAll("(?<=\\d) (?=\\d)", ""))
+                        .anyMatch(line -> line.startsWith(row) && line.contains(range + " | ")),
+                row + " " + range);
+    }
+
+    private static String shown(Limit limit, long value) {
+        return switch (limit.unit()) {
+            case BYTES, BYTES_PER_SECOND -> Units.formatSize(value);
+            case MILLIS -> Units.formatDuration(Duration.ofMillis(value));
+            case COUNT -> Long.toString(value);
+        };
     }
 
     private static String manual() throws Exception {
