@@ -67,7 +67,7 @@ class EvictionManagerTest {
 
     @Test
     void startsUntrainedIfTheFileIsCorrupt() throws IOException {
-        Files.writeString(folder.resolve("values"), "NEUROTAB, or what is left of it by now");
+        Files.writeString(folder.resolve("values"), "NEUROMDL, or what is left of it by now");
         EvictionManager manager = manager(Eviction.PPO);
         load(manager.open(new MapWords()), 100);
         manager.save();

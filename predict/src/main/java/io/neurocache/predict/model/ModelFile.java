@@ -14,7 +14,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * The weights of the forecast and of the agent in one file, with metadata and a checksum.
+ * The weights of a model in one file, with metadata and a checksum: those of the forecast and the
+ * agent, or a {@link ValueTablesFile}.
  *
  * <pre>
  *  0  8  magic "NEUROMDL"
@@ -30,7 +31,7 @@ import java.util.HexFormat;
  *
  * <p>The array is not copied and must not be modified. Safe from any thread.
  *
- * @param metadata JSON that says how the model was trained; for people only
+ * @param metadata JSON that says how the model was trained
  * @param weights in the order defined by the networks
  */
 @SuppressWarnings("ArrayRecordComponent") // Neither copied nor compared.

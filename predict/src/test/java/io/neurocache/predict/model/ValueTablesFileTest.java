@@ -8,20 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.predict.eviction.ValueTables;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
-import java.util.zip.CRC32C;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ValueTablesFileTest {
-    private static final int FIRST_WEIGHT = 28;
-    private static final int FIRST_SQUARE = FIRST_WEIGHT + Float.BYTES * ValueTables.LENGTH;
 
     @TempDir Path folder = Path.of("");
 
@@ -50,43 +45,30 @@ class ValueTablesFileTest {
     }
 
     @Test
-    void everyTruncationIsRejected() {
-        byte[] file = ValueTablesFile.toByteArray(tables());
-        for (int length = 0; length < file.length; length++) {
-            assertRejected(Arrays.copyOf(file, length), "length " + length);
-        }
-        assertRejected(Arrays.copyOf(file, file.length + 1), "a byte too many");
+    void aDamagedFileIsRejected() throws IOException {
+        Path file = folder.resolve("values");
+        ValueTablesFile.write(file, tables());
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(file, bytes);
+        assertThrows(ModelException.class, () -> ValueTablesFile.read(file));
     }
 
     @Test
-    void everyFlippedByteIsRejected() {
-        byte[] file = ValueTablesFile.toByteArray(tables());
-        for (int at = 0; at < file.length; at++) {
-            byte was = file[at];
-            file[at] = (byte) ~was;
-            assertRejected(file, "all bits of byte " + at);
-            file[at] = (byte) (was ^ 1 << at % 8);
-            assertRejected(file, "a bit of byte " + at);
-            file[at] = was;
-        }
-    }
-
-    @Test
-    void valuesOutOfRangeAreRejectedDespiteAValidChecksum() {
+    void valuesOutOfRangeAreRejectedDespiteAValidChecksum() throws IOException {
         for (float bad : new float[] {Float.NaN, Float.POSITIVE_INFINITY, -1_000.5f}) {
-            assertRejected(file(f -> f.putFloat(FIRST_WEIGHT + 44, bad)), "a weight of " + bad);
+            assertRejected(model -> with(model, 11, bad), "out of range");
         }
         for (float bad : new float[] {Float.NaN, 0, -1, 1_001}) {
-            assertRejected(file(f -> f.putFloat(FIRST_SQUARE + 44, bad)), "squares of " + bad);
+            assertRejected(model -> with(model, ValueTables.LENGTH + 11, bad), "out of range");
         }
-        assertRejected(file(f -> f.putLong(16, -1)), "fewer than no requests");
+        assertRejected(model -> with(model, "123456789012", "-1"), "requests");
     }
 
     @Test
-    void theErrorNamesAnUnsupportedVersionLayoutOrLength() {
-        assertTrue(assertRejected(file(f -> f.putInt(8, 2)), "").contains("version 2"));
-        assertTrue(assertRejected(file(f -> f.putInt(12, 7)), "").contains("layout 7"));
-        assertTrue(assertRejected(file(f -> f.putInt(24, 1 << 30)), "").contains("weights"));
+    void theErrorNamesAnUnsupportedLayoutOrLength() throws IOException {
+        assertRejected(model -> with(model, "layout\":", "layout\":7"), "layout");
+        assertRejected(model -> new ModelFile(model.metadata(), new float[2]), "weights");
     }
 
     @Test
@@ -95,22 +77,25 @@ class ValueTablesFileTest {
         assertThrows(NoSuchFileException.class, () -> ValueTablesFile.read(none));
     }
 
-    /** Returns a modified file with a valid checksum. */
-    private static byte[] file(Consumer<ByteBuffer> change) {
-        byte[] file = ValueTablesFile.toByteArray(tables());
-        ByteBuffer bytes = ByteBuffer.wrap(file);
-        change.accept(bytes);
-        CRC32C crc = new CRC32C();
-        crc.update(file, 0, file.length - Integer.BYTES);
-        bytes.putInt(file.length - Integer.BYTES, (int) crc.getValue());
-        return file;
+    private static ModelFile with(ModelFile model, int index, float value) {
+        float[] numbers = model.weights().clone();
+        numbers[index] = value;
+        return new ModelFile(model.metadata(), numbers);
     }
 
-    private static String assertRejected(byte[] file, String what) {
-        ModelException refused =
-                assertThrows(ModelException.class, () -> ValueTablesFile.parse(file), what);
-        String message = String.valueOf(refused.getMessage());
-        assertTrue(message.startsWith("invalid value tables: "), message);
-        return message;
+    private static ModelFile with(ModelFile model, String old, String replacement) {
+        return new ModelFile(model.metadata().replace(old, replacement), model.weights());
+    }
+
+    private void assertRejected(UnaryOperator<ModelFile> change, String reason) throws IOException {
+        Path file = folder.resolve("values");
+        ValueTablesFile.write(file, tables());
+        change.apply(ModelFile.read(file)).write(file);
+        String message =
+                String.valueOf(
+                        assertThrows(ModelException.class, () -> ValueTablesFile.read(file))
+                                .getMessage());
+        assertTrue(
+                message.startsWith("invalid value tables: ") && message.contains(reason), message);
     }
 }
