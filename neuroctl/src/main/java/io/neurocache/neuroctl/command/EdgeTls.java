@@ -1,21 +1,17 @@
 package io.neurocache.neuroctl.command;
 
+import io.neurocache.base.x509.Certificates;
 import io.neurocache.base.x509.ClusterAuthority;
 import io.neurocache.base.x509.ClusterTrust;
 import io.neurocache.base.x509.RejectingTrustManager;
 import io.neurocache.cluster.client.Endpoint;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
@@ -85,30 +81,23 @@ final class EdgeTls extends SSLSocketFactory {
         if (isLocal && hashes.isEmpty() && file == null) {
             return (_, _, _) -> {};
         }
-        KeyStore authorities = file == null ? null : read(file);
+        TrustManagerFactory own = file == null ? null : read(file);
         return (chain, type, socket) -> {
             if (Stream.of(chain)
                     .map(ClusterAuthority::hashOf)
                     .anyMatch(shown -> hashes.stream().anyMatch(shown::startsWith))) {
                 ClusterTrust.ofEdge(hashes, InstantSource.system()).checkServerTrusted(chain, type);
             } else {
-                TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-                factory.init(authorities);
+                TrustManagerFactory factory = own == null ? Certificates.trustingJdk() : own;
                 ((X509ExtendedTrustManager) factory.getTrustManagers()[0])
                         .checkServerTrusted(chain, type, socket);
             }
         };
     }
 
-    private static KeyStore read(Path file) throws CommandException {
-        try (InputStream in = Files.newInputStream(file)) {
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(null, null);
-            for (Certificate each :
-                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                store.setCertificateEntry("ca" + store.size(), each);
-            }
-            return store;
+    private static TrustManagerFactory read(Path file) throws CommandException {
+        try {
+            return Certificates.trusting(Certificates.read(file));
         } catch (IOException | GeneralSecurityException e) {
             throw CommandException.failed(
                             "cannot read certificates in PEM from " + file,

@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -230,9 +229,7 @@ public final class OriginTls {
         try {
             List<X509Certificate> all = new ArrayList<>(named);
             if (withJdk) {
-                String algorithm = TrustManagerFactory.getDefaultAlgorithm();
-                TrustManagerFactory system = TrustManagerFactory.getInstance(algorithm);
-                system.init((KeyStore) null);
+                TrustManagerFactory system = Certificates.trustingJdk();
                 if (named.isEmpty()) {
                     return system;
                 }

@@ -82,6 +82,13 @@ public final class Certificates {
         return managers;
     }
 
+    /** Returns trust managers that accept the authorities of the JDK. */
+    public static TrustManagerFactory trustingJdk() throws GeneralSecurityException {
+        var managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        managers.init((KeyStore) null);
+        return managers;
+    }
+
     /** Returns key managers that present a chain, whose first certificate belongs to the key. */
     public static KeyManagerFactory presenting(PrivateKey key, List<X509Certificate> chain)
             throws GeneralSecurityException, IOException {
