@@ -114,11 +114,6 @@ final class SimulatedUpstreams implements OriginClient, PeerClient {
     }
 
     @Override
-    public List<PeerAddress> order(Collection<PeerAddress> peers) {
-        return List.copyOf(peers);
-    }
-
-    @Override
     public boolean isBackingOff(PeerAddress peer) {
         return false;
     }

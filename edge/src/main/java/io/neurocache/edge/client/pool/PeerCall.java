@@ -101,7 +101,7 @@ final class PeerCall extends PooledCall {
 
     @Override
     ResponseHead responded(ResponseHead response) {
-        pool.tracker.responded(peer, connectedForNanos());
+        pool.tracker.responded(peer);
         return response;
     }
 
@@ -115,7 +115,7 @@ final class PeerCall extends PooledCall {
     boolean failOver(FailedAttempt failedAttempt) {
         if (failedAttempt.kind() == Kind.TIMEOUT && !hasResponse()) {
             // It is slow, but not down.
-            pool.tracker.responded(peer, connectedForNanos());
+            pool.tracker.responded(peer);
         }
         return false;
     }

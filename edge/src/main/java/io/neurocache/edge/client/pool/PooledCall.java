@@ -261,7 +261,7 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         return exchange != null && connectedForNanos() >= nanos;
     }
 
-    long connectedForNanos() {
+    private long connectedForNanos() {
         return nanoTime() - connectedNanos;
     }
 
