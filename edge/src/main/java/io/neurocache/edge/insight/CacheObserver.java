@@ -3,6 +3,7 @@ package io.neurocache.edge.insight;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.RequestHead;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,4 +58,7 @@ public interface CacheObserver {
 
     /** The same for a visitor of another edge, which reports it as {@link #forwarded}. */
     default void forwardedForPeer(String key) {}
+
+    /** A purge of keys that this edge was asked for has removed something. Called on any thread. */
+    default void purgedKeys(List<String> keys, long index) {}
 }

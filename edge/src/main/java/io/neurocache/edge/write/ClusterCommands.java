@@ -11,6 +11,7 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.environment.EdgeContext;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.insight.CacheObserver;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
@@ -36,9 +37,11 @@ final class ClusterCommands {
     private final Supplier<Routes> routes;
     private final SyntheticResponses responses;
     private final InstantSource clock;
+    private final CacheObserver observer;
 
     ClusterCommands(EdgeContext context, Supplier<Routes> routes, SyntheticResponses responses) {
         this.clock = context.clock();
+        this.observer = context.observer();
         this.routes = routes;
         this.cluster = context.cluster();
         this.objectCatalog = context.catalog();
@@ -74,8 +77,21 @@ final class ClusterCommands {
                     case TAGS, ALL -> Stream.of(names);
                 };
         List<Purge> parts = groups.map(group -> new Purge(target, group, isSoft)).toList();
+        Consumer<Outcome> respond = onEventLoop(exchange, done);
+        Consumer<Outcome> observe = outcome -> report(outcome, names);
         purgeWhenThereIsRoom(
-                exchange.eventLoop(), parts, onEventLoop(exchange, done), MAX_SWEEP_CHECKS);
+                exchange.eventLoop(),
+                parts,
+                target == Target.KEYS && !isSoft ? observe.andThen(respond) : respond,
+                MAX_SWEEP_CHECKS);
+    }
+
+    private void report(Outcome outcome, List<String> keys) {
+        if (outcome instanceof Outcome.Done done && done.isFound()) {
+            observer.purgedKeys(keys, done.index());
+        } else if (outcome instanceof Outcome.Pending pending && pending.isFound()) {
+            observer.purgedKeys(keys, pending.index());
+        }
     }
 
     /** Lets the publisher wait while the table of purges waits for a sweep. */

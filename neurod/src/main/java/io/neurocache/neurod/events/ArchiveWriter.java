@@ -4,6 +4,7 @@ import io.neurocache.edge.coherence.Purge;
 import io.neurocache.neurod.events.archive.EventArchive;
 import io.neurocache.neurod.events.archive.EventArchive.Kind;
 import io.neurocache.neurod.events.journal.EventBody;
+import java.time.InstantSource;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +23,13 @@ final class ArchiveWriter {
 
     private final EventArchive archive;
     private final int self;
+    private final InstantSource clock;
     private final Map<Purge.Target, Integer> purges = new EnumMap<>(Purge.Target.class);
     private long minute;
     private String lastText = "";
 
-    ArchiveWriter(EventArchive archive, int self) {
+    ArchiveWriter(EventArchive archive, int self, InstantSource clock) {
+        this.clock = clock;
         this.archive = archive;
         this.self = self;
     }
@@ -60,15 +63,19 @@ final class ArchiveWriter {
     }
 
     /**
-     * Records a purge on the leader. A purge of keys is recorded where it removed something
-     * instead, because every PUT causes one.
+     * Records a purge of the log on the leader. Every PUT and a visitor's POST cause one of keys,
+     * so only the node that was asked for such a purge records it.
      */
-    synchronized void purged(long index, Purge purge, int found, boolean isLeader, long nowMillis) {
-        if (purge.isImmediate() ? found == 0 : !isLeader) {
-            return;
+    void applied(Purge purge, long index, boolean isLeader) {
+        if (isLeader && !purge.isImmediate()) {
+            record(purge, index);
         }
-        if (nowMillis / 60_000 != minute) {
-            minute = nowMillis / 60_000;
+    }
+
+    synchronized void record(Purge purge, long index) {
+        long now = clock.millis() / 60_000;
+        if (now != minute) {
+            minute = now;
             purges.clear();
             lastText = "";
         }

@@ -73,14 +73,14 @@ public final class NodeEvents implements AutoCloseable {
         this.cluster = cluster;
         this.eviction = eviction;
         this.archive = new EventArchive(directory, self, clock);
-        this.writer = new ArchiveWriter(archive, self);
+        this.writer = new ArchiveWriter(archive, self, clock);
         this.notifier = new Notifier(archive);
         this.projection = new ClusterProjection(self, version, archive::oldestMillis);
         this.eventBus =
                 new EventBus(EventBus.JOURNAL_CHARS, self, projection, clock, System::nanoTime);
         Consumer<EventBody> publisher = eventBus::publish;
         this.raft = new RaftEvents(self, cluster::electionTimeout, publisher.andThen(writer::raft));
-        this.objects = new ObjectEvents(eviction.label(), eventBus::publish);
+        this.objects = new ObjectEvents(eviction.label(), eventBus::publish, writer::record);
         this.peerEventSync =
                 new PeerEventSync(
                         self, version, projection::members, archive.store(), new PeerHost());
@@ -193,7 +193,7 @@ public final class NodeEvents implements AutoCloseable {
     public void purged(long index, Purge purge, int found) {
         if (isStarted) {
             objects.purged(index, purge, found);
-            writer.purged(index, purge, found, leader == self, clock.millis());
+            writer.applied(purge, index, leader == self);
         }
     }
 

@@ -10,6 +10,7 @@ import io.neurocache.predict.warm.WarmedCache.Reason;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /** Publishes events about single objects, limited to a number of each kind per second. */
 public final class ObjectEvents implements CacheObserver, EvictionListener, PredictionListener {
@@ -22,6 +23,7 @@ public final class ObjectEvents implements CacheObserver, EvictionListener, Pred
     final HitCounts hits = new HitCounts();
 
     private final Consumer<EventBody> publisher;
+    private final ObjLongConsumer<Purge> archive;
     private final String policy;
     private final EventSampler fills = new EventSampler(PER_SECOND);
     private final EventSampler evictions = new EventSampler(PER_SECOND);
@@ -30,9 +32,15 @@ public final class ObjectEvents implements CacheObserver, EvictionListener, Pred
     private final EventSampler purges = new EventSampler(PER_SECOND);
     private final ThreadLocal<Integer> evictionSample = ThreadLocal.withInitial(() -> 1);
 
-    ObjectEvents(String policy, Consumer<EventBody> publisher) {
+    ObjectEvents(String policy, Consumer<EventBody> publisher, ObjLongConsumer<Purge> archive) {
         this.policy = policy;
         this.publisher = publisher;
+        this.archive = archive;
+    }
+
+    @Override
+    public void purgedKeys(List<String> keys, long index) {
+        archive.accept(new Purge(Purge.Target.KEYS, keys, false), index);
     }
 
     @Override

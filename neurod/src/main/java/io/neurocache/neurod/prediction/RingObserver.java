@@ -92,7 +92,7 @@ public final class RingObserver implements CacheObserver {
     /**
      * Creates an observer.
      *
-     * @param next also gets the stored objects
+     * @param next also gets the stored objects and the purged keys
      * @param clock returns nanoseconds, and does not go back
      */
     public RingObserver(CacheObserver next, LongSupplier clock) {
@@ -103,6 +103,11 @@ public final class RingObserver implements CacheObserver {
     @Override
     public void stored(String key, int id, FillInfo how) {
         next.stored(key, id, how);
+    }
+
+    @Override
+    public void purgedKeys(List<String> keys, long index) {
+        next.purgedKeys(keys, index);
     }
 
     @Override

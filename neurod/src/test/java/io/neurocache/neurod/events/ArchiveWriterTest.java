@@ -23,11 +23,11 @@ class ArchiveWriterTest {
     @BeforeEach
     void open() throws IOException {
         archive = new EventArchive(folder, 1, () -> Instant.ofEpochMilli(now++));
-        writer = new ArchiveWriter(archive, 1);
+        writer = new ArchiveWriter(archive, 1, () -> Instant.ofEpochMilli(now));
     }
 
-    private void purge(Target target, int found, boolean isLeader, String... names) {
-        writer.purged(now, new Purge(target, List.of(names), false), found, isLeader, now);
+    private void purge(Target target, boolean isLeader, String... names) {
+        writer.applied(new Purge(target, List.of(names), false), now, isLeader);
     }
 
     private List<String> texts() {
@@ -35,14 +35,15 @@ class ArchiveWriterTest {
     }
 
     @Test
-    void theLeaderRecordsPurgesAndAnyNodeTheKeysThatItRemoved() {
-        purge(Target.PREFIX, 0, false, "a/follower");
-        purge(Target.KEYS, 0, true, "a/put");
-        purge(Target.PREFIX, 0, true, "//a/img/");
-        purge(Target.PREFIX, 0, true, "//a:8080/img/");
-        purge(Target.PREFIX, 0, true, "a/img/");
-        purge(Target.KEYS, 1, false, "a/1", "a/2", "a/3", "a/4", "a/5", "a/6");
-        purge(Target.ALL, 0, true);
+    void theLeaderRecordsPurgesAndAnyNodeTheKeysThatItWasAskedFor() {
+        purge(Target.PREFIX, false, "a/follower");
+        purge(Target.KEYS, true, "a/put");
+        purge(Target.PREFIX, true, "//a/img/");
+        purge(Target.PREFIX, true, "//a:8080/img/");
+        purge(Target.PREFIX, true, "a/img/");
+        List<String> keys = List.of("a/1", "a/2", "a/3", "a/4", "a/5", "a/6");
+        writer.record(new Purge(Target.KEYS, keys, false), now);
+        purge(Target.ALL, true);
         assertEquals(
                 List.of(
                         "Purged a/img/**",
@@ -54,11 +55,11 @@ class ArchiveWriterTest {
     @Test
     void aFloodTakesFewEntriesAndHidesNoPurgeOfAnotherTarget() {
         for (int i = 0; i < 1_000; i++) {
-            purge(Target.TAGS, 0, true, "t" + i);
+            purge(Target.TAGS, true, "t" + i);
         }
-        purge(Target.ALL, 0, true);
+        purge(Target.ALL, true);
         now += 60_000;
-        purge(Target.TAGS, 0, true, "later");
+        purge(Target.TAGS, true, "later");
         List<String> texts = texts();
         assertEquals(
                 List.of(

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ObjectEventsTest {
     private final EventRecorder recorder = new EventRecorder();
-    private final ObjectEvents events = new ObjectEvents("lru", recorder);
+    private final ObjectEvents events = new ObjectEvents("lru", recorder, (_, _) -> {});
 
     @ParameterizedTest
     @CsvSource({"0, origin, null", "-1, put, null", "3, peer, 3"})

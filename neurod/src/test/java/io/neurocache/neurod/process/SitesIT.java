@@ -3,6 +3,7 @@ package io.neurocache.neurod.process;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -116,6 +117,39 @@ class SitesIT {
             assertEquals(400, node.get("/admin/explain?url=www.example.com/").statusCode());
             assertEquals(400, node.get("/admin/objects?prefix=www.example.com/").statusCode());
         }
+    }
+
+    @Test
+    void theArchiveHasThePurgeOfAnOperatorButNotThatOfAVisitor() throws Exception {
+        String page = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 0\r\n\r\n";
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(page));
+                NeurodProcess node =
+                        NeurodProcess.start(
+                                folder.resolve("data"),
+                                "--origins",
+                                NeurodProcess.origins(folder, origin.address()).toString())) {
+            for (String path : List.of("/visited", "/purged")) {
+                node.get(path);
+                awaitText(node, "/admin/explain?url=" + node.uri(path), "\"stored\":{");
+            }
+            node.post("/visited", "");
+            // Like an invalidation from another node, the second one removes an object here.
+            node.put("/cache/visited", new byte[1]);
+            node.put("/cache/visited", new byte[2]);
+            String keys = "{\"keys\":[\"" + node.uri("/purged") + "\"]}";
+            String reply = new String(node.post("/purge", keys).body(), ISO_8859_1);
+            assertTrue(reply.contains("\"found\":true"), reply);
+            awaitText(node, "/admin/events?kinds=purge", "purged");
+            assertFalse(text(node, "/admin/events?kinds=purge").contains("visited"));
+        }
+    }
+
+    private static void awaitText(NeurodProcess node, String path, String part) {
+        node.await(() -> text(node, path).contains(part), part);
+    }
+
+    private static String text(NeurodProcess node, String path) {
+        return new String(assertDoesNotThrow(() -> node.get(path)).body(), ISO_8859_1);
     }
 
     /** The certificate is checked before the settings of the log are known. */
