@@ -3,6 +3,7 @@ package io.neurocache.neurod.config;
 import io.neurocache.base.Check;
 import io.neurocache.edge.glob.Glob;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -96,15 +97,19 @@ public record SiteEditor(String text) {
             String below = indent(site, 2) + "- " + route;
             return insert(site, "routes:" + (isFlow(site) ? " [" + route + "]" : below));
         }
-        for (Node each : routes.getValue()) {
-            if (each instanceof MappingNode same && paths(same).equals(paths)) {
-                return put(same, key, value, adds);
-            }
-        }
         // As late as possible, so that other routes keep their effect.
         Node previous = entry(site, ROUTES).orElseThrow().getKeyNode();
         for (Node each : routes.getValue()) {
-            if (decides(each, key, paths)) {
+            if (each instanceof MappingNode same
+                    && paths(same).equals(paths)
+                    && (has(same, key) || !wouldHide(same, key, routes.getValue()))) {
+                return put(same, key, value, adds);
+            }
+            List<String> decided = paths.stream().filter(path -> decides(each, key, path)).toList();
+            List<String> rest = paths.stream().filter(path -> !decided.contains(path)).toList();
+            if (!decided.isEmpty() && !rest.isEmpty()) {
+                return set(host, decided, setting).set(host, rest, setting);
+            } else if (!decided.isEmpty()) {
                 int at = index(each.getStartMark());
                 return isFlow(routes)
                         ? replace(at, at, route + ", ")
@@ -172,14 +177,30 @@ public record SiteEditor(String text) {
                 : value(route, "path").map(SiteEditor::scalars).orElse(List.of());
     }
 
-    /** Returns whether a route would keep a later one from setting a key for some paths. */
-    private static boolean decides(Node route, String key, List<String> paths) {
+    /** Returns whether a route would keep a later one from setting a key for a pattern. */
+    private static boolean decides(Node route, String key, String path) {
+        return has(route, key)
+                && paths(route).stream().anyMatch(own -> Glob.of(own).covers(Glob.of(path)));
+    }
+
+    /** Returns whether a key in a route could take requests from a later route that has it. */
+    private static boolean wouldHide(Node route, String key, List<Node> all) {
+        return all.subList(all.indexOf(route) + 1, all.size()).stream()
+                .filter(later -> has(later, key))
+                .flatMap(SiteEditor::starts)
+                .anyMatch(a -> starts(route).anyMatch(b -> a.startsWith(b) || b.startsWith(a)));
+    }
+
+    /** Returns the plain text with which each pattern of a route begins. */
+    private static Stream<String> starts(Node route) {
+        return value(route, "path").map(SiteEditor::scalars).orElse(List.of("")).stream()
+                .map(path -> path.replaceAll("^/|[^\\w/-].*", "").toLowerCase(Locale.ROOT));
+    }
+
+    private static boolean has(Node route, String key) {
         List<String> lifetimes = List.of("ttl", "default-ttl");
         return (lifetimes.contains(key) ? lifetimes : List.of(key))
-                        .stream().anyMatch(same -> value(route, same).isPresent())
-                && paths(route).stream()
-                        .map(Glob::of)
-                        .anyMatch(own -> paths.stream().map(Glob::of).anyMatch(own::covers));
+                .stream().anyMatch(same -> value(route, same).isPresent());
     }
 
     private MappingNode root() {

@@ -156,6 +156,34 @@ class SiteEditorTest {
     }
 
     @Test
+    void aSettingOverridesNoLaterRouteThatOverlaps() {
+        String file =
+                """
+                sites:
+                  a.example:
+                    origin: http://a
+                    routes:
+                      - { path: "/shop/**", compress: off }
+                      - { path: "/blog/**", compress: off%s }
+                %s      - { path: "/img/**", ttl: 1d }
+                      - { path: "/shop/cart*", cookie: session, ttl: 0s }
+                %s\
+                """;
+        SiteEditor before = new SiteEditor(file.formatted("", "", ""));
+        String shop = "      - { path: \"/shop/**\", ttl: 1h }\n";
+        String logo = "      - { path: \"/img/logo\", ttl: 1h }\n";
+        assertEquals(
+                file.formatted("", "", shop),
+                before.set("a.example", List.of("/shop/**"), "ttl=1h").text());
+        assertEquals(
+                file.formatted("", logo, shop),
+                before.set("a.example", List.of("/img/logo", "/shop/**"), "ttl=1h").text());
+        assertEquals(
+                file.formatted(", ttl: 1h", "", ""),
+                before.set("a.example", List.of("/blog/**"), "ttl=1h").text());
+    }
+
+    @Test
     void aShortEntryGrowsInPlace() {
         assertEquals(
                 "sites:\n  a.example:\n    origin: http://a # shop\n    ttl: 1h\n  b.example: b\n",
