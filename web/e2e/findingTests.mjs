@@ -31,6 +31,8 @@ async function serve(page) {
         const last = versions.length - 1;
         if (request.method() === "GET") {
             const version = query.get("version") ?? last;
+            if (query.get("version") === "0")
+                return route.fulfill({ status: 404, body: "This node has no sites of its own." });
             const edit = query.has("version") ? [] : [...query.values()];
             const body = [versions[version], ...edit].join(" ");
             return route.fulfill({ body, headers: { etag: `"${version}"` } });
@@ -94,6 +96,21 @@ test("findings: a fix does not overwrite a change made since its preview", {
     await click(page, "Apply");
     await page.waitForSelector("text=Another version has been applied since.");
     assertEqual(versions, ["own", "by a colleague"], "the versions");
+});
+
+test("findings: no undo applies the file that a node lacks", { ...OPTIONS, mayLog: /404/ }, async ({
+    page,
+    server,
+}) => {
+    const versions = await serve(page);
+    versions.push("of another node");
+    await page.route(/\/admin\/config\/history/, (route) =>
+        route.fulfill({ json: { versions: [{ version: 1 }] } }),
+    );
+    await open(page, server, "/sites");
+    await click(page, "Undo the last change");
+    await page.waitForSelector("text=This node has no sites of its own.");
+    assert(await page.getByRole("button", { name: "Apply" }).isDisabled(), "nothing to apply");
 });
 
 test("findings: a lifetime and a new site take the same way", OPTIONS, async ({ page, server }) => {

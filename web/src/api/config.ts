@@ -7,7 +7,7 @@ export interface Change {
     effect: string;
     /** The parameters of `GET /admin/config` that return the changed file. */
     query: Record<string, string>;
-    /** The version that it replaces, if that is not the one that the query returns. */
+    /** The version that it replaces, if that may not be the current one. */
     base?: number;
     /** The equivalent neuroctl command. */
     command: string;
@@ -17,6 +17,8 @@ export interface Change {
 export interface Preview {
     text: string;
     base: number;
+    /** The text of that version. Version 0 differs between nodes, so an undo does not fetch it. */
+    replaced: string;
     changes: string[];
 }
 
@@ -29,26 +31,20 @@ const PATH = "/admin/config";
 
 export function preview({ query, base: given }: Change): Promise<Outcome<Preview>> {
     return attempt(async () => {
-        const response = await send(query);
-        const text = await response.text();
+        // First: if a version is applied between the two, the base must be the older one.
+        const current = await send({});
+        const text = await (await send(query)).text();
         // A proxy that compresses makes the tag weak.
-        const base = given ?? Number(response.headers.get("etag")?.replace(/\D/g, ""));
+        const base = given ?? Number(current.headers.get("etag")?.replace(/\D/g, ""));
         const checked = await send({ "dry-run": "true" }, replacing(base, text));
-        return { text, base, changes: ((await checked.json()) as Preview).changes };
+        const { changes } = (await checked.json()) as Preview;
+        return { text, base, replaced: await current.text(), changes };
     });
 }
 
-/** Activates exactly what was previewed. Fails if another version was applied since. */
-export function apply({ text, base }: Preview): Promise<Outcome<Applied>> {
+/** Activates a file. Fails if another version was applied since the base. */
+export function apply(text: string, base: number): Promise<Outcome<Applied>> {
     return attempt(async () => (await send({}, replacing(base, text))).json());
-}
-
-/** Applies the version before this one again, unless there is a later one. */
-export function undo(version: number): Promise<Outcome<Applied>> {
-    return attempt(async () => {
-        const text = await (await send({ version: String(version - 1) })).text();
-        return (await send({}, replacing(version, text))).json();
-    });
 }
 
 function replacing(base: number, body: string): RequestInit {

@@ -1,5 +1,5 @@
 import { useEffect, useState } from "react";
-import { type Applied, apply, type Change, type Preview, preview, undo } from "../api/config";
+import { type Applied, apply, type Change, type Preview, preview } from "../api/config";
 import type { Outcome } from "../api/http";
 import { Command } from "./CopyButton";
 import { Modal } from "./Modal";
@@ -49,11 +49,11 @@ function Review({ change, onClose }: { change: Change; onClose: () => void }) {
                 ) : null}
             </div>
             <div className="dialog-end">
-                {applied === null || undone !== null ? null : (
+                {shown === null || applied === null || undone !== null ? null : (
                     <button
                         type="button"
                         disabled={isBusy}
-                        onClick={() => void run(undo(applied.version), setUndone)}
+                        onClick={() => void run(apply(shown.replaced, applied.version), setUndone)}
                     >
                         Undo
                     </button>
@@ -66,7 +66,9 @@ function Review({ change, onClose }: { change: Change; onClose: () => void }) {
                         type="button"
                         className="primary"
                         disabled={shown === null || isSame || isBusy}
-                        onClick={() => shown !== null && void run(apply(shown), setApplied)}
+                        onClick={() =>
+                            shown !== null && void run(apply(shown.text, shown.base), setApplied)
+                        }
                     >
                         Apply
                     </button>

@@ -329,6 +329,12 @@ class NodeCommandsIT {
     }
 
     @Test
+    void topOfAnUnknownSitePointsToTheListOfSites() {
+        assertEquals(3, run("top", "b.example"), err::toString);
+        assertTrue(err.toString(UTF_8).contains("hint: neuroctl site list"), err::toString);
+    }
+
+    @Test
     void purgingAPrefixShowsTheCountAndNeedsConfirmation() {
         pages.put("/purge", "{\"index\":17}");
         pages.put("/admin/purge", "{\"objects\":1,\"complete\":true}");
@@ -626,15 +632,18 @@ class NodeCommandsIT {
                             switch (exchange.getRequestMethod() + " " + query) {
                                 case "PUT dry-run=true" -> "{\"changes\":[\"- ttl: 1h\"]}";
                                 case "PUT null" -> "{\"version\":3,\"nodes\":[]}";
+                                case "GET version=0" -> "Version 0 would remove all sites.";
                                 default -> "sites: {}\n";
                             };
                     String version = query.startsWith("version=") ? query.substring(8) : "2";
                     exchange.getResponseHeaders().set("ETag", "\"" + version + "\"");
-                    exchange.sendResponseHeaders(200, 0);
+                    exchange.getResponseHeaders().set("Content-Type", "text/plain");
+                    exchange.sendResponseHeaders(version.equals("0") ? 404 : 200, 0);
                     exchange.getResponseBody().write(body.getBytes(UTF_8));
                     exchange.close();
                 });
-        assertEquals(1, run("config", "rollback", "0"), err::toString);
+        assertEquals(3, run("config", "rollback", "0"), err::toString);
+        assertTrue(err.toString(UTF_8).contains("config history"), err::toString);
         assertTrue(err.toString(UTF_8).contains("would remove all sites"), err::toString);
         assertFalse(methods.contains("PUT"), methods::toString);
 

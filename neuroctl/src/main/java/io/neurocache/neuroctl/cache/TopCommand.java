@@ -80,17 +80,8 @@ public final class TopCommand implements Action {
     @Override
     public void run(Io io) throws IOException {
         CommandException.requireRange("--count", count, MAX_COUNT);
-        List<String> query =
-                new ArrayList<>(
-                        List.of(
-                                "site",
-                                site,
-                                "window",
-                                window,
-                                "by",
-                                measure,
-                                "limit",
-                                "" + count));
+        List<String> query = new ArrayList<>(List.of("site", site, "window", window));
+        query.addAll(List.of("by", measure, "limit", "" + count));
         filters.forEach((field, value) ->
                 query.addAll(List.of(field.name().toLowerCase(Locale.ROOT), value)));
         String path = EdgeClient.query("/admin/traffic", query.toArray(String[]::new));

@@ -437,7 +437,12 @@ public final class EdgeClient {
                                         + " token create makes a token");
                 case 404 ->
                         CommandException.notFound(
-                                text, "neuroctl cache ls lists the cached objects");
+                                text,
+                                switch (connection.getURL().getPath()) {
+                                    case "/admin/traffic" -> "neuroctl site list shows the sites";
+                                    case "/admin/config" -> "see neuroctl config history";
+                                    default -> "neuroctl cache ls lists the cached objects";
+                                });
                 case 412 ->
                         new CommandException(
                                 ExitCode.CAS_FAILED,

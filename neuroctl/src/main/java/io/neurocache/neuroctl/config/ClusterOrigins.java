@@ -25,10 +25,8 @@ record ClusterOrigins(EdgeClient edge, Io io) {
 
     /** Returns a version, or the current one for an empty number. */
     Version get(String number) throws IOException {
-        EdgeClient.Response response =
-                edge.get(number.isEmpty() ? PATH : EdgeClient.query(PATH, "version", number));
-
-        return version(response);
+        String path = number.isEmpty() ? PATH : EdgeClient.query(PATH, "version", number);
+        return version(edge.get(path));
     }
 
     private static Version version(EdgeClient.Response response) throws IOException {
@@ -77,12 +75,6 @@ record ClusterOrigins(EdgeClient edge, Io io) {
     void rollBack(String number) throws IOException {
         Version current = get("");
         Version earlier = get(number);
-        // The node may have joined later, or was restarted without the file that it ignores.
-        if (earlier.number() == 0 && earlier.text().strip().equals("sites: {}")) {
-            throw CommandException.failed(
-                    "this node has no sites of its own, so version 0 would remove all sites",
-                    "name the node that has the file with --edge, or use neuroctl site remove");
-        }
         showChanges(earlier.text(), current);
         activate(earlier.text(), current);
     }

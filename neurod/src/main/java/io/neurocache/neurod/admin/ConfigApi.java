@@ -34,6 +34,11 @@ final class ConfigApi {
 
     private static final int MAX_REQUESTS = 16;
 
+    /** The node may have joined later, or was restarted without the file that it ignores. */
+    private static final String NO_OWN_FILE =
+            "This node has no sites of its own, so version 0 would remove all sites. Use the node"
+                    + " that has the file, or neuroctl site remove.";
+
     private final ClusterConfig config;
     private final EdgeMembership members;
     private final Settings settings;
@@ -56,11 +61,12 @@ final class ConfigApi {
                                     ? config.current()
                                     : config.version(Query.parseNumber("version", number))
                                             .orElse(null);
+                    String text = found == null ? "" : textOf(found);
                     if (found == null) {
                         Responses.text(exchange, 404, "No such version.");
+                    } else if (text.isBlank() && !number.isEmpty()) {
+                        Responses.text(exchange, 404, NO_OWN_FILE);
                     } else {
-                        String text = textOf(found);
-                        // An empty file cannot be applied, as a rollback would.
                         send(exchange, found.number(), text.isBlank() ? "sites: {}\n" : text);
                     }
                 });

@@ -103,10 +103,9 @@ class ClusterConfigSlowIT {
                             !assertDoesNotThrow(() -> text(asked, "/admin/findings"))
                                     .contains("/offers"),
                     () -> "the finding stays");
-            assertEquals(
-                    "\"0\"",
-                    asked.get("/admin/config?version=0").headers().firstValue("ETag").orElse(""));
-            apply(asked, text(asked, "/admin/config?version=0"), 4, 200);
+            // Neither neuroctl nor the dashboard can roll back to the file that a node lacks.
+            assertEquals(404, asked.get("/admin/config?version=0").statusCode());
+            apply(asked, "sites: {}\n", 4, 200);
         }
     }
 
