@@ -67,6 +67,16 @@ test("past: the slider reaches back seven days", { fixture: "short" }, async ({ 
     assert((await textOf(page, '[data-testid="past"]')).includes("6 d ago"), "six days ago");
 });
 
+test("past: the cluster has no log indexes", { fixture: "short" }, async ({ page, server }) => {
+    const { from } = lastNight(server);
+    await open(page, server, `/cluster?t=${from}`);
+    const cells = page.locator('[aria-label="Members table"] tbody tr:first-child td');
+    await eventually("term 4, and dashes", async () =>
+        /^leader,4,\D,\D,\D,/.test(String(await cells.allTextContents())),
+    );
+    assert(!(await textOf(page, '[data-node="1"]')).includes("· 0"), "nor has the graph");
+});
+
 test("past: a link to a time without history says so", { fixture: "short" }, async ({
     page,
     server,

@@ -1,6 +1,6 @@
 import { type KeyboardEvent, useMemo } from "react";
 import { countdown } from "../domain/countdown";
-import { nodeName } from "../domain/format";
+import { logIndex, nodeName } from "../domain/format";
 import { type GraphLayout, layoutZones, NARROW, WIDE } from "../domain/graphLayout";
 import { originNames, shortOrigin } from "../domain/routes";
 import { type ClusterState, displayedRole } from "../domain/state";
@@ -128,7 +128,7 @@ function GraphTable({ state }: { state: ClusterState }) {
                             <th scope="row">{nodeName(node.id)}</th>
                             <td>{displayedRole(node, state.leader)}</td>
                             <td>{node.term}</td>
-                            <td>{node.commit}</td>
+                            <td>{logIndex(node.commit)}</td>
                             <td>{node.misses.map(nodeName).join(", ") || "none"}</td>
                         </tr>
                     ))}

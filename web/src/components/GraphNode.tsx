@@ -27,7 +27,7 @@ export function GraphNode({
     onKey,
 }: GraphNodeProps) {
     const name = nodeName(node.id);
-    const facts = `T${node.term} · ${node.commit}`;
+    const facts = `T${node.term}${node.commit === 0 ? "" : ` · ${node.commit}`}`;
     return (
         <g
             className={`node${isSelected ? " selected" : ""}`}

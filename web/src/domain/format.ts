@@ -36,6 +36,11 @@ export function count(value: number | null): string {
     return value === null ? NO_DATA : trimmed(Math.round(value), 0);
 }
 
+/** Formats an index of the log. It is 0 where it is unknown, as in the history. */
+export function logIndex(index: number | null): string {
+    return count(index || null);
+}
+
 /** Formats a number with its noun, such as "1 error" or "2 errors". */
 export function counted(value: number, one: string, many = `${one}s`): string {
     return `${count(value)} ${value === 1 ? one : many}`;

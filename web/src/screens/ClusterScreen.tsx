@@ -13,7 +13,7 @@ import { RoleMark } from "../components/Icons";
 import { Panel } from "../components/Panel";
 import { Empty } from "../components/PanelState";
 import { TableScroll } from "../components/TableScroll";
-import { ago, bytes, count, duration, NO_DATA, nodeName } from "../domain/format";
+import { ago, bytes, count, duration, logIndex, NO_DATA, nodeName } from "../domain/format";
 import { metric } from "../domain/metrics";
 import { byZone, type ClusterState, displayedRole, type NodeState } from "../domain/state";
 import { useCanModify, useDisplayedTime, useLocation, useView } from "../store/hooks";
@@ -145,10 +145,10 @@ function MemberRow({ node, state, onAction }: MemberRowProps) {
                 </span>
             </td>
             <td className="number">{node.term}</td>
-            <td className="number">{count(node.commit)}</td>
-            <td className="number">{count(node.applied)}</td>
+            <td className="number">{logIndex(node.commit)}</td>
+            <td className="number">{logIndex(node.applied)}</td>
             <td className="number">{count(lagOf(node, state))}</td>
-            <td className="number">{role === "leader" ? NO_DATA : count(node.match)}</td>
+            <td className="number">{role === "leader" ? NO_DATA : logIndex(node.match)}</td>
             <td>{snapshotOf(node, now)}</td>
             <td className="number">{known ? duration(uptime * 1000) : NO_DATA}</td>
             <td>{node.version || NO_DATA}</td>
