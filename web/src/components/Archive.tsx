@@ -3,9 +3,10 @@ import { clock, exactTime, nodeName } from "../domain/format";
 import { type Entry, happeningOf, latestEntries } from "../domain/happenings";
 import { useArchive } from "../store/archive";
 import { useDashboard, useLocation, useView } from "../store/hooks";
-import { linkTo, navigate, pushQuery, replaceQuery } from "../store/location";
+import { linkTo, navigate, pushQuery } from "../store/location";
 import { EventSign } from "./EventSign";
 import { Panel } from "./Panel";
+import { TextFilter } from "./TextFilter";
 
 const PAGE = 100;
 const MAX_ENTRIES = 4_000;
@@ -54,14 +55,7 @@ export function Archive() {
                     </button>
                 ))}
             </fieldset>
-            <input
-                type="search"
-                data-filter=""
-                aria-label="Filter by text"
-                placeholder="Filter by text  /"
-                value={query.get("q") ?? ""}
-                onChange={(event) => replaceQuery({ q: event.target.value })}
-            />
+            <TextFilter />
         </>
     );
     return (

@@ -3,11 +3,12 @@ import { Archive } from "../components/Archive";
 import { EventList } from "../components/EventList";
 import { Panel } from "../components/Panel";
 import { Empty } from "../components/PanelState";
+import { TextFilter } from "../components/TextFilter";
 import { type EventFilter, isFamily, matches } from "../domain/filter";
 import { count, nodeName } from "../domain/format";
 import { FAMILIES, type Family } from "../domain/importance";
 import { useDashboard, useLocation, useView } from "../store/hooks";
-import { pushQuery, replaceQuery } from "../store/location";
+import { pushQuery } from "../store/location";
 
 /** The archive, or the journal for debugging. */
 export function EventsScreen() {
@@ -125,14 +126,7 @@ function Filters({ filter }: { filter: EventFilter }) {
                     </option>
                 ))}
             </select>
-            <input
-                type="search"
-                data-filter=""
-                aria-label="Filter by text"
-                placeholder="Filter by text  /"
-                value={query.get("q") ?? ""}
-                onChange={(event) => replaceQuery({ q: event.target.value })}
-            />
+            <TextFilter />
         </>
     );
 }
