@@ -178,5 +178,7 @@ for (const [what, viewport] of [
             );
             assertEqual(small, [], `${name}: targets are at least 24 px`);
         }
+        const last = await page.locator(".nav a").last().boundingBox();
+        assert(last.x + last.width <= viewport.width, "the navigation shows every page");
     });
 }

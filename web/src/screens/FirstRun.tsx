@@ -1,10 +1,12 @@
 import type { ReactNode } from "react";
 import { Command } from "../components/CopyButton";
+import { Link } from "../components/Link";
 import { firstSteps } from "../domain/firstRun";
 import { nodeName } from "../domain/format";
 import { readFirstSite } from "../domain/objects";
 import { shortOrigin } from "../domain/routes";
 import { useResource, useView } from "../store/hooks";
+import { linkTo } from "../store/location";
 import "../styles/first-run.css";
 
 const REFRESH_MS = 2_000;
@@ -39,6 +41,9 @@ export function FirstRun({ onEnd }: { onEnd: () => void }) {
                     <Command line="neurod localhost:3000" />
                     <p>Or let the running nodes serve a public site, on ports 80 and 443:</p>
                     <Command line="neuroctl site add shop.example localhost:3000" />
+                    <p>
+                        <Link href={linkTo("/sites")}>Add a site without a terminal</Link>
+                    </p>
                 </Step>
                 <Step
                     number={2}
