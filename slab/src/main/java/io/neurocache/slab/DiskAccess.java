@@ -131,6 +131,13 @@ final class DiskAccess {
         checkLength();
         if (!Files.isWritable(file.path())) {
             fail("the file is gone or read-only");
+        } else if (!file.isPrivate()) {
+            // Only a write notices a disk that is frozen or shut down. This byte never changes.
+            transfer(
+                    0,
+                    1,
+                    ByteBuffer.wrap(new byte[] {(byte) Superblock.MAGIC}),
+                    FileChannel::write);
         }
     }
 

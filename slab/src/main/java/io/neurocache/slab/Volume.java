@@ -127,7 +127,7 @@ public final class Volume {
         disk.fail(reason);
     }
 
-    /** Makes it fail if its file is gone, truncated or read-only. Blocks. */
+    /** Makes it fail if its file is gone, truncated or cannot be written. Blocks. */
     public void check() {
         disk.check();
     }

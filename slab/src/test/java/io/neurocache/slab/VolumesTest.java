@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -240,6 +241,20 @@ class VolumesTest {
             Files.delete(directory.resolve("b"));
             slab.volumes().forEach(Volume::check);
             assertEquals(Set.of(directory.resolve("b")), slab.failures().keySet());
+        }
+    }
+
+    /** A disk that is frozen or shut down still tells the size and permissions of a file. */
+    @Test
+    void aCheckWritesToTheDiskAndChangesNothing() throws IOException {
+        Path file = directory.resolve("a");
+        try (Slab slab = open("a")) {
+            byte[] before = Files.readAllBytes(file);
+            Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+            slab.volumes().forEach(Volume::check);
+            assertTrue(Files.getLastModifiedTime(file).toMillis() > 0);
+            assertArrayEquals(before, Files.readAllBytes(file));
+            assertEquals(Map.of(), slab.failures());
         }
     }
 
