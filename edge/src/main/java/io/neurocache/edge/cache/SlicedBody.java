@@ -226,6 +226,7 @@ final class SlicedBody implements BodyReader {
         }
         closeRest();
         SliceLookup first = hold(position, end);
+        first.retryIfOverloaded();
         SelectedResponse found = first.response;
         // Bytes of a broken slice may have failed its checksum, so the client must see an abort.
         if (found == null ? first.isDone() : !hasRead && found.body().state() == State.BROKEN) {
@@ -259,11 +260,17 @@ final class SlicedBody implements BodyReader {
         }
         SliceLookup first = held.getFirst();
         while ((!first.isDone() || first.filled != null)
-                && held.size() < MAX_HELD_SLICES
+                && held.size() < maxHeld()
                 && held.getLast().slice.last() + 1 < end) {
             add(slices.at(held.getLast().slice.last() + 1));
         }
         return first;
+    }
+
+    /** With more than half of {@code max-requests}, the client would lose its oldest fetch. */
+    private int maxHeld() {
+        int max = request.route() == null ? 0 : request.group().rules().maxRequests();
+        return max == 0 ? MAX_HELD_SLICES : Math.clamp(max / 2, 1, MAX_HELD_SLICES);
     }
 
     private void add(Slice slice) {

@@ -13,6 +13,7 @@ import io.neurocache.edge.config.Conditions;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.NamedPattern;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.glob.Glob;
@@ -75,6 +76,16 @@ class SlicesTest {
                         new Limits(Map.of(Limit.MAX_BODY, maxBody)),
                         slabBytes,
                         edge -> new FakeCluster(edge::apply));
+    }
+
+    private void startWithMaxRequests(int max) throws IOException {
+        Rule rule = Rules.of(Glob.of("**"), List.of(origin.address()));
+        rig =
+                VirtualEdge.start(
+                        folder,
+                        new Routes(List.of(rule.with(RouteKey.MAX_REQUESTS, max))),
+                        new Limits(Map.of(Limit.MAX_BODY, (long) SLICE)),
+                        8 * MIB);
     }
 
     @AfterEach
@@ -202,6 +213,39 @@ class SlicesTest {
                 origin.requests().getLast().field("Range"));
         assertTrue(file.sentBytes.get() < 2 * MIB, file.sentBytes.toString());
         call.disconnect();
+    }
+
+    @Test
+    void aDownloadFitsInOnePlaceAtTheOrigin() throws Exception {
+        startWithMaxRequests(1);
+        assertWhole(1);
+        assertEquals(0, rig.edge().counters().originFailures.sum());
+        int before = requests();
+        assertWhole(1);
+        assertEquals(before, requests());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"25, true", "35, false"})
+    void aDownloadThatHasBegunWaitsForAPlaceAtTheOrigin(int seconds, boolean isCompleted)
+            throws Exception {
+        startWithMaxRequests(1);
+        assertRange(1, 0, 10);
+        CountDownLatch isFree = new CountDownLatch(1);
+        file.before = (_, with) -> with.await(isFree);
+        Call other = rig.begin("POST", "/report", "");
+        rig.settle();
+        assertEquals(503, get("Range", "bytes=-1").statusCode(), "it has not begun");
+        Call call = rig.begin(FILM);
+        rig.pass(Duration.ofSeconds(seconds));
+        isFree.countDown();
+        assertEquals(200, other.bytes().statusCode());
+        if (isCompleted) {
+            assertArrayEquals(FileOrigin.bytes(1, 0, LENGTH), call.bytes().body());
+            assertTrue(field(assertRange(1, LENGTH - 1, 1), "Cache-Status").contains("hit"));
+        } else {
+            assertThrows(IOException.class, call::bytes);
+        }
     }
 
     @Test
