@@ -173,6 +173,8 @@ function encode(folder) {
     const raw = join(folder, "raw.gif");
     execFileSync("ffmpeg", [
         ...["-loglevel", "error", "-y", "-framerate", String(FRAMES_PER_SECOND)],
+        // The page says "Not live" until the first events after its clock was set.
+        ...["-start_number", "2"],
         ...["-i", join(folder, "f%04d.png"), "-vf", palette, raw],
     ]);
     execFileSync("gifsicle", ["-O3", "--lossy=60", raw, "-o", gif]);

@@ -22,7 +22,7 @@ const ORIGIN = fileURLToPath(new URL("outage/origin.mjs", import.meta.url));
 const IDS = [1, 2, 3];
 const ORIGINS = { app: 9001, media: 9002, api: 9003 };
 const REQUESTS_PER_SECOND = 240;
-const START_MS = 60_000;
+const START_MS = 180_000;
 /** Until the edges have what visitors request. */
 const WARM_UP_MS = 30_000;
 
@@ -196,8 +196,8 @@ async function play() {
     await startOrigin("app");
     await second(86, `n${killed} is started again`);
     startNode(killed);
-    await second(114, "the end");
-    assertEqual(await isHealthy(killed), true, `node ${killed} is back`);
+    await eventually(`node ${killed} is back`, () => isHealthy(killed), START_MS);
+    await second(Math.max(114, Math.round((Date.now() - begin) / 1000) + 15), "the end");
     return recorder.end();
 }
 
