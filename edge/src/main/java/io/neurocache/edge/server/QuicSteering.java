@@ -31,6 +31,9 @@ final class QuicSteering {
 
     private static final int LONG_HEADER_ID_OFFSET = 6;
 
+    /** Netty would answer a smaller one with more bytes than it has (RFC 9000 §14.1). */
+    private static final int MIN_INITIAL_BYTES = 1_200;
+
     private final int firstTag = ThreadLocalRandom.current().nextInt();
     final List<Socket> sockets;
 
@@ -49,6 +52,11 @@ final class QuicSteering {
         return from + length > packet.writerIndex()
                 ? Unpooled.EMPTY_BUFFER
                 : packet.slice(from, length);
+    }
+
+    /** It has a long header and type 0 (RFC 9000 §17.2.2). */
+    private static boolean isInitial(ByteBuf packet) {
+        return packet.isReadable() && (packet.getByte(packet.readerIndex()) & 0xb0) == 0x80;
     }
 
     /** The first handler of a socket, and the source of its connection IDs. */
@@ -72,7 +80,10 @@ final class QuicSteering {
             ByteBuf id = destinationId(datagram);
             int found = id.readableBytes() == Quic.MAX_CONN_ID_LEN ? id.getInt(0) : tag;
             int index = found - firstTag;
-            if (found == tag || index < 0 || index >= sockets.size()) {
+            if (isInitial(datagram.content())
+                    && datagram.content().readableBytes() < MIN_INITIAL_BYTES) {
+                datagram.release();
+            } else if (found == tag || index < 0 || index >= sockets.size()) {
                 ctx.fireChannelRead(datagram);
             } else {
                 sockets.get(index).enqueue(datagram);

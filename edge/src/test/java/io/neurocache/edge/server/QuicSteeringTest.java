@@ -54,6 +54,19 @@ final class QuicSteeringTest {
     }
 
     @Test
+    void anInitialPacketNeedsADatagramOf1200Bytes() {
+        List<ByteBuf> small = List.of(initial(1, 1_199), initial(0x1a2a3a4a, 16));
+
+        assertEquals(List.of(0, 0), received(small));
+        small.forEach(each -> assertEquals(0, each.refCnt()));
+        assertEquals(List.of(1, 0), received(List.of(initial(1, 1_200))));
+    }
+
+    private static ByteBuf initial(int version, int bytes) {
+        return Unpooled.buffer().writeByte(0xcf).writeInt(version).writeZero(bytes - 5);
+    }
+
+    @Test
     void aLoopThatLagsGetsNoMoreDatagrams() {
         int max = QuicSteering.MAX_WAITING;
         List<ByteBuf> flood = Stream.generate(() -> shortHeader(1)).limit(max + 1).toList();
