@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.cache.BodySender.BodyPart;
 import io.neurocache.edge.coherence.TagHashes;
@@ -256,7 +257,7 @@ final class Responder {
             respondAfter(selected.head().fields(), status, bodyFollows);
         } else {
             ResponseHead head = new ResponseHead(status, fields.build());
-            exchange.respond(head, selected.head().block(), bodyFollows);
+            exchange.respond(head, selected.head().block(ByteBufAllocator.DEFAULT), bodyFollows);
         }
         if (!bodyFollows) {
             selected.body().release();

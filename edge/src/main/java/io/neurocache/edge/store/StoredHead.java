@@ -340,9 +340,9 @@ public final class StoredHead {
     }
 
     /** Returns a copy of the field lines in HTTP/1.1 syntax, which the caller must release. */
-    public ByteBuf block() {
+    public ByteBuf block(ByteBufAllocator allocator) {
         int length = blockLength();
-        ByteBuf copy = ByteBufAllocator.DEFAULT.heapBuffer(length).writerIndex(length);
+        ByteBuf copy = allocator.heapBuffer(length).writerIndex(length);
         try {
             MemorySegment.copy(
                     meta,

@@ -1,12 +1,16 @@
 package io.neurocache.edge.store;
 
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.NameHashes;
@@ -16,15 +20,22 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.rules.ContentCoding;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.store.StoredHead.Provenance;
+import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileChannel.MapMode;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class StoredHeadTest {
     private static final Freshness FRESH =
@@ -58,6 +69,21 @@ class StoredHeadTest {
         String lines =
                 new String(meta, bytes.position(), bytes.remaining(), StandardCharsets.US_ASCII);
         assertEquals("Cache-Tag: a, b\r\nX: y\r\n", lines);
+    }
+
+    @Test
+    void theCopyOfLinesThatADiskHasLostIsReleased(@TempDir Path folder) throws IOException {
+        Path path = Files.write(folder.resolve("slab"), encode(1, "X", "y".repeat(100_000)));
+        var allocator = new UnpooledByteBufAllocator(false);
+        try (FileChannel file = FileChannel.open(path, READ, WRITE);
+                Arena arena = Arena.ofConfined()) {
+            StoredHead head = StoredHead.read(file.map(MapMode.READ_ONLY, 0, file.size(), arena));
+            assertNotNull(head);
+            file.truncate(1_000);
+
+            assertThrows(InternalError.class, () -> head.block(allocator));
+        }
+        assertEquals(0, allocator.metric().usedHeapMemory());
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
+import java.nio.channels.NotYetConnectedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -176,6 +177,18 @@ class OriginFailuresIT {
                     with.reset();
                 });
         assertEquals(Kind.CLOSED, call.kind());
+    }
+
+    @Test
+    void aSocketThatIsNotConnectedIsNoInternalError() {
+        RecordedCall call =
+                failing(with -> {
+                    with.next();
+                    rig.failRead(new NotYetConnectedException());
+                    with.awaitEnd();
+                });
+        assertEquals(Kind.CLOSED, call.kind());
+        assertEquals("the connection was lost", call.failure().detail());
     }
 
     @Test

@@ -23,11 +23,13 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An origin pool on its own event loops that counts its buffers: {@link #close} fails if one was
@@ -43,6 +45,7 @@ final class OriginRig implements AutoCloseable {
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
     private final EventLoopGroup group;
     private final OriginPool pool;
+    private volatile @Nullable SocketChannel lastSocket;
 
     private OriginRig(OriginOptions options, boolean epoll) {
         group =
@@ -165,6 +168,12 @@ final class OriginRig implements AutoCloseable {
         return send(group(from), get(target)).await();
     }
 
+    /** Makes a read of the latest connection fail, in a task of its loop. */
+    void failRead(Throwable cause) {
+        loop().execute(() ->
+                Objects.requireNonNull(lastSocket).pipeline().fireExceptionCaught(cause));
+    }
+
     /** Waits for a condition; fails with this text after a timeout. */
     static void await(String what, BooleanSupplier holds) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
@@ -185,15 +194,17 @@ final class OriginRig implements AutoCloseable {
         }
     }
 
-    private SocketChannel epollSocket() {
-        EpollSocketChannel socket = new EpollSocketChannel();
+    private SocketChannel watched(SocketChannel socket) {
         socket.config().setAllocator(allocator);
+        lastSocket = socket;
         return socket;
     }
 
+    private SocketChannel epollSocket() {
+        return watched(new EpollSocketChannel());
+    }
+
     private SocketChannel nioSocket() {
-        NioSocketChannel socket = new NioSocketChannel();
-        socket.config().setAllocator(allocator);
-        return socket;
+        return watched(new NioSocketChannel());
     }
 }
