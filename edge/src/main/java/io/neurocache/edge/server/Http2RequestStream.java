@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -161,10 +162,14 @@ final class Http2RequestStream implements StreamOutput {
     /** Also drops the pending frames, which Netty would keep until RST_STREAM has been sent. */
     private void reset(Http2Error error) {
         if (!isClosed()) {
+            // The encoder allows 200 errors in 30 s. An aborted response is not the client's.
+            ChannelPromise sent = ctx.newPromise();
             var _ =
-                    connection
-                            .encoder()
-                            .writeRstStream(ctx, stream.id(), error.code(), ctx.newPromise());
+                    error == Http2Error.INTERNAL_ERROR
+                            ? connection.resetStream(ctx, stream.id(), error.code(), sent)
+                            : connection
+                                    .encoder()
+                                    .writeRstStream(ctx, stream.id(), error.code(), sent);
             stream.close();
             flushLater();
         }

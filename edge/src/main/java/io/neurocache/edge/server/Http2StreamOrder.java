@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * ended, or has skipped by opening a higher one (RFC 9113 §5.1, §5.1.1). Netty only sends
  * RST_STREAM in these cases, because it does not remember closed streams.
  *
- * <p>After a reset, trailers that are already in flight may still arrive and are not an error. So
- * the last {@link #MAX_REMEMBERED} streams that their client has not ended are remembered.
+ * <p>After our reset, data and trailers that are in flight are discarded. Netty would take each
+ * frame for an error, and end the connection at 200. So the last {@link #MAX_REMEMBERED} streams
+ * that their client has not ended are remembered.
  */
 final class Http2StreamOrder implements Http2FrameReader {
     /**
@@ -104,32 +105,30 @@ final class Http2StreamOrder implements Http2FrameReader {
         reader.close();
     }
 
-    private void checkHeaders(int stream, boolean end) throws Http2Exception {
-        delivered();
+    /** Returns false for trailers after our reset. */
+    private boolean checkHeaders(int stream, boolean end) throws Http2Exception {
+        if (isAfterReset(stream, end)) {
+            return false;
+        }
+        Http2Stream known = connection.stream(stream);
         if (stream > newestStream) {
             newestStream = stream;
             if (!end) {
                 remember(stream);
             }
-            return;
-        }
-        Http2Stream known = connection.stream(stream);
-        boolean mayContinue =
-                known == null
-                        ? unfinished.contains(stream)
-                        : known.state() != Http2Stream.State.HALF_CLOSED_REMOTE;
-        if (!mayContinue) {
+        } else if (known == null || known.state() == Http2Stream.State.HALF_CLOSED_REMOTE) {
             throw Http2Exception.connectionError(
                     Http2Error.STREAM_CLOSED, "HEADERS for stream %d, which has ended", stream);
         }
-        if (end) {
-            unfinished.remove(stream);
-        }
+        return true;
     }
 
-    private void delivered() {
+    /** Records a part of a request, and returns whether we have reset its stream. */
+    private boolean isAfterReset(int stream, boolean end) {
         undeliveredBytes = 0;
         countedIndex = input.readerIndex();
+        boolean wasUnfinished = end ? unfinished.remove(stream) : unfinished.contains(stream);
+        return wasUnfinished && connection.stream(stream) == null;
     }
 
     private void remember(int stream) {
@@ -139,7 +138,7 @@ final class Http2StreamOrder implements Http2FrameReader {
         unfinished.add(stream);
     }
 
-    /** Tracks the frames that start, continue or end a stream, and forwards all of them. */
+    /** Tracks the frames that start, continue or end a stream, and forwards them. */
     private final class Tracker extends Http2FrameListenerDecorator {
         Tracker(Http2FrameListener listener) {
             super(listener);
@@ -153,11 +152,21 @@ final class Http2StreamOrder implements Http2FrameReader {
         public int onDataRead(
                 ChannelHandlerContext ctx, int stream, ByteBuf data, int padding, boolean end)
                 throws Http2Exception {
-            delivered();
-            if (end) {
-                unfinished.remove(stream);
+            if (isAfterReset(stream, end)) {
+                connection
+                        .local()
+                        .flowController()
+                        .receiveFlowControlledFrame(null, data, padding, end);
+                return 0;
             }
             return super.onDataRead(ctx, stream, data, padding, end);
+        }
+
+        @Override
+        public void onRstStreamRead(ChannelHandlerContext ctx, int stream, long error)
+                throws Http2Exception {
+            unfinished.remove(stream);
+            super.onRstStreamRead(ctx, stream, error);
         }
 
         @Override
@@ -168,8 +177,9 @@ final class Http2StreamOrder implements Http2FrameReader {
                 int padding,
                 boolean end)
                 throws Http2Exception {
-            checkHeaders(stream, end);
-            super.onHeadersRead(ctx, stream, headers, padding, end);
+            if (checkHeaders(stream, end)) {
+                super.onHeadersRead(ctx, stream, headers, padding, end);
+            }
         }
 
         @Override
@@ -183,8 +193,10 @@ final class Http2StreamOrder implements Http2FrameReader {
                 int padding,
                 boolean end)
                 throws Http2Exception {
-            checkHeaders(stream, end);
-            super.onHeadersRead(ctx, stream, headers, dependency, weight, exclusive, padding, end);
+            if (checkHeaders(stream, end)) {
+                super.onHeadersRead(
+                        ctx, stream, headers, dependency, weight, exclusive, padding, end);
+            }
         }
     }
 }

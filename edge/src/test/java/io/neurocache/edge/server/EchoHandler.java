@@ -30,6 +30,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *   <li>{@code GET /cookie}: the first Cookie line of the request
  *   <li>{@code GET /length}: the length of the request body as known from the head
  *   <li>{@code /over}, {@code /under}: a body longer or shorter than its Content-Length
+ *   <li>{@code /abort}: aborts the response
+ *   <li>{@code /lost}: loses its connection just before it starts a long body
  *   <li>anything else: HTTP version, method, authority and target
  * </ul>
  */
@@ -63,6 +65,11 @@ public final class EchoHandler implements ExchangeHandler {
             new Sender(exchange, Long.parseLong(target.substring(7)), true).start();
         } else if (target.startsWith("/open/")) {
             new Sender(exchange, Long.parseLong(target.substring(6)), false).start();
+        } else if (target.equals("/abort")) {
+            exchange.abort();
+        } else if (target.equals("/lost")) {
+            TcpGuard.of(((BaseExchange) exchange).connection().pipeline()).reset();
+            new Sender(exchange, 1 << 20, true).start();
         } else if (target.equals("/given")) {
             exchange.respond(new ResponseHead(200, Fields.EMPTY), Unpooled.EMPTY_BUFFER, true);
             exchange.writeBody(given.remove());

@@ -236,6 +236,45 @@ final class Http2IT {
     }
 
     @Test
+    void theRestOfARejectedRequestIsDiscardedSilently() throws IOException {
+        client.headers(1, false, post("/x", "expect", "other"));
+        client.await(Http2Frames.RST_STREAM);
+        client.cork();
+        for (int i = 0; i < 300; i++) {
+            client.data(1, false, "a".repeat(16_000));
+        }
+        client.headers(1, true, "x-trailer", "t").headers(3, true, get("/after"));
+
+        Http2Frames.Frame next = client.await(Http2Frames.WINDOW_UPDATE, Http2Frames.RST_STREAM);
+        assertEquals(Http2Frames.WINDOW_UPDATE, next.type());
+        next = client.await(Http2Frames.DATA, Http2Frames.RST_STREAM);
+        assertEquals("GET HTTP_2 http a /after", next.text());
+        TestServer.await("both records", () -> recorded.contains(200));
+        assertEquals(List.of(417, 200), List.copyOf(recorded));
+    }
+
+    @Test
+    void dataAfterTheClientsOwnResetIsAnError() throws IOException {
+        client.headers(1, false, post("/sum")).reset(1).data(1, false, "abc");
+        assertEquals(STREAM_CLOSED, client.await(Http2Frames.RST_STREAM).errorCode());
+    }
+
+    @Test
+    void abortedResponsesDoNotCountAgainstTheClient() throws IOException {
+        for (int stream = 1; stream < 600; stream += 2) {
+            client.headers(stream, true, get("/abort"));
+            assertEquals(2, client.await(Http2Frames.RST_STREAM, Http2Frames.GOAWAY).errorCode());
+        }
+    }
+
+    @Test
+    void aSenderStopsAsSoonAsItsConnectionIsLost() throws IOException {
+        client.headers(1, true, get("/lost"));
+        TestServer.await("the end", () -> server.handler.broken.get() == 1);
+        assertEquals(0, server.handler.bytesPassed.get());
+    }
+
+    @Test
     void resetsTheStreamIfTheHandlerViolatesItsContentLength() throws IOException {
         client.headers(1, true, get("/over"));
         assertEquals(2, client.await(Http2Frames.RST_STREAM).errorCode());
