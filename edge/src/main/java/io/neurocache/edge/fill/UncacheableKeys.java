@@ -2,6 +2,7 @@ package io.neurocache.edge.fill;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Remembers for some minutes which keys had a response that could not be shared, so that requests
@@ -22,12 +23,17 @@ final class UncacheableKeys {
     /** Short, so that a recovering origin does not get every request of a burst. */
     static final long ERROR_REMEMBERED_NANOS = Duration.ofSeconds(5).toNanos();
 
-    private final AtomicLongArray slots = new AtomicLongArray(2 * SLOTS);
+    /** Two free slots that stand in until a key is added, because most tables never get one. */
+    private static final AtomicLongArray EMPTY = new AtomicLongArray(4);
+
+    private final AtomicReference<AtomicLongArray> table = new AtomicReference<>(EMPTY);
 
     /** Adds a key, with the status of its response and the monotonic time. */
     void add(String key, int status, long nowNanos) {
+        AtomicLongArray slots =
+                table.updateAndGet(old -> old == EMPTY ? new AtomicLongArray(2 * SLOTS) : old);
         long hash = hash(key);
-        int at = slot(hash);
+        int at = slot(slots, hash);
         slots.setRelease(at, hash);
         slots.setRelease(
                 at + 1, nowNanos + (status < 500 ? REMEMBERED_NANOS : ERROR_REMEMBERED_NANOS));
@@ -35,30 +41,30 @@ final class UncacheableKeys {
 
     /** Removes a key. */
     void remove(String key) {
+        AtomicLongArray slots = table.get();
         long hash = hash(key);
         // Unless another key has taken the slot.
-        slots.compareAndSet(slot(hash), hash, 0);
+        slots.compareAndSet(slot(slots, hash), hash, 0);
     }
 
     void clear() {
-        for (int at = 0; at < slots.length(); at += 2) {
-            slots.setRelease(at, 0);
-        }
+        table.set(EMPTY);
     }
 
     /** Returns whether a key was added and has not expired. */
     boolean contains(String key, long nowNanos) {
+        AtomicLongArray slots = table.get();
         long hash = hash(key);
-        int at = slot(hash);
+        int at = slot(slots, hash);
         return slots.getAcquire(at) == hash && slots.getAcquire(at + 1) - nowNanos > 0;
     }
 
     /**
      * Returns the slot that has a hash, or else the one of its two that is free or expires first.
      */
-    private int slot(long hash) {
+    private static int slot(AtomicLongArray slots, long hash) {
         // The last chars of a key hardly reach the high bits of FNV-1a.
-        int one = 2 * (int) (((hash * 0x9e37_79b9_7f4a_7c15L) >>> 48) & (SLOTS - 1));
+        int one = 2 * (int) (((hash * 0x9e37_79b9_7f4a_7c15L) >>> 48) & (slots.length() / 2 - 1));
         int other = one ^ 2;
         long first = slots.getAcquire(one);
         long second = slots.getAcquire(other);

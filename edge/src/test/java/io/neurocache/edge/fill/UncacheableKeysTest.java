@@ -26,6 +26,18 @@ class UncacheableKeysTest {
     }
 
     @Test
+    void aClearedTableIsEmptyAndSharesNothingWithOthers() {
+        keys.add("a", 200, NOW);
+        keys.clear();
+        keys.remove("b");
+        assertFalse(keys.contains("a", NOW));
+
+        keys.add("b", 200, NOW);
+        assertTrue(keys.contains("b", NOW));
+        assertFalse(new UncacheableKeys().contains("b", NOW));
+    }
+
+    @Test
     void anErrorExpiresAfterSeconds() {
         keys.add("a", 503, NOW);
         assertTrue(keys.contains("a", after(4)));
