@@ -114,6 +114,11 @@ final class SimulatedUpstreams implements OriginClient, PeerClient {
     }
 
     @Override
+    public List<PeerAddress> order(Collection<PeerAddress> peers) {
+        return List.copyOf(peers);
+    }
+
+    @Override
     public boolean isBackingOff(PeerAddress peer) {
         return false;
     }

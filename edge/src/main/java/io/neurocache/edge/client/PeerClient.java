@@ -3,6 +3,7 @@ package io.neurocache.edge.client;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.http.RequestHead;
 import java.util.Collection;
+import java.util.List;
 
 /** Fetches objects from peers: a {@code PeerPool}, or in tests the peers themselves. */
 public interface PeerClient {
@@ -23,6 +24,12 @@ public interface PeerClient {
             RequestHead request,
             Object client,
             OriginListener listener);
+
+    /**
+     * Returns peers in the order to try them: lowest recent latency first, those backing off after
+     * a failure last.
+     */
+    List<PeerAddress> order(Collection<PeerAddress> peers);
 
     /**
      * Returns whether a call to this peer would fail at once because it is backing off after a

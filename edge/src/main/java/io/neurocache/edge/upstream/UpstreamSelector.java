@@ -6,6 +6,7 @@ import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerClient;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
@@ -30,9 +31,10 @@ import io.neurocache.edge.upstream.FetchPath.Step;
 import io.neurocache.edge.upstream.PeerSet.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -248,13 +250,17 @@ public final class UpstreamSelector {
         return known.isUpload(clock.millis());
     }
 
-    /** Returns the peers that hold an upload, those of this zone first. */
+    /** Returns the peers that hold an upload, lowest recent latency first. */
     List<Upstream> holdersOf(UpstreamCall call, Known upload) {
         RequestHead request = request(upload.key(), new UploadStep(UploadStep.Kind.READ, 0, 0));
-        PeerSet edges = peerSet;
-        return edges.all().stream()
-                .filter(peer -> upload.holders().contains(peer.member()) && isUsable(peer))
-                .sorted(Comparator.comparing(peer -> !edges.isNear(peer)))
+        Map<PeerAddress, Peer> holders = new LinkedHashMap<>();
+        for (Peer peer : peerSet.all()) {
+            if (upload.holders().contains(peer.member()) && isUsable(peer)) {
+                holders.put(peer.address(), peer);
+            }
+        }
+        return peers.order(holders.keySet()).stream()
+                .map(holders::get)
                 .<Upstream>map(peer ->
                         new PeerUpstream(call, new Step(peer, Hop.PREVIOUS_OWNER), request, false))
                 .toList();

@@ -15,7 +15,6 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerClient;
 import io.neurocache.edge.client.pool.RecordingListener;
-import io.neurocache.edge.coherence.ObjectCatalog.Known;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
@@ -192,20 +191,6 @@ class FetchPathTest {
         assertEquals(expected, waitsForPeer);
     }
 
-    @Test
-    void anUploadIsRequestedFromTheHoldersInThisZoneFirst() {
-        settle(6, "fra");
-        failed.add(5);
-        Known upload = new Known("logo", 0, List.of(1, 5, 7), 1, 1);
-        RequestHead head = new RequestHead("GET", "http", "a", "/cache/logo", Fields.EMPTY);
-        var request = new FetchRequest("logo", 1, path(Hop.OWNER), head, head, null, Caller.EDGE);
-        var call = new UpstreamCall(selector, time.eventLoop(), request, new RecordingListener());
-
-        assertEquals(
-                List.of("localhost:7", "localhost:1"),
-                selector.holdersOf(call, upload).stream().map(Upstream::name).toList());
-    }
-
     private final class Unconnected implements PeerClient, OriginClient {
         @Override
         public boolean isBackingOff(PeerAddress peer) {
@@ -250,6 +235,11 @@ class FetchPathTest {
                 Caller caller,
                 OriginListener listener) {
             throw new AssertionError("selecting a path sends nothing");
+        }
+
+        @Override
+        public List<PeerAddress> order(Collection<PeerAddress> peers) {
+            return List.copyOf(peers);
         }
 
         @Override

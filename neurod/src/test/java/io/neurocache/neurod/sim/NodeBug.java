@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 @SuppressWarnings("ImmutableEnumChecker") // a function without state, and a record of strings
 enum NodeBug implements SimulatedBug {
     LEASE_COVERS_AN_EARLIER_LOOKUP(
-            152408,
+            25392,
             NodeBug::hasStalls,
             "edge/cache/Lookup.java",
             "leased = cluster.isLeased([seenIndex])",
@@ -21,7 +21,7 @@ enum NodeBug implements SimulatedBug {
             "|| [!purgeGuard.isCurrent()])",
             "false"),
     PURGED_VALIDATION_IS_SHARED(
-            19699,
+            14903,
             NodeBug::keepsObjects,
             "edge/fill/FillDelivery.java",
             "boolean isCurrent = [purgeGuard.isCurrent()];",
@@ -39,13 +39,13 @@ enum NodeBug implements SimulatedBug {
             "purgeGuard.lowerIndex([peer.asOfIndex()]);",
             "Long.MAX_VALUE"),
     LAGGING_PEER_SENDS_COPIES(
-            144602,
+            17928,
             NodeBug::hasLongLeases,
             "edge/cache/Cache.java",
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
             "true"),
     PEER_JOINS_ANY_FILL(
-            21135,
+            12972,
             NodeBug::hasOneZone,
             "edge/fill/Fill.java",
             "&& [path.hasReached(firstHop)]",
@@ -63,13 +63,13 @@ enum NodeBug implements SimulatedBug {
             "return [peer.place().zone().equals(place.zone())];",
             "true"),
     FORGOTTEN_PURGES_ARE_VALIDATED(
-            318562,
+            231583,
             NodeBug::hasShortHistory,
             "edge/store/StoredObjects.java",
             "Purge.Target.ALL, List.of(), [false]",
             "true"),
     FORGOTTEN_PURGES_ARE_IGNORED(
-            200802,
+            150048,
             NodeBug::hasShortHistory,
             "neurod/cluster/CacheUpdates.java",
             "[skippedIndex > settledIndex]",
@@ -95,7 +95,7 @@ enum NodeBug implements SimulatedBug {
             "public long index() { return [index];",
             "Math.max(index, activePurges.last())"),
     PURGED_RESPONSE_IS_PUBLISHED(
-            2386,
+            1676,
             NodeBug::isStrict,
             "edge/store/Variants.java",
             "if ([!purgeGuard.isCurrent()])",
@@ -109,13 +109,13 @@ enum NodeBug implements SimulatedBug {
     SLICES_OUTLIVE_THEIR_HEAD(
             38, NodePlan::hasFilms, "edge/rules/Slices.java", "toHexDigits([generation])", "0L"),
     PURGES_OF_A_SNAPSHOT_ARE_SKIPPED(
-            6880,
+            5439,
             NodeBug::hasRestarts,
             "neurod/cluster/CacheUpdates.java",
             "[Math.max(settledIndex, skippedIndex)]",
             "appliedIndex"),
     OLDER_SLAB_IS_TRUSTED(
-            15422,
+            14577,
             NodeBug::hasOldSlabs,
             "edge/store/SlabPosition.java",
             "[Math.min(volume.mark(CHECKPOINT), appliedIndex)]",
@@ -145,7 +145,7 @@ enum NodeBug implements SimulatedBug {
             "[each.hold(nowNanos);]",
             ""),
     REQUEST_COUNTS_AS_ACKNOWLEDGEMENT(
-            1478,
+            1277,
             NodeBug::isStrict,
             "cluster/server/LeaseTable.java",
             "holder.acknowledged = [request.applied()];",

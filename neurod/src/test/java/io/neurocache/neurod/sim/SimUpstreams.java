@@ -21,7 +21,9 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.raft.sim.SimRandom;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -183,6 +185,14 @@ final class SimUpstreams implements OriginClient, PeerClient {
     @Override
     public boolean takeRetry(OriginGroup group) {
         return random.nextBoolean();
+    }
+
+    @Override
+    public List<PeerAddress> order(Collection<PeerAddress> peers) {
+        int first = random.nextInt(8);
+        return peers.stream()
+                .sorted(Comparator.comparingInt(peer -> member(peer) ^ first))
+                .toList();
     }
 
     @Override

@@ -101,7 +101,7 @@ final class PeerCall extends PooledCall {
 
     @Override
     ResponseHead responded(ResponseHead response) {
-        pool.tracker.responded(peer);
+        pool.tracker.responded(peer, connectedForNanos());
         return response;
     }
 
@@ -115,7 +115,7 @@ final class PeerCall extends PooledCall {
     boolean failOver(FailedAttempt failedAttempt) {
         if (failedAttempt.kind() == Kind.TIMEOUT && !hasResponse()) {
             // It is slow, but not down.
-            pool.tracker.responded(peer);
+            pool.tracker.responded(peer, connectedForNanos());
         }
         return false;
     }

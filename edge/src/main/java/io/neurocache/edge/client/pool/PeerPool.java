@@ -96,6 +96,11 @@ public final class PeerPool implements PeerClient, AutoCloseable {
     }
 
     @Override
+    public List<PeerAddress> order(Collection<PeerAddress> peers) {
+        return tracker.order(peers);
+    }
+
+    @Override
     public boolean isBackingOff(PeerAddress peer) {
         return tracker.leftNanos(peer) > 0;
     }

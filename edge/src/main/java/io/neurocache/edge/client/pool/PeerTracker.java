@@ -2,16 +2,48 @@ package io.neurocache.edge.client.pool;
 
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Tracks the peers that cannot be connected. Each backs off for a time that doubles with each
- * further failure. Safe from any thread: all event loops share it.
+ * Tracks the latency and the back-off of each peer. Safe from any thread: all event loops share it.
+ *
+ * <p>The time to the first byte is an exponentially weighted moving average. Without new samples it
+ * loses half its weight every {@value #HALF_LIFE_SECONDS} seconds, so that a peer that was slow
+ * once is tried again. Unknown peers rank between fast and slow ones: they cost a handshake, but
+ * are probably close by.
+ *
+ * <p>A peer that cannot be connected backs off for a time that doubles with each further failure,
+ * and then ranks as a slow one.
+ *
+ * <p>The state of a peer is an immutable record that is replaced atomically. A thread that still
+ * sees the old one merely tries peers in an outdated order.
  */
 final class PeerTracker {
+    /** The moving average of a peer's time to the first byte, and when it was last updated. */
+    private record Known(long latencyNanos, long lastReceivedNanos) {}
+
+    /** The assumed latency of an unknown peer: above the usual latency within a data center. */
+    static final long ASSUMED_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** The assumed latency of a failed peer after its back-off. */
+    static final long FAILED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final int HALF_LIFE_SECONDS = 10;
+    private static final double HALF_LIFE_NANOS = TimeUnit.SECONDS.toNanos(HALF_LIFE_SECONDS);
+
+    /** A new sample has a weight of one fifth, so an outlier fades after about five calls. */
+    private static final int WEIGHT = 5;
+
+    private final Map<PeerAddress, Known> peers = new ConcurrentHashMap<>();
     private final Map<PeerAddress, Backoff> failing = new ConcurrentHashMap<>();
     private final PeerOptions.BackOff backOff;
     private final LongSupplier nanoTime;
@@ -21,9 +53,36 @@ final class PeerTracker {
         this.nanoTime = nanoTime;
     }
 
-    /** Ends the back-off of a peer. */
-    void responded(PeerAddress peer) {
-        failing.remove(peer);
+    /** Returns the peers in the order to try them: lowest recent latency first. */
+    List<PeerAddress> order(Collection<PeerAddress> candidates) {
+        List<PeerAddress> ordered = new ArrayList<>(candidates);
+        if (ordered.size() < 2) {
+            return ordered;
+        }
+        // Reads the clock and each peer once: ranks that change during sorting would break it.
+        long now = nanoTime.getAsLong();
+        Map<PeerAddress, Double> ranks = new HashMap<>();
+        for (PeerAddress each : ordered) {
+            ranks.put(each, rank(each, now));
+        }
+        ordered.sort(Comparator.comparingDouble(each -> ranks.getOrDefault(each, 0.0)));
+        return ordered;
+    }
+
+    /** Records the time from a request to the first byte of its response. */
+    void responded(PeerAddress peer, long nanos) {
+        Known sample = new Known(Math.max(0, nanos), nanoTime.getAsLong());
+        if (failing.remove(peer) != null) {
+            peers.remove(peer);
+        }
+        peers.merge(
+                peer,
+                sample,
+                (old, _) ->
+                        new Known(
+                                old.latencyNanos
+                                        + (sample.latencyNanos - old.latencyNanos) / WEIGHT,
+                                sample.lastReceivedNanos));
     }
 
     /**
@@ -33,6 +92,7 @@ final class PeerTracker {
      * @return consecutive failures, including this one
      */
     int failed(PeerAddress peer) {
+        peers.put(peer, new Known(FAILED_NANOS, nanoTime.getAsLong()));
         Backoff backoff =
                 failing.computeIfAbsent(peer, _ -> new Backoff(backOff.first(), backOff.max()));
         backoff.failed(nanoTime.getAsLong());
@@ -53,5 +113,19 @@ final class PeerTracker {
     /** Removes all other peers. */
     void retain(Set<PeerAddress> members) {
         failing.keySet().retainAll(members);
+        peers.keySet().retainAll(members);
+    }
+
+    private double rank(PeerAddress peer, long now) {
+        Known known = peers.get(peer);
+        if (known == null) {
+            return ASSUMED_NANOS;
+        }
+        long left = leftNanos(peer);
+        if (left > 0) {
+            return Long.MAX_VALUE + (double) left;
+        }
+        double age = Math.max(0, now - known.lastReceivedNanos);
+        return known.latencyNanos * Math.pow(0.5, age / HALF_LIFE_NANOS);
     }
 }

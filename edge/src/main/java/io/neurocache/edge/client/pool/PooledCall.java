@@ -261,7 +261,7 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         return exchange != null && connectedForNanos() >= nanos;
     }
 
-    private long connectedForNanos() {
+    long connectedForNanos() {
         return nanoTime() - connectedNanos;
     }
 

@@ -6,14 +6,16 @@ import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.tls.KeyFingerprint;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The back-off of peers. */
+/** The order in which peers are tried, and their back-off. */
 class PeerTrackerTest {
     private static final PeerAddress A = peer("a.example");
     private static final PeerAddress B = peer("b.example");
+    private static final PeerAddress C = peer("c.example");
 
     private final PeerOptions.BackOff backOff =
             new PeerOptions.BackOff(Duration.ofSeconds(1), Duration.ofSeconds(4));
@@ -27,6 +29,10 @@ class PeerTrackerTest {
         return new PeerAddress(host, 8080, Set.of(new KeyFingerprint("A".repeat(43) + "=")));
     }
 
+    private void responded(PeerAddress peer, long millis) {
+        tracker.responded(peer, TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
     private void pass(long millis) {
         now += TimeUnit.MILLISECONDS.toNanos(millis);
     }
@@ -35,14 +41,77 @@ class PeerTrackerTest {
         return TimeUnit.NANOSECONDS.toMillis(tracker.leftNanos(peer));
     }
 
+    private List<PeerAddress> order(PeerAddress... peers) {
+        return tracker.order(List.of(peers));
+    }
+
     @Test
-    void failedPeersBackOff() {
+    void unknownPeersKeepTheirOrder() {
+        assertEquals(List.of(B, A, C), order(B, A, C));
+    }
+
+    @Test
+    void theFastestComesFirst() {
+        responded(A, 3);
+        responded(B, 1);
+        responded(C, 2);
+        assertEquals(List.of(B, C, A), order(A, B, C));
+    }
+
+    @Test
+    void unknownPeersRankBetweenFastAndSlowOnes() {
+        responded(A, 50);
+        responded(C, 1);
+        assertEquals(List.of(C, B, A), order(A, B, C));
+    }
+
+    @Test
+    void oneOutlierDoesNotMakeAPeerSlow() {
+        for (int i = 0; i < 10; i++) {
+            responded(A, 1);
+        }
+        responded(B, 8);
+        responded(A, 20);
+        assertEquals(List.of(A, B), order(B, A));
+        for (int i = 0; i < 10; i++) {
+            responded(A, 20);
+        }
+        assertEquals(List.of(B, A), order(A, B));
+    }
+
+    @Test
+    void slowPeersAreTriedAgainAfterAWhile() {
+        responded(A, 100);
+        for (int second = 0; second < 70; second++) {
+            responded(B, 1);
+            pass(1000);
+        }
+        responded(B, 1);
+        assertEquals(List.of(A, B), order(A, B));
+        responded(A, 100);
+        assertEquals(List.of(B, A), order(A, B));
+    }
+
+    @Test
+    void failedPeersBackOffAndRankLast() {
+        responded(A, 1);
+        responded(B, 500);
         assertEquals(1, tracker.failed(A));
         assertEquals(1000, leftMillis(A));
+        assertEquals(List.of(C, B, A), order(A, B, C));
         pass(999);
         assertEquals(1, leftMillis(A));
         pass(1);
         assertEquals(0, leftMillis(A));
+        assertEquals(List.of(C, A, B), order(A, B, C));
+    }
+
+    @Test
+    void failedPeersAreOrderedByTheEndOfTheirBackOff() {
+        tracker.failed(A);
+        pass(500);
+        tracker.failed(B);
+        assertEquals(List.of(A, B), order(B, A));
     }
 
     @Test
@@ -53,7 +122,7 @@ class PeerTrackerTest {
             assertEquals(millis, leftMillis(A));
             pass(millis);
         }
-        tracker.responded(A);
+        responded(A, 1);
         tracker.failed(A);
         assertEquals(1000, leftMillis(A));
     }
