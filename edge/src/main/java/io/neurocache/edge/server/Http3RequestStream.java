@@ -24,7 +24,6 @@ import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.util.AsciiString;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.QuicStreams;
 import io.neurocache.edge.server.codec.FieldSectionEncoder;
 import io.neurocache.edge.server.limits.InputMeter;
 import io.neurocache.edge.server.limits.QuicBuffers;

@@ -26,7 +26,6 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
-import io.neurocache.edge.http.QuicStreams;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

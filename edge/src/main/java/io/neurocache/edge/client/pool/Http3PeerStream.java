@@ -3,7 +3,10 @@ package io.neurocache.edge.client.pool;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http3.DefaultHttp3Headers;
 import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
@@ -14,6 +17,7 @@ import io.netty.handler.codec.http3.Http3Exception;
 import io.netty.handler.codec.http3.Http3Headers;
 import io.netty.handler.codec.http3.Http3HeadersFrame;
 import io.netty.handler.codec.http3.Http3RequestStreamInitializer;
+import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamResetException;
@@ -24,11 +28,12 @@ import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.message.RequestSection;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
-import io.neurocache.edge.http.QuicStreams;
 import io.neurocache.edge.http.RequestHead;
 
 /** A request without a body on a stream of an HTTP/3 connection to a peer. */
 final class Http3PeerStream extends SharedStream {
+    private static final EndWithRequest END_WITH_REQUEST = new EndWithRequest();
+
     private final Http3PeerConnection connection;
     private final QuicChannel quic;
 
@@ -45,7 +50,7 @@ final class Http3PeerStream extends SharedStream {
                 new Http3RequestStreamInitializer() {
                     @Override
                     protected void initRequestStream(QuicStreamChannel stream) {
-                        stream.pipeline().addLast(Http3PeerStream.this);
+                        stream.pipeline().addFirst(END_WITH_REQUEST).addLast(Http3PeerStream.this);
                     }
                 });
     }
@@ -53,7 +58,7 @@ final class Http3PeerStream extends SharedStream {
     @Override
     ChannelFuture writeHead(Channel stream, RequestHead head) {
         Http3Headers section = RequestSection.add(new DefaultHttp3Headers(false), head, true, 0);
-        return QuicStreams.writeLast(stream, new DefaultHttp3HeadersFrame(section));
+        return stream.writeAndFlush(new DefaultHttp3HeadersFrame(section));
     }
 
     @Override
@@ -126,6 +131,21 @@ final class Http3PeerStream extends SharedStream {
                 var _ = open.shutdownOutput(code);
             }
             var _ = open.close();
+        }
+    }
+
+    /**
+     * Ends the stream with its first frame, which is the whole request. This saves a packet, and a
+     * server that waits for the end of a GET can respond sooner.
+     */
+    @Sharable
+    private static final class EndWithRequest extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+            var _ =
+                    message instanceof ByteBuf bytes
+                            ? ctx.write(new DefaultQuicStreamFrame(bytes, true), promise)
+                            : ctx.write(message, promise);
         }
     }
 }

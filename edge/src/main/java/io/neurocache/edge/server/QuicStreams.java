@@ -1,4 +1,4 @@
-package io.neurocache.edge.http;
+package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -9,7 +9,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 
 /** Ends the streams of HTTP/3. */
-public final class QuicStreams {
+final class QuicStreams {
     private QuicStreams() {}
 
     /**
@@ -18,7 +18,7 @@ public final class QuicStreams {
      * <p>A FIN of its own, as {@code shutdownOutput} sends it, may never arrive: quiche 0.29 drops
      * it when it sends earlier bytes again, and does not repeat it once all bytes are acknowledged.
      */
-    public static ChannelFuture writeLast(Channel stream, Object frame) {
+    static ChannelFuture writeLast(Channel stream, Object frame) {
         ChannelPromise last = stream.newPromise();
         var fin =
                 new ChannelOutboundHandlerAdapter() {
