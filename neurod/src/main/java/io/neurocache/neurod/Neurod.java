@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.base.Suggestion;
 import io.neurocache.base.Version;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.edge.tls.PemFiles;
@@ -17,6 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * The {@code neurod} program. Parses the command line and runs a {@link Daemon}. Reports failures
@@ -62,13 +66,11 @@ public final class Neurod {
         Options options;
         try {
             options = Options.parse(args, environment);
-        } catch (ConfigException e) {
-            err.println("error: " + e.errors().getFirst());
-            err.println("hint: neurod --help lists all options");
-            return ExitCode.USAGE;
+        } catch (ParameterException e) {
+            return invalidUsage(e);
         }
         if (options.isHelp()) {
-            options.help().usage(out);
+            new CommandLine(options).usage(out);
             return ExitCode.OK;
         }
         if (options.isVersion()) {
@@ -144,5 +146,25 @@ public final class Neurod {
         Signals.handle("TERM", stop);
         Signals.handle("INT", stop);
         Signals.handle("HUP", daemon::requestReload);
+    }
+
+    private int invalidUsage(ParameterException e) {
+        String message = String.valueOf(e.getMessage());
+        if (e instanceof UnmatchedArgumentException unmatched) {
+            String word = unmatched.getUnmatched().getFirst();
+            message = "unknown option \"" + word + "\"" + suggestion(word, e.getCommandLine());
+        }
+        err.println("error: " + message);
+        err.println("hint: neurod --help lists all options");
+        return ExitCode.USAGE;
+    }
+
+    private static String suggestion(String word, CommandLine line) {
+        if (word.matches("--origin(=.*)?")) {
+            return " (a server needs none: neurod localhost:3000)";
+        }
+        return Suggestion.nearest(word, line.getCommandSpec().optionsMap().keySet())
+                .map(option -> " (did you mean \"" + option + "\"?)")
+                .orElse("");
     }
 }

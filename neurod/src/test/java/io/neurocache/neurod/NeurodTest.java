@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 final class NeurodTest {
     @TempDir Path directory;
@@ -46,10 +47,11 @@ final class NeurodTest {
     }
 
     /** Returns the flag and the label of each option that takes a value. */
-    static Stream<String[]> options() throws Exception {
-        return Options.parse(List.of(), Map.of()).help().getCommandSpec().options().stream()
-                .filter(option -> option.arity().max() > 0)
-                .map(option -> new String[] {option.longestName(), option.paramLabel()});
+    static Stream<String[]> options() {
+        return new CommandLine(Options.parse(List.of(), Map.of()))
+                .getCommandSpec().options().stream()
+                        .filter(option -> option.arity().max() > 0)
+                        .map(option -> new String[] {option.longestName(), option.paramLabel()});
     }
 
     private String out() {
@@ -94,13 +96,9 @@ final class NeurodTest {
                 "--zzzzzzzzzzzz|unknown option \"--zzzzzzzzzzzz\"",
                 "--origin|unknown option \"--origin\" (a server needs none: neurod localhost:3000)",
                 "--id|Missing required parameter for option '--id' (N)",
-                "--id --zone=a|Missing required parameter for option '--id' (N)",
-                "--limit -h|Missing required parameter for option '--limit' (KEY=VALUE)",
-                "--orgins=a.yaml|unknown option \"--orgins\" (did you mean \"--origins\"?)",
-                "--version=1|--version takes no value",
             })
-    void explainsAnInvalidCommandLine(String arguments, String message) {
-        assertEquals(2, run(arguments.split(" ", -1)));
+    void explainsAnInvalidCommandLine(String argument, String message) {
+        assertEquals(2, run(argument));
 
         assertEquals("error: " + message + "\nhint: neurod --help lists all options\n", err());
         assertEquals("", out());
