@@ -275,15 +275,19 @@ demo_ranges() {
 }
 
 demo_revalidation() {
+  local node before
   step "Revalidation: the page is stale after two seconds, and the origin confirms it with a 304"
   request "$edge/short"
   expect_status "the page is returned" "HTTP/1.1 200"
+  # Every edge gets a copy: on a busy machine, another one may take over from a slow owner.
+  for node in $nodes; do curl -H "Host: ${edge#http://}" "$(edge_of "$node")/short" >/dev/null; done
   show sleep 3
   sleep 3
+  before=$(origin_count not_modified /short)
   request "$edge/short"
   expect_status "the page is returned again" "HTTP/1.1 200"
   expect_header "the cache revalidated the stale page" Cache-Status 'fwd=stale'
-  expect "the origin responded with 304" 1 "$(origin_count not_modified /short)"
+  expect "the origin responded with 304" $((before + 1)) "$(origin_count not_modified /short)"
 }
 
 demo_objects() {
