@@ -66,13 +66,15 @@ final class Body {
         runs = Runs.of(offset, length);
     }
 
-    /** Appends all remaining bytes; returns false if the slab is full. */
+    /** Appends all remaining bytes; returns false if the slab is full or a page is lost. */
     boolean append(ByteBuffer source) {
         while (source.hasRemaining()) {
-            if (!findSpace()) {
+            long end = written + source.remaining();
+            if (!store.disk.guard(() -> fill(source))) {
                 return false;
             }
-            fill(source);
+            // Only now: after a failed copy, readers would get the slot's earlier content.
+            written = end - source.remaining();
         }
         return true;
     }
@@ -93,7 +95,10 @@ final class Body {
         return (runs.count() > 0 && usedOfLast < runs.lastLength()) || grow();
     }
 
-    private void fill(ByteBuffer source) {
+    private boolean fill(ByteBuffer source) {
+        if (!findSpace()) {
+            return false;
+        }
         int n = Math.min(source.remaining(), runs.lastLength() - usedOfLast);
         ByteBuffer bytes = source.slice(source.position(), n);
         wholeCrc.update(bytes);
@@ -102,8 +107,7 @@ final class Body {
         }
         store.mappedMemory.copyIn(source, runs.lastOffset() + usedOfLast, n);
         usedOfLast += n;
-        long total = written + n;
-        written = total;
+        return true;
     }
 
     /** Adds an extent after a full one. */

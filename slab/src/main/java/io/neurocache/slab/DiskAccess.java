@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,6 +149,19 @@ final class DiskAccess {
             }
         } catch (IOException e) {
             fail(e);
+        }
+    }
+
+    /** See {@link Volume#guard}. */
+    boolean guard(BooleanSupplier work) {
+        try {
+            boolean result = work.getAsBoolean();
+            // Compiled code continues after a SIGBUS, and throws at its next call into the JVM.
+            var _ = Thread.holdsLock(this);
+            return result;
+        } catch (InternalError e) {
+            fail(e);
+            return false;
         }
     }
 

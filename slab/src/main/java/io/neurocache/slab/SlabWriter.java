@@ -81,7 +81,11 @@ public final class SlabWriter {
             }
         }
         if (inlineSlot != PageAllocator.NONE) {
-            store.headSlots.writeOwner(inlineSlot, Descriptors.id(handle));
+            var _ =
+                    store.disk.guard(() -> {
+                        store.headSlots.writeOwner(inlineSlot, Descriptors.id(handle));
+                        return true;
+                    });
             long start = inlineSlot + SizeClasses.SLOT_HEADER_BYTES + key.length + metaLength;
             body.startInPlace(start, (int) expected);
         }
@@ -217,6 +221,10 @@ public final class SlabWriter {
             return Slab.NONE;
         }
         body.end();
+        return store.disk.guard(() -> publish(meta)) ? handle : Slab.NONE;
+    }
+
+    private boolean publish(byte[] meta) {
         boolean placed = false;
         boolean published = false;
         try {
@@ -230,7 +238,7 @@ public final class SlabWriter {
                 store.release(handle);
             }
         }
-        return published ? handle : Slab.NONE;
+        return published;
     }
 
     /**

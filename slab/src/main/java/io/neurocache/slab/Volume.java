@@ -101,15 +101,7 @@ public final class Volume {
      * @return the result of the work; false if that met a lost page, which makes the volume fail
      */
     public boolean guard(BooleanSupplier work) {
-        try {
-            boolean result = work.getAsBoolean();
-            // Compiled code continues after a SIGBUS, and throws at its next call into the JVM.
-            var _ = Thread.holdsLock(this);
-            return result;
-        } catch (InternalError e) {
-            disk.fail(e);
-            return false;
-        }
+        return disk.guard(work);
     }
 
     /** Returns the file. */

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -208,6 +209,26 @@ class VolumesTest {
             assertEquals("a mapped page is lost (SIGBUS)", volume.failure());
             for (int i = 0; i < 100; i++) {
                 assertFalse(volume.guard(() -> volume.store.headSlots.crc(offset, 50_000) != 1));
+            }
+        }
+    }
+
+    /** On a full disk, a page that is in memory may not be writable. */
+    @Test
+    void aLostPageRejectsTheBytesOfAWriterAndItsCommit() throws IOException {
+        isLoaded = _ -> true;
+        for (int more : new int[] {0, 1000}) {
+            try (Slab slab = open("a")) {
+                SlabWriter writer = slab.writer(bytes("k"), bytes("meta"), 1000 + more);
+                assertEquals(WriteResult.OK, writer.write(ByteBuffer.allocate(1000)));
+                truncate(directory.resolve("a"));
+                if (more == 0) {
+                    assertEquals(Slab.NONE, writer.commit());
+                } else {
+                    assertEquals(WriteResult.FULL, writer.write(ByteBuffer.allocateDirect(more)));
+                }
+                assertEquals(1000, writer.written());
+                assertEquals("a mapped page is lost (SIGBUS)", slab.volumes().getFirst().failure());
             }
         }
     }
