@@ -22,8 +22,6 @@ import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.slab.Slab;
-import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the exchange's event loop, except the outcomes of a fill, which continue there.
  */
 final class SliceLookup implements WaitingRequest {
-    private static final long MAX_OVERLOAD_MILLIS = 30_000;
-
     final Slice slice;
 
     /** The slice, complete or growing; null until it is done, and if it was not available. */
@@ -55,7 +51,6 @@ final class SliceLookup implements WaitingRequest {
     private Runnable whenGone = () -> {};
     private Pins.@Nullable Pin pin;
     private int attempts;
-    private OptionalLong refusedNanos = OptionalLong.empty();
     private boolean hasWaitedForPrefetch;
     private boolean isDone;
     private volatile boolean isClosed;
@@ -146,25 +141,6 @@ final class SliceLookup implements WaitingRequest {
             pin = found.body().pin(client, () -> exchange.execute(exchange::abort));
         }
         onDone.run();
-    }
-
-    /**
-     * Starts again after a pause if the origin had no place. A response that has begun cannot be a
-     * 503 any more.
-     */
-    void retryIfOverloaded() {
-        if (failure == null || failure.kind() != OriginFailure.Kind.OVERLOADED) {
-            return;
-        }
-        long now = cache.clock.nanoTime();
-        refusedNanos = OptionalLong.of(refusedNanos.orElse(now));
-        long millis = TimeUnit.NANOSECONDS.toMillis(now - refusedNanos.getAsLong());
-        if (millis < MAX_OVERLOAD_MILLIS) {
-            failure = null;
-            isDone = false;
-            long pause = Math.clamp(millis / 2, 10, 500);
-            var _ = eventLoop().schedule(() -> retry(), pause, TimeUnit.MILLISECONDS);
-        }
     }
 
     boolean isDone() {

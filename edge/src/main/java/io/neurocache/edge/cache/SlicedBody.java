@@ -30,6 +30,8 @@ import io.neurocache.edge.upstream.SliceTranslator;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlicedBody implements BodyReader {
     private static final int MAX_HELD_SLICES = 3;
+    private static final long MAX_OVERLOAD_MILLIS = 30_000;
 
     /** A request that has looked this often is forwarded. */
     private static final int MAX_LOOKUPS = 4;
@@ -80,6 +83,8 @@ final class SlicedBody implements BodyReader {
 
     private @Nullable Rest rest;
     private Runnable onProgress = () -> {};
+    private OptionalLong refusedNanos = OptionalLong.empty();
+    private boolean isPaused;
     private boolean isHeadNew;
     private boolean hasRead;
     private boolean isSeeking;
@@ -221,12 +226,15 @@ final class SlicedBody implements BodyReader {
     @Override
     public void seek(long position, long end) {
         if (isBroken
+                || isPaused
                 || (rest != null && rest.position == position && rest.range.last() >= position)) {
             return;
         }
         closeRest();
         SliceLookup first = hold(position, end);
-        first.retryIfOverloaded();
+        if (pausesAfter(first.failure)) {
+            return;
+        }
         SelectedResponse found = first.response;
         // Bytes of a broken slice may have failed its checksum, so the client must see an abort.
         if (found == null ? first.isDone() : !hasRead && found.body().state() == State.BROKEN) {
@@ -247,6 +255,32 @@ final class SlicedBody implements BodyReader {
             found.body().follow(this::progress);
             isSeeking = false;
         }
+        if (reader != null) {
+            reader.seek(position - first.slice.first(), end - first.slice.first());
+        }
+    }
+
+    /** Seeks again later if the origin had no place: it is too late for a 503. */
+    private boolean pausesAfter(@Nullable OriginFailure failure) {
+        if (failure == null || failure.kind() != OriginFailure.Kind.OVERLOADED) {
+            return false;
+        }
+        long now = cache.clock.nanoTime();
+        refusedNanos = OptionalLong.of(refusedNanos.orElse(now));
+        long millis = TimeUnit.NANOSECONDS.toMillis(now - refusedNanos.getAsLong());
+        isPaused = millis < MAX_OVERLOAD_MILLIS;
+        if (isPaused) {
+            closeSlices();
+            closeRest();
+            long pause = Math.clamp(millis / 2, 10, 500);
+            var _ = exchange.eventLoop().schedule(this::endPause, pause, TimeUnit.MILLISECONDS);
+        }
+        return isPaused;
+    }
+
+    private void endPause() {
+        isPaused = false;
+        progress();
     }
 
     /** Returns the lookup of the slice with an offset, and releases those before it. */
@@ -260,6 +294,7 @@ final class SlicedBody implements BodyReader {
         }
         SliceLookup first = held.getFirst();
         while ((!first.isDone() || first.filled != null)
+                && refusedNanos.isEmpty()
                 && held.size() < maxHeld()
                 && held.getLast().slice.last() + 1 < end) {
             add(slices.at(held.getLast().slice.last() + 1));
@@ -303,6 +338,7 @@ final class SlicedBody implements BodyReader {
 
     @Override
     public @Nullable ByteBuf read(long position, int maxBytes) {
+        refusedNanos = OptionalLong.empty();
         if (rest != null) {
             return rest.read(maxBytes);
         }
@@ -492,7 +528,9 @@ final class SlicedBody implements BodyReader {
         public void failed(OriginFailure failure) {
             cache.counters.originFailures.increment();
             cache.recorder.originFailed(request, failure);
-            end(Fields.EMPTY);
+            if (received > range.first() || !pausesAfter(failure)) {
+                end(Fields.EMPTY);
+            }
         }
 
         private void abort() {

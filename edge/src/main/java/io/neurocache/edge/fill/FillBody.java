@@ -185,6 +185,15 @@ final class FillBody {
         }
 
         @Override
+        public void seek(long position, long end) {
+            OverflowTail current = tail;
+            if (current != null) {
+                current.setPosition(this, position);
+                onLoop(loop, onReaderProgress);
+            }
+        }
+
+        @Override
         public long available() {
             OverflowTail current = tail;
             long received = current == null ? writer.written() : current.end();
@@ -207,7 +216,7 @@ final class FillBody {
         }
 
         @Override
-        public ByteBuf read(long position, int maxBytes) {
+        public @Nullable ByteBuf read(long position, int maxBytes) {
             long written = writer.written();
             if (position < written) {
                 return writer.read(position, (int) Math.min(maxBytes, written - position));
@@ -217,8 +226,9 @@ final class FillBody {
                 throw new IllegalStateException("read beyond the end of the body");
             }
             ByteBuf bytes = current.read(position, maxBytes);
-            current.setPosition(this, position + bytes.readableBytes());
-            onLoop(loop, onReaderProgress);
+            if (bytes != null) {
+                seek(position + bytes.readableBytes(), length);
+            }
             return bytes;
         }
 

@@ -5,12 +5,13 @@ import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of a body that do not fit in the slab. They are on the heap only until every reader has
  * read them: a short sliding window that moves with the slowest reader.
  *
- * <p>Used only if a body of unknown length turns out larger than what can be cached. Safe from any
+ * <p>Used only if a body turns out larger than what can be cached, or its disk fails. Safe from any
  * thread; guarded by its own monitor, which is held briefly.
  */
 final class OverflowTail {
@@ -76,7 +77,7 @@ final class OverflowTail {
     synchronized List<Object> laggards(long minBytes) {
         boolean isSlow = end - endAtLastCheck < minBytes;
         endAtLastCheck = end;
-        return isSlow && positions.values().stream().anyMatch(position -> position == end)
+        return isSlow && positions.values().stream().anyMatch(position -> position >= end)
                 ? positions.entrySet().stream()
                         .filter(reader -> end - reader.getValue() > HIGH_BYTES / 2)
                         .map(Map.Entry::getKey)
@@ -84,8 +85,11 @@ final class OverflowTail {
                 : List.of();
     }
 
-    /** Returns bytes from an offset that is held, at least one. The caller must release them. */
-    synchronized ByteBuf read(long position, int maxBytes) {
+    /** Returns at least one byte, which the caller must release; null if the window has passed. */
+    synchronized @Nullable ByteBuf read(long position, int maxBytes) {
+        if (position < start) {
+            return null;
+        }
         long at = start;
         for (ByteBuf chunk : chunks) {
             int length = chunk.readableBytes();

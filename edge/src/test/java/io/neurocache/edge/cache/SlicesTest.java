@@ -31,6 +31,7 @@ import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -246,6 +247,68 @@ class SlicesTest {
         } else {
             assertThrows(IOException.class, call::bytes);
         }
+    }
+
+    @Test
+    void downloadsThatHaveWaitedForAPlaceShareEachSlice() throws Exception {
+        startWithMaxRequests(2);
+        assertRange(1, 0, 10);
+        CountDownLatch isFree = new CountDownLatch(1);
+        file.before = (_, with) -> with.await(isFree);
+        rig.begin("POST", "/report", "");
+        rig.begin("POST", "/report", "");
+        rig.settle();
+        int before = requests();
+        List<Call> calls = List.of(rig.begin(FILM), rig.begin(FILM));
+        rig.pass(Duration.ofSeconds(5));
+        isFree.countDown();
+        for (Call call : calls) {
+            assertArrayEquals(FileOrigin.bytes(1, 0, LENGTH), call.bytes().body());
+        }
+        assertEquals(before + LENGTH / SLICE, requests());
+    }
+
+    @Test
+    void aRelayedRestWaitsForAPlaceAtTheOrigin() throws Exception {
+        startWithMaxRequests(4);
+        assertRange(1, 0, 10);
+        CountDownLatch isFree = new CountDownLatch(1);
+        CountDownLatch isSent = new CountDownLatch(1);
+        file.fields = "Cache-Control: private\r\nETag: \"%d\"\r\n";
+        file.before =
+                (request, with) -> with.await(request.field("Range") == null ? isFree : isSent);
+        Call call = rig.begin(FILM);
+        rig.settle();
+        Rule rule = Rules.of(Glob.of("**"), List.of(origin.address()));
+        rig.edge().activate(new Routes(List.of(rule.with(RouteKey.MAX_REQUESTS, 100))));
+        for (int i = 0; i < 4; i++) {
+            rig.begin("POST", "/report", "");
+        }
+        rig.settle();
+        isSent.countDown();
+        rig.pass(Duration.ofSeconds(5));
+        isFree.countDown();
+        assertArrayEquals(FileOrigin.bytes(1, 0, LENGTH), call.bytes().body());
+    }
+
+    /** The bytes before the range then pass through a window that only its readers move. */
+    @ParameterizedTest
+    @ValueSource(ints = {MIB, 40 * MIB})
+    void aRangeArrivesIfTheDiskFailsDuringItsFetch(int length) throws Exception {
+        file.length = length;
+        start(256 * MIB, 64 * MIB);
+        CountDownLatch hasFailed = new CountDownLatch(1);
+        file.beforeBody = (_, with) -> with.await(hasFailed);
+        Call call = rig.begin("GET", FILM, "", "Range", "bytes=900000-900009");
+        Call backwards = rig.begin("GET", FILM, "", "Range", "bytes=950000-950009,0-9");
+        rig.settle();
+        Files.delete(folder.resolve("slab"));
+        rig.edge().checkDisks();
+        rig.settle();
+        assertEquals(1, rig.edge().diskFailures().size());
+        hasFailed.countDown();
+        assertArrayEquals(FileOrigin.bytes(1, 900_000, 10), call.bytes().body());
+        assertThrows(IOException.class, backwards::bytes);
     }
 
     @Test

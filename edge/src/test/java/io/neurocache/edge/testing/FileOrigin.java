@@ -33,6 +33,9 @@ public final class FileOrigin implements Conversation.Answer {
     /** Runs before each response. */
     public volatile Conversation.Answer before = (_, _) -> {};
 
+    /** Runs between the head and the body of each response. */
+    public volatile Conversation.Answer beforeBody = (_, _) -> {};
+
     public FileOrigin(long length) {
         this.length = length;
     }
@@ -75,6 +78,7 @@ public final class FileOrigin implements Conversation.Answer {
                                 : "HTTP/1.1 200 OK\r\n")
                         + lines
                         + "Content-Length: %d\r\n\r\n".formatted(end - first));
+        beforeBody.to(request, with);
         for (long at = first; at < end && !request.method().equals("HEAD"); at += PIECE_BYTES) {
             int count = (int) Math.min(PIECE_BYTES, end - at);
             sentBytes.addAndGet(count);
