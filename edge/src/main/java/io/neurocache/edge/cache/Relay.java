@@ -341,7 +341,6 @@ final class Relay implements OriginListener {
                 exchange.writeBody(gzip.end());
             }
             exchange.finish(trailers);
-            exchange.resumeBody();
         }
     }
 

@@ -650,6 +650,10 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
             listener.closed(wasComplete && !isReplaced);
         }
         responseEnded(wasComplete);
+        // Browsers read no response before they have sent the whole request.
+        if (wasComplete && body.isPaused()) {
+            resumeBody();
+        }
     }
 
     private void checkLoop() {

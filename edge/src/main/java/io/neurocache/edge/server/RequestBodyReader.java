@@ -154,6 +154,10 @@ final class RequestBodyReader {
         return true;
     }
 
+    boolean isPaused() {
+        return paused;
+    }
+
     void pause() {
         paused = true;
         if (rate != null) {

@@ -2,6 +2,7 @@ package io.neurocache.edge.cache;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -19,6 +21,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -99,6 +102,31 @@ class RelayTest {
     void aSignatureDoesNotSelectAnotherVirtualHost() throws IOException {
         rig.ask("GET", "s3.example.:81", "/", "Authorization: AWS a:b");
         assertEquals("s3.example:81", arrived().field("Host"));
+    }
+
+    /** Chromium reads no response before it has sent the whole request. */
+    @ParameterizedTest
+    @CsvSource({"not HTTP, ''", "HTTP/1.1 413 Too Large, ''", "HTTP/1.1 403 Forbidden, no"})
+    void anUploadThatWaitsForItsOriginContinuesAfterTheResponse(String status, String body)
+            throws IOException {
+        FakeOrigin.Script neverReads =
+                with -> {
+                    with.nextHead();
+                    with.pause(Duration.ofSeconds(1));
+                    with.send(status + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
+                    with.pause(Duration.ofSeconds(2));
+                };
+        try (FakeOrigin rejecting = FakeOrigin.inMemory(neverReads)) {
+            rig.edge().activate(EdgeRig.routes(rejecting.address()));
+            Call call = rig.begin("POST", "/upload", "x".repeat(4 << 20));
+            call.stopReading();
+            assertFalse(call.isSent());
+
+            rig.pass(Duration.ofSeconds(2));
+            boolean isSent = call.isSent();
+            call.disconnect();
+            assertTrue(isSent);
+        }
     }
 
     @Test

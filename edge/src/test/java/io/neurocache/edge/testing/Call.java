@@ -46,6 +46,7 @@ public final class Call {
     private final Map<String, List<String>> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private int status;
     private int takenBytes;
+    private boolean isSent;
     private boolean isComplete;
     private boolean isDone;
     private boolean isStalled;
@@ -63,6 +64,7 @@ public final class Call {
         try {
             socket.getOutputStream().write(head.getBytes(ISO_8859_1));
             socket.getOutputStream().write(content);
+            isSent = true;
         } catch (IOException e) {
             // It counts only if there is no response, which may come before the end of the body.
             failure = e;
@@ -126,6 +128,11 @@ public final class Call {
         } finally {
             ReferenceCountUtil.release(part);
         }
+    }
+
+    /** Returns whether the connection has taken the whole request. */
+    public boolean isSent() {
+        return isSent;
     }
 
     /** Returns whether the response has ended. No time passes. */
