@@ -155,14 +155,18 @@ final class DiskAccess {
     /** See {@link Volume#guard}. */
     boolean guard(BooleanSupplier work) {
         try {
-            boolean result = work.getAsBoolean();
-            // Compiled code continues after a SIGBUS, and throws at its next call into the JVM.
-            var _ = Thread.holdsLock(this);
-            return result;
+            return raisingFaults(work);
         } catch (InternalError e) {
             fail(e);
             return false;
         }
+    }
+
+    /** Compiled code continues after a SIGBUS, and throws at its next call into the JVM. */
+    static boolean raisingFaults(BooleanSupplier work) {
+        boolean result = work.getAsBoolean();
+        var _ = Thread.holdsLock(work);
+        return result;
     }
 
     void fail(Throwable cause) {

@@ -114,7 +114,7 @@ final class EvictingAllocator {
             if (mayDrain && i >= MIN_EVICTIONS && hasPlenty(needed)) {
                 break;
             }
-            if (!reclaimer.reclaim(slab, needed)) {
+            if (!reclaim(needed)) {
                 // If nothing may be evicted, nothing may be drained either.
                 return PageAllocator.NONE;
             }
@@ -130,6 +130,16 @@ final class EvictingAllocator {
             }
         }
         return PageAllocator.NONE;
+    }
+
+    /** A victim may be on any disk, so its lost page must not reach the guard of this one. */
+    private boolean reclaim(long bytes) {
+        try {
+            return DiskAccess.raisingFaults(() -> reclaimer.reclaim(slab, bytes));
+        } catch (InternalError _) {
+            // The next lookup there, or the next check, makes the right volume fail.
+            return false;
+        }
     }
 
     private long tryAllocate(int largest, int smallest) {
@@ -172,7 +182,7 @@ final class EvictingAllocator {
                 id, store.descriptors.hashLow(descriptor), store.headSlots.slotBytes(descriptor));
         boolean published = store.publish(handle, key);
         for (int i = 0; !published && i < MAX_EVICTIONS; i++) {
-            if (!reclaimer.reclaim(slab, Descriptors.BYTES)) {
+            if (!reclaim(Descriptors.BYTES)) {
                 break;
             }
             published = store.publish(handle, key);

@@ -5,6 +5,7 @@ import static io.neurocache.slab.TestSlab.bytes;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -42,6 +43,7 @@ class VolumesTest {
     private long millis = 1_800_000_000_000L;
     private Predicate<MemorySegment> isLoaded = MemorySegment::isLoaded;
     private boolean isSyncFailing;
+    private Reclaimer reclaimer = Reclaimer.NEVER;
 
     private Disk disk(String name, long bytes) {
         return new Disk(directory.resolve(name), bytes, true);
@@ -60,7 +62,7 @@ class VolumesTest {
                             }
                         },
                         range -> isLoaded.test(range)),
-                Reclaimer.NEVER);
+                reclaimer);
     }
 
     private Slab open(String names) throws IOException {
@@ -230,6 +232,26 @@ class VolumesTest {
                 assertEquals(1000, writer.written());
                 assertEquals("a mapped page is lost (SIGBUS)", slab.volumes().getFirst().failure());
             }
+        }
+    }
+
+    @Test
+    void aVictimOnALostDiskDoesNotFailTheDiskOfTheWriter() throws IOException {
+        int[] victim = {0};
+        reclaimer = (slab, _) -> slab.removeById(victim[0]);
+        try (Slab slab = open("ab")) {
+            fill(slab);
+            Volume healthy = slab.volumes().getFirst();
+            slab.volumes().getLast().forEach(handle -> victim[0] = slab.id(handle));
+            truncate(directory.resolve("b"));
+            WriteResult result = WriteResult.OK;
+            for (int i = 0; result == WriteResult.OK; i++) {
+                if (slab.volumeFor(bytes("large" + i)).equals(healthy)) {
+                    result =
+                            slab.writer(bytes("large" + i), -1).write(ByteBuffer.allocate(1 << 20));
+                }
+            }
+            assertNull(healthy.failure());
         }
     }
 
