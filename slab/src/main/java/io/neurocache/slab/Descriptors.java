@@ -4,17 +4,20 @@ import io.neurocache.base.Check;
 import io.neurocache.base.InvariantViolation;
 
 /**
- * The 128-byte records that represent objects.
+ * The records that represent objects. Line 1 is in the file, in a slot of 128 bytes. Line 2 is in
+ * anonymous memory, so that a hit never writes to the file: the kernel may delay such a write until
+ * the disk is ready.
  *
  * <pre>
- * line 1, persistent                            line 2, of this run
- *   0 sequence                                   64 state {generation 24, kind 8, references 32}
- *   8 key hash 96 | placement 32                72 retired: chain of slots that commit released
- *  24 body length 40 | meta length 24            80 heir: handle of the object that owns the body
- *  32 stored-at millis 48 | key length 16        88 last access, s (survives) | verified at, s
- *  40 kept 1 | head slot / 16, 39 | extents 24     96 two words of the eviction policy
+ * line 1, persistent                             line 2, of this run
+ *   0 sequence                                     0 state {generation 24, kind 8, references 32}
+ *   8 key hash 96 | placement 32                   8 retired: chain of slots that commit released
+ *  24 body length 40 | meta length 24             16 heir: handle of the object that owns the body
+ *  32 stored-at millis 48 | key length 16         24 last access, s | verified at, s
+ *  40 kept 1 | head slot / 16, 39 | extents 24    32 two words of the eviction policy
  *  48 CRC of the whole body 32 | of the head 32
  *  56 commit word: keyed hash of bytes 0 to 56
+ *  88 last access as saved, s
  * </pre>
  *
  * <p>The commit word is written last, with release semantics, and cleared first. A descriptor is
@@ -33,10 +36,11 @@ import io.neurocache.base.InvariantViolation;
  *
  * <p>A LIVE descriptor always has a reference; a release that would drop the last one is one too
  * many. Safe from any thread. Only the writer writes line 1, before LIVE; then it is immutable
- * until FREE, except for the commit word.
+ * until FREE, except for the commit word and the last access.
  */
 final class Descriptors {
     static final int BYTES = 128;
+    static final int LINE2_BYTES = 48;
 
     private static final int SEQUENCE = 0;
     private static final int HASH_LOW = 8;
@@ -46,11 +50,13 @@ final class Descriptors {
     private static final int HEAD = 40;
     private static final int CHECKSUMS = 48;
     private static final int COMMIT = 56;
-    private static final int STATE = 64;
-    private static final int RETIRED = 72;
-    private static final int HEIR = 80;
-    private static final int SECONDS = 88;
-    private static final int POLICY = 96;
+    private static final int SAVED_ACCESS = 88;
+    private static final int STATE = 0;
+    private static final int RETIRED = 8;
+    private static final int HEIR = 16;
+    private static final int LAST_ACCESS = 24;
+    private static final int VERIFIED = 28;
+    private static final int POLICY = 32;
 
     private static final int LINE_WORDS = 7;
     private static final int HEAD_UNIT_SHIFT = 4;
@@ -66,6 +72,7 @@ final class Descriptors {
     private static final long MAX_REFERENCES = 1L << 31;
 
     private final MappedMemory mappedMemory;
+    private final MappedMemory tables;
     private final Geometry geometry;
     private final PageAllocator pages;
     private final SipHash commitHash;
@@ -73,12 +80,14 @@ final class Descriptors {
 
     Descriptors(
             MappedMemory mappedMemory,
+            MappedMemory tables,
             Geometry geometry,
             PageAllocator pages,
             SipHash commitHash,
             int volume) {
         this.volumeBits = (long) volume << Slab.VOLUME_SHIFT;
         this.mappedMemory = mappedMemory;
+        this.tables = tables;
         this.geometry = geometry;
         this.pages = pages;
         this.commitHash = commitHash;
@@ -100,10 +109,15 @@ final class Descriptors {
         return (long) id * BYTES;
     }
 
+    /** Returns where in the tables line 2 of the descriptor at an offset is. */
+    long line2(long offset) {
+        return geometry.descriptorStates + offset / BYTES * LINE2_BYTES;
+    }
+
     /** Returns the offset of a handle's descriptor. Checks that the caller can hold a reference. */
     long offset(long handle) {
         long offset = offset(id(handle));
-        checkedState(offset + STATE, handle);
+        checkedState(line2(offset) + STATE, handle);
         return offset;
     }
 
@@ -124,32 +138,32 @@ final class Descriptors {
         mappedMemory.putLong(offset + HEAD, 0);
         lastAccessSeconds(offset, 0);
         long state = resetLine2(offset, generation, WRITING);
-        mappedMemory.putLongVolatile(offset + STATE, state);
+        tables.putLongVolatile(line2(offset) + STATE, state);
         return handle(state, id);
     }
 
     /** Clears what belongs to this run. Returns the state to write next, with one reference. */
     private long resetLine2(long offset, long generation, long kind) {
-        mappedMemory.putLong(offset + RETIRED, 0);
-        mappedMemory.putLong(offset + HEIR, Slab.NONE);
+        tables.putLong(line2(offset) + RETIRED, 0);
+        tables.putLong(line2(offset) + HEIR, Slab.NONE);
         verifiedAtSeconds(offset, 0);
         for (int i = 0; i < Slab.POLICY_WORDS; i++) {
-            mappedMemory.putLong(offset + POLICY + 8L * i, 0);
+            tables.putLong(line2(offset) + POLICY + 8L * i, 0);
         }
         return (generation & GENERATION_MASK) << GENERATION_SHIFT | kind << KIND_SHIFT | 1;
     }
 
     /** Retains a published object by its id; returns {@link Slab#NONE} if the id is not in use. */
     long tryRetainLive(int id) {
-        long at = offset(id) + STATE;
+        long at = line2(offset(id)) + STATE;
         while (true) {
-            long state = mappedMemory.getLongAcquire(at);
+            long state = tables.getLongAcquire(at);
             long references = state & REFERENCES_MASK;
             if (kind(state) != LIVE || references == 0) {
                 return Slab.NONE;
             }
             Check.invariant(references < MAX_REFERENCES, "too many references", references);
-            if (mappedMemory.casLong(at, state, state + 1)) {
+            if (tables.casLong(at, state, state + 1)) {
                 return handle(state, id);
             }
         }
@@ -157,12 +171,12 @@ final class Descriptors {
 
     /** Adds a reference to an object that the caller already references. */
     void retain(long handle) {
-        long at = offset(id(handle)) + STATE;
+        long at = line2(offset(id(handle))) + STATE;
         while (true) {
             long state = checkedState(at, handle);
             Check.invariant(
                     (state & REFERENCES_MASK) < MAX_REFERENCES, "too many references", handle);
-            if (mappedMemory.casLong(at, state, state + 1)) {
+            if (tables.casLong(at, state, state + 1)) {
                 return;
             }
         }
@@ -173,21 +187,21 @@ final class Descriptors {
      * object.
      */
     boolean release(long handle) {
-        long at = offset(id(handle)) + STATE;
+        long at = line2(offset(id(handle))) + STATE;
         while (true) {
             long state = checkedState(at, handle);
             boolean last = (state & REFERENCES_MASK) == 1;
             Check.invariant(
                     !last || kind(state) != LIVE, "released more often than retained", handle);
             long next = last ? withKind(state, FREE) - 1 : state - 1;
-            if (mappedMemory.casLong(at, state, next)) {
+            if (tables.casLong(at, state, next)) {
                 return last;
             }
         }
     }
 
     private long checkedState(long at, long handle) {
-        long state = mappedMemory.getLongAcquire(at);
+        long state = tables.getLongAcquire(at);
         Check.invariant(
                 state >>> GENERATION_SHIFT == generationOfHandle(handle)
                         && (state & REFERENCES_MASK) != 0,
@@ -218,29 +232,29 @@ final class Descriptors {
     }
 
     private void change(long handle, long from, long to, int references) {
-        long at = offset(id(handle)) + STATE;
+        long at = line2(offset(id(handle))) + STATE;
         while (true) {
             long state = checkedState(at, handle);
             Check.invariant(kind(state) == from, "the object is in a different state", handle);
-            if (mappedMemory.casLong(at, state, withKind(state, to) + references)) {
+            if (tables.casLong(at, state, withKind(state, to) + references)) {
                 return;
             }
         }
     }
 
     boolean isLive(long handle) {
-        return kind(mappedMemory.getLongVolatile(offset(handle) + STATE)) == LIVE;
+        return kind(tables.getLongVolatile(line2(offset(handle)) + STATE)) == LIVE;
     }
 
     long references(long handle) {
-        return mappedMemory.getLongVolatile(offset(handle) + STATE) & REFERENCES_MASK;
+        return tables.getLongVolatile(line2(offset(handle)) + STATE) & REFERENCES_MASK;
     }
 
     /**
      * Returns whether anything but the index references the descriptor, whose slot must be in use.
      */
     boolean isHeld(long offset) {
-        long state = mappedMemory.getLongVolatile(offset + STATE);
+        long state = tables.getLongVolatile(line2(offset) + STATE);
         return (state & REFERENCES_MASK) > (kind(state) == LIVE ? 1 : 0);
     }
 
@@ -361,71 +375,79 @@ final class Descriptors {
     // Line 2.
 
     long retired(long offset) {
-        return mappedMemory.getLong(offset + RETIRED);
+        return tables.getLong(line2(offset) + RETIRED);
     }
 
     void retired(long offset, long firstSlot) {
-        mappedMemory.putLongVolatile(offset + RETIRED, firstSlot);
+        tables.putLongVolatile(line2(offset) + RETIRED, firstSlot);
     }
 
     /** Takes the whole chain; returns 0 if another thread was faster. */
     long takeRetired(long offset) {
-        long first = mappedMemory.getLongVolatile(offset + RETIRED);
-        return mappedMemory.casLong(offset + RETIRED, first, 0) ? first : 0;
+        long first = tables.getLongVolatile(line2(offset) + RETIRED);
+        return tables.casLong(line2(offset) + RETIRED, first, 0) ? first : 0;
     }
 
     /** Returns whether only the caller and the index hold references. */
     boolean isOnlyReader(long offset) {
-        long state = mappedMemory.getLongVolatile(offset + STATE);
+        long state = tables.getLongVolatile(line2(offset) + STATE);
         return kind(state) == LIVE && (state & REFERENCES_MASK) == 2;
     }
 
     long heir(long offset) {
-        return mappedMemory.getLong(offset + HEIR);
+        return tables.getLong(line2(offset) + HEIR);
     }
 
     void heir(long offset, long handle) {
-        mappedMemory.putLongVolatile(offset + HEIR, handle);
+        tables.putLongVolatile(line2(offset) + HEIR, handle);
     }
 
     int lastAccessSeconds(long offset) {
-        return mappedMemory.getInt(offset + SECONDS);
+        return tables.getInt(line2(offset) + LAST_ACCESS);
     }
 
+    /** Sets the last access for this run only. */
+    void touch(long offset, int seconds) {
+        tables.putInt(line2(offset) + LAST_ACCESS, seconds);
+    }
+
+    /** Sets the last access, also in the file. */
     void lastAccessSeconds(long offset, int seconds) {
-        mappedMemory.putInt(offset + SECONDS, seconds);
+        touch(offset, seconds);
+        mappedMemory.putInt(offset + SAVED_ACCESS, seconds);
     }
 
     int verifiedAtSeconds(long offset) {
-        return mappedMemory.getInt(offset + SECONDS + 4);
+        return tables.getInt(line2(offset) + VERIFIED);
     }
 
     void verifiedAtSeconds(long offset, int seconds) {
-        mappedMemory.putInt(offset + SECONDS + 4, seconds);
+        tables.putInt(line2(offset) + VERIFIED, seconds);
     }
 
     long policyWord(int id, int word) {
-        return mappedMemory.getLongVolatile(policyAddress(id, word));
+        return tables.getLongVolatile(policyAddress(id, word));
     }
 
     void policyWord(int id, int word, long value) {
-        mappedMemory.putLongVolatile(policyAddress(id, word), value);
+        tables.putLongVolatile(policyAddress(id, word), value);
     }
 
     private long policyAddress(int id, int word) {
         Check.argument(word >= 0 && word < Slab.POLICY_WORDS, "no such policy word", word);
         Check.argument(isDescriptor(id), "no such id", id);
-        return offset(id) + POLICY + 8L * word;
+        return line2(offset(id)) + POLICY + 8L * word;
     }
 
     /** Recovery: initializes line 2 of a surviving object, which only the index references. */
     void revive(long offset, long generation) {
-        mappedMemory.putLong(offset + STATE, resetLine2(offset, generation, LIVE));
+        touch(offset, mappedMemory.getInt(offset + SAVED_ACCESS));
+        tables.putLong(line2(offset) + STATE, resetLine2(offset, generation, LIVE));
     }
 
     /** Recovery: clears an invalid descriptor. */
     void bury(long offset) {
         mappedMemory.putLongRelease(offset + COMMIT, 0);
-        mappedMemory.putLong(offset + STATE, FREE);
+        tables.putLong(line2(offset) + STATE, FREE);
     }
 }

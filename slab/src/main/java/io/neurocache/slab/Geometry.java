@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first page of the file has the superblock and a bit for each page of descriptors; all
  * others are data pages. So a file can grow or shrink at its end. Page table, occupancy bitmaps,
- * page hints and index are <em>tables</em> in anonymous memory, which are rebuilt at open and never
- * wait for a disk. Immutable; safe from any thread.
+ * page hints, index and the state of descriptors are <em>tables</em> in anonymous memory, which are
+ * rebuilt at open and never wait for a disk. Immutable; safe from any thread.
  */
 final class Geometry {
     static final int SUPERBLOCK_BYTES = 4096;
@@ -60,6 +60,10 @@ final class Geometry {
     final int hintRowBytes;
     final long index;
     final long buckets;
+
+    /** Line 2 of all possible descriptors. Only that of existing ones takes memory. */
+    final long descriptorStates;
+
     final long tablesBytes;
 
     private Geometry(long wantedBytes, int layoutMib) {
@@ -80,7 +84,8 @@ final class Geometry {
         long entries =
                 span / SLAB_BYTES_PER_ENTRY + (sizeBytes - span) / LARGE_SLAB_BYTES_PER_ENTRY;
         buckets = Math.min(entries, 1L << ID_BITS) / BUCKET_ENTRIES;
-        tablesBytes = index + buckets * BUCKET_BYTES;
+        descriptorStates = index + buckets * BUCKET_BYTES;
+        tablesBytes = descriptorStates + span / Descriptors.BYTES * Descriptors.LINE2_BYTES;
         descriptorPages = pageOf(span);
         long reserved = Math.min(entries * Descriptors.BYTES, (sizeBytes - span) / RESERVED_PART);
         reservedPages = pageOf(Math.min(span, reserved));

@@ -74,7 +74,8 @@ final class ObjectStore {
         this.identity = stateHash.low(new byte[0]);
 
         this.pages = new PageAllocator(mappedMemory, tables, disk, geometry);
-        this.descriptors = new Descriptors(mappedMemory, geometry, pages, stateHash, volume);
+        this.descriptors =
+                new Descriptors(mappedMemory, tables, geometry, pages, stateHash, volume);
         this.headSlots = new HeadSlots(mappedMemory, descriptors, geometry.classes);
         this.index = new Index(tables, geometry, descriptors, headSlots, this::release);
     }

@@ -72,7 +72,6 @@ final class Recovery {
 
     private void index(long descriptor) {
         if (!descriptors.isCommitted(descriptor)) {
-            descriptors.bury(descriptor);
             return;
         }
         if (!descriptors.isIntact(descriptor)) {

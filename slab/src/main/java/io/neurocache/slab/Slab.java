@@ -78,6 +78,7 @@ public final class Slab implements AutoCloseable {
     private final Function<MemorySegment, MappedMemory> memoryOf;
     private final InstantSource clock;
     private final long verifyIntervalSeconds;
+    private final int openedSeconds;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private interface Opener {
@@ -93,6 +94,7 @@ public final class Slab implements AutoCloseable {
         this.config = config;
         this.memoryOf = memoryOf;
         this.clock = config.clock();
+        this.openedSeconds = nowSeconds();
         this.verifyIntervalSeconds = config.verifyInterval().toSeconds();
         List<Volume> opened = new ArrayList<>();
         for (SlabConfig.Disk disk : config.disks()) {
@@ -506,13 +508,13 @@ public final class Slab implements AutoCloseable {
         return store(handle).descriptors.lastAccessSeconds(at(handle));
     }
 
-    /** Sets the last access to now. It survives restarts. */
+    /** Sets the last access to now. Only {@link #close} writes it to the file. */
     public void touch(long handle) {
         ObjectStore store = store(handle);
         long descriptor = at(handle);
         int now = nowSeconds();
         if (store.descriptors.lastAccessSeconds(descriptor) != now) {
-            store.descriptors.lastAccessSeconds(descriptor, now);
+            store.descriptors.touch(descriptor, now);
         }
     }
 
@@ -583,10 +585,7 @@ public final class Slab implements AutoCloseable {
         return new SlabWriter(volume.store, volume.space, key, meta, bodyLength, clock.millis());
     }
 
-    /**
-     * Marks a referenced object as staged: until it is touched, its last access is 0, also after a
-     * restart.
-     */
+    /** Marks a referenced object as staged: its last access is 0, also after a crash. */
     public void stage(long handle) {
         store(handle).descriptors.lastAccessSeconds(at(handle), 0);
     }
@@ -726,7 +725,7 @@ public final class Slab implements AutoCloseable {
         }
         try {
             for (Volume volume : volumes) {
-                volume.close();
+                volume.close(openedSeconds);
             }
         } catch (IllegalStateException e) {
             closed.set(false);

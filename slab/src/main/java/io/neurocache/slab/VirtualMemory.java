@@ -13,14 +13,15 @@ import java.lang.foreign.MemorySegment;
 final class VirtualMemory {
     private static final int READ_WRITE = 3;
     private static final int WILL_NEED = 3;
+    private static final int NO_HUGE_PAGES = 15;
     private static final int POPULATE_READ = 22;
     private static final long FAILED = -1;
 
     /** Linux ignores advice beyond the device's readahead, which is rarely less than this. */
     private static final int ADVICE_BYTES = 128 << 10;
 
-    /** MAP_PRIVATE with MAP_ANONYMOUS: of Linux, then of macOS. Each rejects the other's. */
-    private static final int[] ANONYMOUS = {0x22, 0x1002};
+    /** MAP_PRIVATE, ANONYMOUS and NORESERVE: of Linux, then of macOS. Each rejects the other's. */
+    private static final int[] ANONYMOUS = {0x4022, 0x1042};
 
     private static final CFunction MMAP =
             new CFunction(
@@ -38,6 +39,8 @@ final class VirtualMemory {
         for (int flags : ANONYMOUS) {
             long address = MMAP.call(0L, bytes, READ_WRITE, flags, -1, 0L);
             if (address != FAILED) {
+                // Otherwise each write could take 2 MiB. Systems without them return an error.
+                var _ = MADVISE.call(address, bytes, NO_HUGE_PAGES);
                 return MemorySegment.ofAddress(address)
                         .reinterpret(bytes, arena, _ -> MUNMAP.call(address, bytes));
             }

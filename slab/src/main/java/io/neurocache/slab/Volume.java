@@ -168,12 +168,25 @@ public final class Volume {
         disk.force(store.geometry.sizeBytes);
     }
 
-    /** See {@link Slab#close}. */
-    void close() throws IOException {
+    /** See {@link Slab#close}. Saves the last access of the objects used since a time. */
+    void close(int sinceSeconds) throws IOException {
         if (file.channel().isOpen()) {
             check();
+            var _ =
+                    guard(() -> {
+                        forEach(handle -> saveLastAccess(handle, sinceSeconds));
+                        return true;
+                    });
             force();
             file.close();
+        }
+    }
+
+    private void saveLastAccess(long handle, int sinceSeconds) {
+        long descriptor = store.descriptors.offset(handle);
+        int seconds = store.descriptors.lastAccessSeconds(descriptor);
+        if (seconds >= sinceSeconds) {
+            store.descriptors.lastAccessSeconds(descriptor, seconds);
         }
     }
 

@@ -4,6 +4,7 @@ import static io.neurocache.slab.TestSlab.body;
 import static io.neurocache.slab.TestSlab.bytes;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -161,7 +162,7 @@ class CrashPointsTest {
             operation.accept(slab);
             stores = recorder.get().stopRecording();
         }
-        assertTrue(stores.size() > 5, "stores " + stores.size());
+        assertFalse(stores.isEmpty(), "the operation has written to the file");
         Path crashed = directory.resolve("crashed");
         for (int count = 0; count <= stores.size(); count++) {
             TestSlab.copyOf(image, crashed);

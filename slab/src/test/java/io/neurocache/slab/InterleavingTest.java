@@ -19,14 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Interleavings that a stress test rarely produces, each forced on a single thread. */
 class InterleavingTest {
-    private static final int STATE = 64;
 
     @TempDir private Path directory;
 
     private Slab slab;
     private ObjectStore store;
     private PageAllocator pages;
-    private InterposedMemory memory;
     private InterposedMemory tables;
 
     @BeforeEach
@@ -38,7 +36,6 @@ class InterleavingTest {
                         InterposedMemory::new);
         store = slab.store();
         pages = store.pages;
-        memory = (InterposedMemory) store.mappedMemory;
         tables = (InterposedMemory) store.tables;
     }
 
@@ -70,8 +67,9 @@ class InterleavingTest {
     @Test
     void lookupDuringAnOverwriteFindsTheNewObject() {
         assertTrue(TestSlab.put(slab, "k", body(1, 100)));
-        memory.beforeNextChange(
-                descriptorOf("k") + STATE, () -> assertTrue(TestSlab.put(slab, "k", body(2, 100))));
+        tables.beforeNextChange(
+                store.descriptors.line2(descriptorOf("k")),
+                () -> assertTrue(TestSlab.put(slab, "k", body(2, 100))));
         long handle = slab.acquire(bytes("k"));
         assertNotEquals(Slab.NONE, handle, "the key was there all the time");
         assertArrayEquals(body(2, 100), TestSlab.read(slab, handle));
@@ -83,8 +81,8 @@ class InterleavingTest {
     void lookupOfAReusedDescriptorFindsNothingAndLeaksNothing() {
         assertTrue(TestSlab.put(slab, "k", body(1, 100)));
         long descriptor = descriptorOf("k");
-        memory.beforeNextChange(
-                descriptor + STATE,
+        tables.beforeNextChange(
+                store.descriptors.line2(descriptor),
                 () -> {
                     assertTrue(slab.remove(bytes("k")));
                     assertTrue(TestSlab.put(slab, "other", body(2, 100)));

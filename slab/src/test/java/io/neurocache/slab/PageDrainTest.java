@@ -17,8 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PageDrainTest {
     /** The offset of a descriptor's reference count. */
-    private static final int STATE = 64;
-
     @TempDir private Path directory;
 
     private Slab slab;
@@ -32,7 +30,7 @@ class PageDrainTest {
                         SlabConfig.of(directory.resolve("slab"), TestSlab.SMALL_BYTES),
                         Reclaimer.NEVER,
                         InterposedMemory::new);
-        memory = (InterposedMemory) slab.store().mappedMemory;
+        memory = (InterposedMemory) slab.store().tables;
         drain = new PageDrain(slab.store());
     }
 
@@ -78,7 +76,8 @@ class PageDrainTest {
     @Test
     void pageEmptiedJustBeforeADrainIsNotLost() {
         assertTrue(TestSlab.put(slab, "k", body(1, 100)));
-        memory.afterNextChange(descriptorOf("k") + STATE, () -> slab.remove(bytes("k")));
+        memory.afterNextChange(
+                slab.store().descriptors.line2(descriptorOf("k")), () -> slab.remove(bytes("k")));
         assertTrue(drainUntilDone());
         assertNoPageIsLost();
     }
@@ -87,7 +86,7 @@ class PageDrainTest {
     void pagePinnedDuringADrainStaysAvailable() {
         assertTrue(TestSlab.put(slab, "k", body(1, 100)));
         long[] reader = {Slab.NONE};
-        long state = descriptorOf("k") + STATE;
+        long state = slab.store().descriptors.line2(descriptorOf("k"));
         // The first CAS retains the object, the second releases it, and the third starts the
         // removal.
         memory.afterNextChange(

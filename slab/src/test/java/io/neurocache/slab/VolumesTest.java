@@ -301,6 +301,29 @@ class VolumesTest {
         }
     }
 
+    @Test
+    void hitsWriteNothingToTheFileAndClosingSavesTheLastAccess() throws IOException {
+        Path file = directory.resolve("a");
+        try (Slab slab = open("a")) {
+            assertTrue(TestSlab.put(slab, "k", body(1, 100_000)));
+            byte[] before = Files.readAllBytes(file);
+            millis += 100_000;
+
+            long handle = slab.load(bytes("k"));
+            slab.touch(handle);
+            slab.policyWord(slab.id(handle), 0, 7);
+            assertTrue(slab.verify(handle));
+
+            assertArrayEquals(before, Files.readAllBytes(file));
+            slab.release(handle);
+        }
+        try (Slab slab = open("a")) {
+            long handle = slab.acquire(bytes("k"));
+            assertEquals(millis / 1000, slab.lastAccessSeconds(handle));
+            slab.release(handle);
+        }
+    }
+
     /** Fills a file with objects of many sizes, and replaces them until their parts are mixed. */
     private int churn(long bytes, int keys) throws IOException {
         SplittableRandom random = new SplittableRandom(1);
@@ -363,7 +386,7 @@ class VolumesTest {
         Disk large = disk("a", 1L << 40);
         try (Slab slab = open(large)) {
             Geometry geometry = slab.store().geometry;
-            assertTrue(geometry.tablesBytes - geometry.index < 500 * MIB);
+            assertTrue(geometry.descriptorStates - geometry.index < 500 * MIB);
             // All pages but the last get a slot, which is never written.
             for (int i = geometry.reservedPages; i < geometry.pages - 1; i++) {
                 assertTrue(
