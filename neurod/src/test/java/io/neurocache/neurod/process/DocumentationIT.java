@@ -2,6 +2,7 @@ package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -11,11 +12,14 @@ import io.neurocache.raft.testing.Subprocess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -72,6 +76,11 @@ class DocumentationIT {
 
     private static void respond(HttpExchange exchange) throws IOException {
         byte[] body = PAGE.getBytes(UTF_8);
+        switch (exchange.getRequestURI().getPath()) {
+            case "/cart" -> exchange.getResponseHeaders().add("Set-Cookie", "session=1");
+            case "/product" -> exchange.getResponseHeaders().add("Cache-Tag", "product-17");
+            default -> {}
+        }
         exchange.sendResponseHeaders(200, body.length);
         exchange.getResponseBody().write(body);
         exchange.close();
@@ -102,6 +111,45 @@ class DocumentationIT {
             printed.retainAll(shown);
             assertEquals(shown, printed, step.command());
         }
+    }
+
+    @Test
+    void explainPrintsWhatTheReadmeShows() throws Exception {
+        String url = "http://" + site + "/cart";
+        run("curl " + url);
+        String shown =
+                readmeExample("$ neuroctl explain")
+                        .skip(1)
+                        .collect(Collectors.joining(" "))
+                        .replace("https://shop.example/cart", url);
+
+        String printed = node.neuroctl(folder.resolve("data"), 0, "explain", url);
+
+        assertTrue(printed.replaceAll("\\s+", " ").contains(shown), printed);
+    }
+
+    @Test
+    void thePurgeOfTheReadmeIsConfirmedAndRemovesThePage() throws Exception {
+        String get = "curl -i http://" + site + "/product";
+        run(get);
+        assertTrue(run(get).toString().contains("NeuroCache; hit"));
+
+        List<String> reply = run(readmeExample("curl -d").findFirst().orElseThrow() + " -i");
+
+        assertEquals("HTTP/1.1 200 OK", reply.getFirst());
+        assertTrue(run(get).toString().contains("NeuroCache; fwd=uri-miss"));
+    }
+
+    /** Returns the README's lines from the one with this start to the end of its block. */
+    private static Stream<String> readmeExample(String start) throws IOException {
+        List<String> lines =
+                Files.readAllLines(MarkdownFiles.PROJECT.resolve("README.md")).stream()
+                        .map(String::strip)
+                        .dropWhile(line -> !line.startsWith(start))
+                        .takeWhile(line -> !line.isEmpty())
+                        .toList();
+        assertFalse(lines.isEmpty(), "the README has lost " + start);
+        return lines.stream();
     }
 
     private static List<Step> steps(Path page) throws IOException {

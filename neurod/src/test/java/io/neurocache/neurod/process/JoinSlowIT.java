@@ -18,7 +18,6 @@ import io.neurocache.cluster.server.FreePorts;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
-import io.neurocache.raft.testing.Subprocess;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -404,18 +403,6 @@ class JoinSlowIT {
     /** Runs neuroctl as on the host of a node. */
     private String neuroctl(NeurodProcess node, int exitCode, String... arguments)
             throws Exception {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
-        command.addAll(
-                List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
-        command.add("io.neurocache.neuroctl.Neuroctl");
-        command.addAll(List.of(arguments));
-
-        ProcessBuilder builder = Subprocess.builder(command).redirectErrorStream(true);
-        builder.environment().put("NEURO_DATA_DIR", file(node, "").toString());
-        Process process = builder.start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(exitCode, process.waitFor(), () -> output + node.log());
-        return output;
+        return node.neuroctl(file(node, ""), exitCode, arguments);
     }
 }

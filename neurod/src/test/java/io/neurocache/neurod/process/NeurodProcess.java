@@ -2,6 +2,7 @@ package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -332,5 +333,22 @@ final class NeurodProcess implements AutoCloseable {
                         AdminJson.read(
                                 new String(get("/admin/top?limit=1000").body(), UTF_8), Top.class));
         return top.objects().stream().sorted(Comparator.comparing(CachedObject::key)).toList();
+    }
+
+    /** Runs neuroctl as on the host of this node, and returns what it prints. */
+    String neuroctl(Path data, int exitCode, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
+        command.addAll(
+                List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+        command.add("io.neurocache.neuroctl.Neuroctl");
+        command.addAll(List.of(arguments));
+
+        ProcessBuilder builder = Subprocess.builder(command).redirectErrorStream(true);
+        builder.environment().put("NEURO_DATA_DIR", data.toString());
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(exitCode, process.waitFor(), () -> output + log());
+        return output;
     }
 }
