@@ -159,7 +159,7 @@ final class Invalidator {
                         rejected.message());
                 keys.forEach(this::settle);
             }
-            case Cluster.Outcome.Done _, Cluster.Outcome.Pending _ -> keys.forEach(this::settle);
+            case Cluster.Outcome.Committed _ -> keys.forEach(this::settle);
         }
         isBusy = false;
         plan(loop);

@@ -163,9 +163,4 @@ public final class SyntheticResponses {
     public void json(Exchange exchange, int status, String json, Fields more) {
         send(exchange, status, "application/json", json, more);
     }
-
-    /** Sends 503 because too many requests wait for the same object. */
-    public void overloaded(Exchange exchange) {
-        unavailable(exchange, "Too many requests are waiting for this object.");
-    }
 }

@@ -28,7 +28,7 @@ public interface Cluster {
 
     /**
      * Returns for how many nanoseconds there has been no lease: 0 if there is one, {@link
-     * Long#MAX_VALUE} if there never was .
+     * Long#MAX_VALUE} if there never was.
      */
     long lostForNanos();
 
@@ -47,8 +47,7 @@ public interface Cluster {
     ActivePurges activePurges();
 
     /**
-     * Submits a purge. When the outcome is {@link Outcome.Done}, every edge of the cluster has
-     * applied it or serves nothing from its cache.
+     * Submits a purge.
      *
      * @param callback called once, on any thread, within a bounded time
      */
@@ -62,32 +61,33 @@ public interface Cluster {
 
     /** The outcome of a purge. */
     sealed interface Outcome {
-        /**
-         * Every edge has applied it.
-         *
-         * @param index of its log entry; objects as of this index are not covered
-         * @param isFound whether any edge had one of its keys; false for other purges
-         */
-        record Done(long index, boolean isFound) implements Outcome {}
+        /** Returns the outcome for uploads, which no edge serves without a lease. */
+        default Outcome ofUploads() {
+            return this;
+        }
 
         /**
-         * It is committed, and every edge applies it when it is reached. Until then, some may serve
-         * the old content.
+         * It is in the log, and every edge applies it when it is reached.
          *
-         * @param isFound as for {@link Done}, of the edges that have applied it
-         * @param nodes at least one, ordered by id
+         * @param index of its log entry; objects as of this index are not covered
+         * @param isFound whether an edge that has applied it had one of its keys
+         * @param pending the nodes that may still serve the old content, ordered by id
          */
-        record Pending(long index, boolean isFound, List<PendingNode> nodes) implements Outcome {
-            /** Returns the outcome for uploads, which no edge serves without a lease. */
+        record Committed(long index, boolean isFound, List<PendingNode> pending)
+                implements Outcome {
+            /** Returns whether every edge has applied it or serves nothing from its cache. */
+            public boolean isConfirmed() {
+                return pending.isEmpty();
+            }
+
+            @Override
             public Outcome ofUploads() {
                 List<PendingNode> leased =
-                        nodes.stream()
+                        pending.stream()
                                 .filter(each -> each.leaseMillis() > 0)
                                 .map(each -> new PendingNode(each.node(), each.leaseMillis(), 0))
                                 .toList();
-                return leased.isEmpty()
-                        ? new Done(index, isFound)
-                        : new Pending(index, isFound, leased);
+                return new Committed(index, isFound, leased);
             }
         }
 

@@ -24,7 +24,7 @@ public interface ObjectCatalog {
 
     /**
      * Replaces the objects of all edges under a key by an upload that is staged here. When the
-     * outcome is {@code Done}, no edge serves an older one, and each finds this one in the catalog.
+     * outcome is confirmed, no edge serves an older one, and each finds this one in the catalog.
      *
      * @param others the members that have staged it, too
      */

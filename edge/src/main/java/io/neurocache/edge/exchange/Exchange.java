@@ -68,6 +68,15 @@ public interface Exchange {
         }
     }
 
+    /** Does the same, but within this call if that is on the event loop. */
+    default void onLoop(Runnable action) {
+        if (eventLoop().inEventLoop()) {
+            action.run();
+        } else {
+            execute(action);
+        }
+    }
+
     /** The length of the request body in bytes: 0 without a body, -1 if the length is unknown. */
     long requestBodyLength();
 

@@ -69,9 +69,10 @@ public final class StagedPutResolver implements AutoCloseable {
 
     /** Returns the index of an outcome and records it, if that is confirmed; otherwise 0. */
     public long confirm(Outcome outcome) {
-        Outcome ofUploads =
-                outcome instanceof Outcome.Pending pending ? pending.ofUploads() : outcome;
-        long index = ofUploads instanceof Outcome.Done done ? done.index() : 0;
+        long index =
+                outcome.ofUploads() instanceof Outcome.Committed entry && entry.isConfirmed()
+                        ? entry.index()
+                        : 0;
         confirmedIndex.accumulateAndGet(index, Math::max);
         return index;
     }

@@ -3,10 +3,10 @@ package io.neurocache.edge.write;
 import io.neurocache.base.Check;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
@@ -18,7 +18,7 @@ final class KeyLocks {
     /** The maximum number of concurrent writes of a key. */
     static final int MAX_SHARED = 8;
 
-    private final Map<String, KeyLock> locks = new ConcurrentHashMap<>();
+    private final Map<String, KeyLock> locks = new HashMap<>();
     private final int maxWaiting;
 
     /** How a write takes the lock. */
@@ -31,19 +31,19 @@ final class KeyLocks {
 
     private record Waiting(Mode mode, Executor later, Runnable begin) {}
 
-    /** The writes of one key. Changed only within the map's atomic operations. */
+    /** The writes of one key. Guarded by the map. */
     private static final class KeyLock {
         private final Queue<Waiting> waiting = new ArrayDeque<>();
         private int running;
         private boolean exclusive;
 
-        boolean admits(Mode mode) {
-            return running == 0 || (mode == Mode.SHARED && !exclusive && running < MAX_SHARED);
-        }
-
-        void admit(Mode mode) {
+        boolean tryAdmit(Mode mode) {
+            if (running > 0 && (mode == Mode.EXCLUSIVE || exclusive || running == MAX_SHARED)) {
+                return false;
+            }
             running++;
             exclusive = mode == Mode.EXCLUSIVE;
+            return true;
         }
     }
 
@@ -61,44 +61,34 @@ final class KeyLocks {
      * @return false if too many writes are waiting; this one is then not run
      */
     boolean lock(String key, Mode mode, Executor later, Runnable begin) {
-        boolean[] now = {false};
-        boolean[] full = {false};
-        locks.compute(
-                key,
-                (_, old) -> {
-                    KeyLock keyLock = old == null ? new KeyLock() : old;
-                    if (keyLock.waiting.isEmpty() && keyLock.admits(mode)) {
-                        keyLock.admit(mode);
-                        now[0] = true;
-                    } else if (keyLock.waiting.size() >= maxWaiting) {
-                        full[0] = true;
-                    } else {
-                        keyLock.waiting.add(new Waiting(mode, later, begin));
-                    }
-                    return keyLock;
-                });
-        if (now[0]) {
-            begin.run();
+        synchronized (locks) {
+            KeyLock lock = locks.computeIfAbsent(key, _ -> new KeyLock());
+            if (!lock.waiting.isEmpty() || !lock.tryAdmit(mode)) {
+                return lock.waiting.size() < maxWaiting
+                        && lock.waiting.add(new Waiting(mode, later, begin));
+            }
         }
-        return !full[0];
+        begin.run();
+        return true;
     }
 
     /** Ends a write and starts those that can follow it. */
     void unlock(String key) {
         List<Waiting> next = new ArrayList<>();
-        locks.computeIfPresent(
-                key,
-                (_, keyLock) -> {
-                    Check.invariant(keyLock.running > 0, "released a lock that is not held");
-                    keyLock.running--;
-                    while (!keyLock.waiting.isEmpty()
-                            && keyLock.admits(keyLock.waiting.element().mode())) {
-                        Waiting first = keyLock.waiting.remove();
-                        keyLock.admit(first.mode());
-                        next.add(first);
-                    }
-                    return keyLock.running == 0 ? null : keyLock;
-                });
+        synchronized (locks) {
+            KeyLock lock = locks.get(key);
+            if (lock == null) {
+                return;
+            }
+            Check.invariant(lock.running > 0, "released a lock that is not held");
+            lock.running--;
+            while (!lock.waiting.isEmpty() && lock.tryAdmit(lock.waiting.element().mode())) {
+                next.add(lock.waiting.remove());
+            }
+            if (lock.running == 0) {
+                locks.remove(key);
+            }
+        }
         next.forEach(waiting -> waiting.later().execute(waiting.begin()));
     }
 }

@@ -1,6 +1,5 @@
 package io.neurocache.edge.write;
 
-import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.exchange.Exchange;
@@ -12,7 +11,6 @@ import io.neurocache.edge.rules.CacheTag;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -90,15 +88,7 @@ public final class PurgeMethod {
             api.responses.text(exchange, 501, text);
             return;
         }
-        Consumer<Cluster.Outcome.Done> confirmed =
-                _ -> api.responses.text(exchange, 200, describe(purge));
-        ClusterCommands commands = api.commands;
-        commands.purge(
-                exchange,
-                purge.target(),
-                purge.names(),
-                purge.isSoft(),
-                outcome -> commands.respond(exchange, outcome, confirmed));
+        api.purge(exchange, purge, _ -> api.responses.text(exchange, 200, describe(purge)));
     }
 
     /** Says how a request was understood: a plugin may mean more with a field of its own. */

@@ -23,10 +23,11 @@ import io.neurocache.edge.store.StagedPuts.Staged;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.upstream.PeerSet.Peer;
 import io.neurocache.edge.write.UploadCopies.Result;
+import io.neurocache.slab.WriteResult;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,6 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     private final ObjectApi api;
     private final Exchange exchange;
     private final String key;
-    private final WritePreconditions condition;
     private final Fields storedFields;
     private final ObjectWriter writer;
     private final CRC32C checksum = new CRC32C();
@@ -81,11 +81,10 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
     private long copiedNanos;
 
-    private PutHandler(ObjectApi api, Exchange exchange, String key, WritePreconditions condition) {
+    private PutHandler(ObjectApi api, Exchange exchange, String key) {
         this.api = api;
         this.exchange = exchange;
         this.key = key;
-        this.condition = condition;
         this.startNanos = api.clock.nanoTime();
         this.version = api.environment.random().nextLong(1, UploadStep.MAX_VERSION);
         this.copies = new UploadCopies(api, exchange.eventLoop(), key, version);
@@ -95,7 +94,6 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
     /** Handles a PUT, or rejects it before the body is sent. */
     static void start(ObjectApi api, Exchange exchange, String key) {
-        WritePreconditions condition = new WritePreconditions(api, exchange, key);
         if (exchange.request().fields().contains("Content-Range")) {
             api.responses.text(exchange, 400, "Partial PUT (Content-Range) is not supported.");
         } else if (CacheTag.of(exchange.request().fields()).dropped() > 0) {
@@ -105,11 +103,11 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                     "A tag may have " + CacheTag.MAX_TAG_CHARS + " printable ASCII characters.");
         } else if (exchange.requestBodyLength() > api.maxBodyBytes) {
             tooLarge(api, exchange);
-        } else if (!condition.holds()) {
+        } else if (!api.meetsPreconditions(exchange, key)) {
             // Checked again after the body has arrived, because other writes may come first.
             api.responses.preconditionFailed(exchange);
         } else {
-            PutHandler putHandler = new PutHandler(api, exchange, key, condition);
+            PutHandler putHandler = new PutHandler(api, exchange, key);
             exchange.setListener(putHandler);
             exchange.receiveBody(putHandler);
         }
@@ -130,38 +128,34 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
         storedFields.add("Date", HttpDate.format(now));
         storedFields.add("Last-Modified", HttpDate.format(now));
-        storedFields.add("ETag", '"' + HexFormat.of().toHexDigits(version) + '"');
+        storedFields.add("ETag", tag());
         return storedFields.add("Accept-Ranges", "bytes").build();
     }
 
     @Override
     public void data(ByteBuf data) {
         try {
-            if (isReceiving) {
-                write(data);
+            switch (isReceiving ? write(data) : WriteResult.OK) {
+                case OK -> {}
+                case FULL -> noSpace();
+                case TOO_LARGE -> {
+                    abandon();
+                    tooLarge(api, exchange);
+                }
             }
         } finally {
             data.release();
         }
     }
 
-    private void write(ByteBuf data) {
+    private WriteResult write(ByteBuf data) {
         if (writer.written() + data.readableBytes() > api.maxBodyBytes) {
-            abandon();
-            tooLarge(api, exchange);
-            return;
+            return WriteResult.TOO_LARGE;
         }
         for (ByteBuffer each : data.nioBuffers()) {
             checksum.update(each);
         }
-        switch (writer.write(data)) {
-            case OK -> {}
-            case FULL -> noSpace();
-            case TOO_LARGE -> {
-                abandon();
-                tooLarge(api, exchange);
-            }
-        }
+        return writer.write(data);
     }
 
     @Override
@@ -170,9 +164,8 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
             return;
         }
         isReceiving = false;
-        if (!api.keyLocks.lock(key, condition.lockMode(), exchange::execute, this::stage)) {
+        if (!api.lock(exchange, key, this::stage)) {
             abandon();
-            api.responses.overloaded(exchange);
         }
     }
 
@@ -181,7 +174,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         Freshness freshness =
                 Freshness.ofUpload(
                         new ResponseHead(200, storedFields), new ResponseTimes(now, now));
-        boolean isAllowed = condition.holds();
+        boolean isAllowed = api.meetsPreconditions(exchange, key);
         if (!isAllowed || !freshness.isServable(now)) {
             api.keyLocks.unlock(key);
             abandon();
@@ -222,7 +215,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                     api.responses.text(
                             exchange,
                             507,
-                            "No other node has space for a second copy. Nothing was" + " changed.");
+                            "No other node has space for a second copy. Nothing was changed.");
                 }
                 case Result.Unreachable() -> {
                     drop(staged);
@@ -239,8 +232,9 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         second = peer;
         copiedNanos = api.clock.nanoTime();
         List<Integer> others = peer == null ? List.of() : List.of(peer.member());
-        api.commands.supersede(
-                exchange, held, version, others, outcome -> committed(staged, outcome));
+        Consumer<Outcome> done = api.ofKey(key, outcome -> committed(staged, outcome));
+        api.catalog.supersede(
+                held, version, others, outcome -> exchange.onLoop(() -> done.accept(outcome)));
     }
 
     /** Handles the outcome of the log entry. Unless it is final, the holders find out later. */
@@ -263,19 +257,20 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                         && api.clock.nanoTime() - copiedNanos
                                 < StagedPutResolver.DROP_AFTER.toNanos() / 2;
 
-        Fields fields =
-                Fields.of(
-                        "ETag",
-                        Objects.requireNonNull(storedFields.first("ETag")),
-                        COPIES,
-                        hasSecond ? "2" : "1");
-        switch (outcome) {
-            case Outcome.Unknown unknown -> api.commands.respondUnconfirmed(exchange, unknown);
-            case Outcome _ when result == StagedPuts.Result.LOST -> noSpace();
-            case Outcome.Pending pending -> api.commands.respondPending(exchange, pending, fields);
-            case Outcome.Done done ->
-                    api.responses.empty(exchange, done.isFound() ? 204 : 201, fields);
+        Fields fields = Fields.of("ETag", tag(), COPIES, hasSecond ? "2" : "1");
+        if (result == StagedPuts.Result.LOST) {
+            noSpace();
+        } else {
+            api.respond(
+                    exchange,
+                    outcome,
+                    fields,
+                    entry -> api.responses.empty(exchange, entry.isFound() ? 204 : 201, fields));
         }
+    }
+
+    private String tag() {
+        return '"' + HexFormat.of().toHexDigits(version) + '"';
     }
 
     private StagedPuts.Result publish(Staged staged, long index) {
@@ -310,25 +305,20 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
     @Override
     public void failed(String reason) {
-        abandonBody();
+        closed(false);
     }
 
     @Override
     public void closed(boolean complete) {
-        abandonBody();
+        if (isReceiving) {
+            abandon();
+        }
     }
 
     private void noSpace() {
         abandon();
         api.counters.notStored.increment();
         api.responses.text(exchange, 507, "The cache has no space for this object.");
-    }
-
-    /** Drops the object if its body is incomplete. */
-    private void abandonBody() {
-        if (isReceiving) {
-            abandon();
-        }
     }
 
     private void abandon() {

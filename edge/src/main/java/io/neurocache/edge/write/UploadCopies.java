@@ -106,11 +106,8 @@ final class UploadCopies {
                     if (result instanceof Result.Unreachable
                             && deadlineNanos - api.clock.nanoTime() > 0
                             && (peers.isEmpty() || hasLease())) {
-                        var _ =
-                                loop.schedule(
-                                        () -> copy(deadlineNanos, done),
-                                        RETRY_MILLIS,
-                                        TimeUnit.MILLISECONDS);
+                        Runnable again = () -> copy(deadlineNanos, done);
+                        var _ = loop.schedule(again, RETRY_MILLIS, TimeUnit.MILLISECONDS);
                     } else {
                         done.accept(result);
                     }
@@ -185,7 +182,7 @@ final class UploadCopies {
     }
 
     /** Fetches and stages the upload on the second node. */
-    private final class Download implements OriginListener, Exchange.Listener {
+    private final class Download implements OriginListener {
         private final Exchange exchange;
         private @Nullable OriginCall call;
         private @Nullable ObjectWriter writer;
@@ -204,7 +201,7 @@ final class UploadCopies {
                 finish(FAILED);
             } else {
                 call = ask(peer, Kind.READ_STAGED, 0, this);
-                exchange.setListener(this);
+                exchange.setListener(_ -> close());
             }
         }
 
@@ -271,12 +268,11 @@ final class UploadCopies {
         }
 
         private void finish(String result) {
-            closed(true);
+            close();
             exchange.finish(Fields.of(RESULT, result));
         }
 
-        @Override
-        public void closed(boolean complete) {
+        private void close() {
             if (call != null) {
                 call.cancel();
             }
@@ -284,8 +280,5 @@ final class UploadCopies {
                 writer.abort();
             }
         }
-
-        @Override
-        public void writable() {}
     }
 }

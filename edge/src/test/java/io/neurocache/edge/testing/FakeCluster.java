@@ -48,14 +48,14 @@ public final class FakeCluster implements Cluster {
         return execute(purge).index();
     }
 
-    private synchronized Outcome.Done execute(Purge purge) {
+    private synchronized Outcome.Committed execute(Purge purge) {
         long next = index + 1;
 
         int found = executor.applyAsInt(next, purge);
         index = next;
         ordered = next;
         lastPurge = purge;
-        return new Outcome.Done(next, found > 0);
+        return new Outcome.Committed(next, found > 0, List.of());
     }
 
     /** Returns the purge that was applied last. */
@@ -116,7 +116,7 @@ public final class FakeCluster implements Cluster {
     }
 
     /** Applies a held purge without confirming it. */
-    public Outcome.Done applied(Held purge) {
+    public Outcome.Committed applied(Held purge) {
         return execute(purge.purge());
     }
 
@@ -183,11 +183,11 @@ public final class FakeCluster implements Cluster {
         answer.accept(
                 asked > index
                         ? new Outcome.Unknown(Reason.REJECTED, "no such entry")
-                        : outcome(new Outcome.Done(asked, false)));
+                        : outcome(new Outcome.Committed(asked, false, List.of())));
     }
 
-    private Outcome outcome(Outcome.Done done) {
+    private Outcome outcome(Outcome.Committed done) {
         List<PendingNode> nodes = pending;
-        return nodes.isEmpty() ? done : new Outcome.Pending(done.index(), done.isFound(), nodes);
+        return new Outcome.Committed(done.index(), done.isFound(), nodes);
     }
 }

@@ -3,6 +3,7 @@ package io.neurocache.edge.testing;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.ToIntBiFunction;
@@ -60,14 +61,14 @@ public final class StandaloneCluster implements Cluster {
         callback.accept(apply(purge));
     }
 
-    private Outcome.Done apply(Purge purge) {
+    private Outcome.Committed apply(Purge purge) {
         lock.lock();
         try {
             long next = index + 1;
 
             int removed = executor.applyAsInt(next, purge);
             index = next;
-            return new Outcome.Done(next, removed > 0);
+            return new Outcome.Committed(next, removed > 0, List.of());
         } finally {
             lock.unlock();
         }
@@ -75,6 +76,6 @@ public final class StandaloneCluster implements Cluster {
 
     @Override
     public void findPending(long asked, Consumer<Outcome> callback) {
-        callback.accept(new Outcome.Done(asked, false));
+        callback.accept(new Outcome.Committed(asked, false, List.of()));
     }
 }

@@ -59,7 +59,7 @@ class OrderedPutTest {
         assertEquals(Purges.key("img/k"), held.purge());
         assertEquals("old", rig.get(PATH).body());
 
-        Outcome.Done done = rig.cluster().applied(held);
+        Outcome.Committed done = rig.cluster().applied(held);
         rig.cluster().cutOff(new PendingNode(7, 8000, 0));
         Call get = rig.begin(PATH);
         rig.pass(Duration.ofSeconds(1));
@@ -132,7 +132,7 @@ class OrderedPutTest {
         FakeCluster.Held held = rig.cluster().nextHeld();
         long index = rig.cluster().applied(held).index();
         held.answer()
-                .accept(new Outcome.Pending(index, true, List.of(new PendingNode(7, 8000, 0))));
+                .accept(new Outcome.Committed(index, true, List.of(new PendingNode(7, 8000, 0))));
 
         assertEquals(202, status(put));
         String body = put.get().body();
@@ -146,13 +146,13 @@ class OrderedPutTest {
         Call put = put("new");
         FakeCluster.Held held = rig.cluster().nextHeld();
         rig.cluster().applied(held);
-        held.answer().accept(new Outcome.Done(11, false));
+        held.answer().accept(new Outcome.Committed(11, false, List.of()));
         assertEquals(201, status(put));
 
         Call elsewhere = put("newer");
         FakeCluster.Held second = rig.cluster().nextHeld();
         long index = rig.cluster().applied(second).index();
-        second.answer().accept(new Outcome.Done(index, true));
+        second.answer().accept(new Outcome.Committed(index, true, List.of()));
         assertEquals(204, status(elsewhere));
     }
 
@@ -162,7 +162,7 @@ class OrderedPutTest {
         rig.cluster().holdPurges();
         Call put = put("new", "Cache-Tag", "t");
         FakeCluster.Held held = rig.cluster().nextHeld();
-        Outcome.Done done = rig.cluster().applied(held);
+        Outcome.Committed done = rig.cluster().applied(held);
         rig.cluster()
                 .apply(
                         switch (target) {
@@ -183,7 +183,7 @@ class OrderedPutTest {
         rig.cluster().holdPurges();
         Call put = put("new", "Cache-Tag", "t");
         FakeCluster.Held held = rig.cluster().nextHeld();
-        Outcome.Done done = rig.cluster().applied(held);
+        Outcome.Committed done = rig.cluster().applied(held);
         for (int i = 0; i < 10_000; i += 500) {
             int from = i;
             rig.cluster()
@@ -209,8 +209,8 @@ class OrderedPutTest {
         Call two = put("two");
         FakeCluster.Held second = rig.cluster().nextHeld();
         // The second PUT is first in the log, but is confirmed last.
-        Outcome.Done ofSecond = rig.cluster().applied(second);
-        Outcome.Done ofFirst = rig.cluster().applied(first);
+        Outcome.Committed ofSecond = rig.cluster().applied(second);
+        Outcome.Committed ofFirst = rig.cluster().applied(first);
         first.answer().accept(ofFirst);
         status(one);
         second.answer().accept(ofSecond);
@@ -239,7 +239,7 @@ class OrderedPutTest {
         rig.cluster().holdPurges();
         Call put = put("mine");
         FakeCluster.Held held = rig.cluster().nextHeld();
-        Outcome.Done done = rig.cluster().applied(held);
+        Outcome.Committed done = rig.cluster().applied(held);
         held.answer().accept(done);
         status(put);
 

@@ -467,7 +467,7 @@ class PurgeHandlerTest {
             assertEquals(Purges.key(KEY), held.purge());
             rig.get(PATH);
             assertEquals(false, waiting.isDone(), "no answer before the order is in force");
-            held.answer().accept(new Cluster.Outcome.Done(99, true));
+            held.answer().accept(new Cluster.Outcome.Committed(99, true, List.of()));
             assertEquals(204, waiting.get().statusCode());
         }
     }
@@ -505,7 +505,7 @@ class PurgeHandlerTest {
             Call leaving = rig.begin("DELETE", PATH, "");
             FakeCluster.Held held = rig.cluster().nextHeld();
             leaving.disconnect();
-            held.answer().accept(new Cluster.Outcome.Done(99, true));
+            held.answer().accept(new Cluster.Outcome.Committed(99, true, List.of()));
 
             assertEquals("v001", rig.get(PATH).body());
         }

@@ -166,18 +166,16 @@ public final class RaftCluster implements Cluster {
     static Outcome outcome(Reply reply) {
         return switch (reply) {
             case Reply.Purged(long index, boolean found, var pending) ->
-                    pending.isEmpty()
-                            ? new Outcome.Done(index, found)
-                            : new Outcome.Pending(
-                                    index,
-                                    found,
-                                    pending.stream()
-                                            .map(each ->
-                                                    new PendingNode(
-                                                            each.node(),
-                                                            each.leaseMillis(),
-                                                            each.staleMillis()))
-                                            .toList());
+                    new Outcome.Committed(
+                            index,
+                            found,
+                            pending.stream()
+                                    .map(each ->
+                                            new PendingNode(
+                                                    each.node(),
+                                                    each.leaseMillis(),
+                                                    each.staleMillis()))
+                                    .toList());
             case Reply.Failed(ErrorCode code, String message) ->
                     new Outcome.Unknown(reason(code), message);
             default -> new Outcome.Unknown(Reason.TIMEOUT, "unexpected reply from the leader");

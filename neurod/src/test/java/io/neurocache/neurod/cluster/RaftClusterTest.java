@@ -85,7 +85,7 @@ class RaftClusterTest {
                         true,
                         nonce);
         assertEquals(expected, requests.getFirst());
-        assertEquals(new Outcome.Done(17, false), outcomes.removeFirst());
+        assertEquals(new Outcome.Committed(17, false, List.of()), outcomes.removeFirst());
         assertEquals(
                 List.of(Reason.NO_LEADER, Reason.TIMEOUT, Reason.OVERLOADED, Reason.REJECTED),
                 outcomes.stream().map(RaftClusterTest::reason).toList());
