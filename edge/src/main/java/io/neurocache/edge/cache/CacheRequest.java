@@ -17,8 +17,6 @@ import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheControl;
 import io.neurocache.edge.rules.CacheKey;
-import io.neurocache.edge.rules.Freshness;
-import io.neurocache.edge.rules.ReusePolicy;
 import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.StaleIfError;
 import io.neurocache.edge.rules.StorePolicy;
@@ -216,14 +214,13 @@ public record CacheRequest(
 
     /** Returns what to fetch. */
     FillRequest toFetch(Visitor visitor, Invalidator invalidator) {
-        CacheControl.Request directives = CacheControl.ofRequest(head.fields());
         return new FillRequest(
                 client(visitor),
                 route == null ? null : group(),
                 routeIdentity(),
                 invalidator.isUnsettled(key) ? Hop.ORIGIN : firstHop(),
                 storePolicy(),
-                reusePolicy(directives),
+                staleIfError(),
                 fillTimeout());
     }
 
@@ -250,25 +247,17 @@ public record CacheRequest(
         return route == null ? StorePolicy.DEFAULT : route.storePolicy(key);
     }
 
-    /**
-     * Returns how stored responses may be reused. A client's directives are advisory (RFC 9111
-     * §5.2.1) and ignored: otherwise anyone could force requests past a shared edge. Only {@code
-     * only-if-cached} is honored, which causes less work.
-     */
-    ReusePolicy reusePolicy(CacheControl.Request directives) {
-        return new ReusePolicy(
-                route == null ? 0 : route.get(RouteKey.STALE_IF_ERROR).toSeconds(),
-                route == null ? 0 : route.get(RouteKey.STALE_IF_UNREACHABLE).toSeconds(),
-                route != null && route.find(RouteKey.STALE_IF_UNREACHABLE) != null,
-                directives.onlyIfCached()
-                        ? ReusePolicy.ClientDirectives.HONOR
-                        : ReusePolicy.ClientDirectives.IGNORE);
+    StaleIfError staleIfError() {
+        return route == null
+                ? StaleIfError.NONE
+                : new StaleIfError(
+                        route.get(RouteKey.STALE_IF_ERROR).toSeconds(),
+                        route.get(RouteKey.STALE_IF_UNREACHABLE).toSeconds(),
+                        route.find(RouteKey.STALE_IF_UNREACHABLE) != null);
     }
 
-    /** Returns whether a stale response may be served while no origin is reachable. */
-    boolean mayServeStale(CacheControl.Request directives, Freshness stored, long nowMillis) {
-        return StaleIfError.NO_RESPONSE.mayServe(
-                directives, stored, nowMillis, reusePolicy(directives));
+    boolean isOnlyIfCached() {
+        return CacheControl.ofRequest(head.fields()).onlyIfCached();
     }
 
     /** Returns what the route prescribes once stored responses may no longer be served. */

@@ -93,8 +93,7 @@ enum HitDecision {
             case FRESH -> SERVE;
             case STALE_WHILE_REVALIDATE -> SERVE_AND_REVALIDATE;
             case MAX_STALE -> SERVE_STALE;
-            case STALE, RESPONSE_NO_CACHE, REQUEST_NO_CACHE, REQUEST_MAX_AGE, REQUEST_MIN_FRESH ->
-                    VALIDATE;
+            case STALE, RESPONSE_NO_CACHE, REQUEST_DIRECTIVE -> VALIDATE;
             case GATEWAY_TIMEOUT -> GATEWAY_TIMEOUT;
         };
     }

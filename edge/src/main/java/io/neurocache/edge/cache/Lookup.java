@@ -167,7 +167,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                 verdict == Verdict.SOFT_PURGED
                         ? stored.staleFrom(head.softPurgeMillis(cluster.activePurges(), key()))
                         : stored;
-        Reuse reuse = Reuse.decide(directives, freshness, now, request.reusePolicy(directives));
+        Reuse reuse = Reuse.decide(directives, freshness, now);
         // Checked last, so that it covers any pause during the steps above.
         boolean leased = cluster.isLeased(seenIndex);
         Route route = request.route();
@@ -208,7 +208,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             if (decision == HitDecision.VALIDATE
                     && decideDuringOutage() == HitDecision.SERVE_STALE) {
                 if (!cache.takesStale(exchange, request, head)
-                        || !request.mayServeStale(directives, freshness, now)) {
+                        || !request.staleIfError().mayServeUnreachable(freshness, now)) {
                     // The peer need not wait for that: it may reach the origin, or serve its own
                     // copy.
                     release(handle);
@@ -222,7 +222,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                 && cache.isGoodForCrawler(request, head, now)) {
             decision = HitDecision.SERVE_STALE;
         } else if (decision == HitDecision.VALIDATE
-                && request.mayServeStale(directives, freshness, now)) {
+                && request.staleIfError().mayServeUnreachable(freshness, now)) {
             decision = decideDuringOutage();
         }
         if (!isCovered) {
@@ -421,8 +421,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     }
 
     private void askUpstream(boolean byFill) {
-        CacheControl.Request directives = CacheControl.ofRequest(head().fields());
-        if (!Reuse.mayForward(directives, request.reusePolicy(directives))) {
+        if (request.isOnlyIfCached()) {
             cache.responses.onlyIfCached(exchange);
         } else if (byFill) {
             fetch(null);
@@ -754,10 +753,8 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                 || isPurged(held)
                 || !cache.takesStale(exchange, request, held.head())) {
             error(failure, status);
-        } else if (request.mayServeStale(
-                CacheControl.ofRequest(head().fields()),
-                held.head().freshness(),
-                cache.clock.millis())) {
+        } else if (request.staleIfError()
+                .mayServeUnreachable(held.head().freshness(), cache.clock.millis())) {
             serveStale(CacheStatus.NO_STATUS);
         } else {
             error(failure, StaleIfError.errorStatus(status, held.head().freshness()));

@@ -228,17 +228,20 @@ final class Responder {
     private void multi(ByteRanges.Multi multi) {
         String boundary = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
         Fields own = selected.head().fields();
-        String type = own.first("Content-Type");
+        List<String> texts =
+                ByteRanges.delimiters(
+                        boundary, own.first("Content-Type"), multi, selected.length());
         List<BodyPart> parts = new ArrayList<>();
+        long total = texts.getLast().length();
         for (ByteRanges.Single part : multi.parts()) {
-            String before = ByteRanges.partHead(boundary, type, part, selected.length());
+            String before = texts.get(parts.size());
             parts.add(new BodyPart(before, part.first(), part.length()));
+            total += before.length() + part.length();
         }
-        long total = ByteRanges.multipartLength(boundary, type, multi, selected.length());
-        fields.add("Content-Type", ByteRanges.multipartType(boundary));
+        fields.add("Content-Type", "multipart/byteranges; boundary=" + boundary);
         fields.add("Content-Length", Long.toString(total));
         respondAfter(own.toBuilder().remove("Content-Type").build(), 206, true);
-        sendParts(parts, ByteRanges.multipartEnd(boundary));
+        sendParts(parts, texts.getLast());
     }
 
     private void unsatisfiable() {

@@ -13,7 +13,6 @@ import io.neurocache.edge.fill.WaitingRequest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.rules.CacheControl;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.Storability;
@@ -121,8 +120,7 @@ final class SliceLookup implements WaitingRequest {
             cache.scrubber.served(handle);
             cache.store.served(handle);
             done(SelectedResponse.published(cache.store, handle, head, Fields.EMPTY));
-        } else if (request.route() == null
-                || CacheControl.ofRequest(head().fields()).onlyIfCached()) {
+        } else if (request.route() == null || request.isOnlyIfCached()) {
             done(null);
         } else {
             cache.fills.fetch(this);

@@ -16,7 +16,6 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.rules.ByteRanges;
-import io.neurocache.edge.rules.CacheControl;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.Slice;
@@ -154,7 +153,7 @@ final class SlicedBody implements BodyReader {
     private void withoutSlice(Lookup lookup, SliceLookup first) {
         if (first.failure != null) {
             lookup.fail(first.failure, false);
-        } else if (isOnlyIfCached()) {
+        } else if (request.isOnlyIfCached()) {
             exchange.describe(Outcome.LOCAL, "");
             cache.responses.onlyIfCached(exchange);
         } else if (first.rejected == null
@@ -182,10 +181,6 @@ final class SlicedBody implements BodyReader {
                         }
                     });
         }
-    }
-
-    private boolean isOnlyIfCached() {
-        return CacheControl.ofRequest(request.head().fields()).onlyIfCached();
     }
 
     private void check(Slice slice, ResponseHead received, Consumer<Boolean> whenDone) {
@@ -239,7 +234,7 @@ final class SlicedBody implements BodyReader {
         // Bytes of a broken slice may have failed its checksum, so the client must see an abort.
         if (found == null ? first.isDone() : !hasRead && found.body().state() == State.BROKEN) {
             closeSlices();
-            isBroken = isOnlyIfCached();
+            isBroken = request.isOnlyIfCached();
             if (!isBroken) {
                 Rest relayed = new Rest(new Slice(slices.id(), position, end - 1));
                 rest = relayed;

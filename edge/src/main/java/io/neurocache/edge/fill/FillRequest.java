@@ -10,7 +10,7 @@ import io.neurocache.edge.config.UrlMap;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Conditional;
-import io.neurocache.edge.rules.ReusePolicy;
+import io.neurocache.edge.rules.StaleIfError;
 import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.upstream.ClientRequest;
 import io.neurocache.edge.upstream.FetchPath;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param routeIdentity that of its route; 0 for none
  * @param firstHop the earliest one that the fill may make
  * @param storePolicy what may be stored and for how long it is fresh
- * @param reusePolicy when a stale response may replace an error
+ * @param staleIfError when a stale response may replace an error
  * @param timeout the maximum time until the response begins, over all attempts
  */
 public record FillRequest(
@@ -37,7 +37,7 @@ public record FillRequest(
         long routeIdentity,
         Hop firstHop,
         StorePolicy storePolicy,
-        ReusePolicy reusePolicy,
+        StaleIfError staleIfError,
         Duration timeout) {
     /** Returns the cache key of the object. */
     public String key() {
@@ -47,7 +47,7 @@ public record FillRequest(
     /** Returns the same for the caches of peers only. */
     public FillRequest withoutOrigins() {
         return new FillRequest(
-                client, null, routeIdentity, firstHop, storePolicy, reusePolicy, timeout);
+                client, null, routeIdentity, firstHop, storePolicy, staleIfError, timeout);
     }
 
     /** Returns whether what this edge had as of a log index may still be served on this route. */

@@ -7,15 +7,12 @@ import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.rules.CacheControl;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.Freshening;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.ResponseTimes;
-import io.neurocache.edge.rules.StaleIfError;
-import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.CompressedCopies;
 import io.neurocache.edge.store.PurgeGuard;
@@ -77,13 +74,9 @@ final class Validation implements AutoCloseable {
 
     /** Returns whether to serve it instead of a response with this status (RFC 5861 §4). */
     boolean canReplace(int status) {
-        return StaleIfError.isFailure(status)
-                && stale.fallback() == StaleResponse.Fallback.ALLOWED
-                && StaleIfError.ERROR_RESPONSE.mayServe(
-                        CacheControl.ofRequest(request.head().fields()),
-                        stale.head().freshness(),
-                        shared.clock().millis(),
-                        request.reusePolicy());
+        long now = shared.clock().millis();
+        return stale.fallback() == StaleResponse.Fallback.ALLOWED
+                && request.staleIfError().mayReplace(status, stale.head().freshness(), now);
     }
 
     /**
@@ -118,24 +111,18 @@ final class Validation implements AutoCloseable {
             return null;
         }
         shared.counters().revalidated.increment();
-        return switch (Freshening.notModified(
-                request.head(), stored, notModified, responseTimes, request.storePolicy())) {
-            case Freshening.Updated(ResponseHead updated, Freshness freshness) -> {
-                VaryKey vary = vary(updated);
-                if (vary(stored()).names().containsAll(vary.names())) {
-                    yield freshen(updated, freshness, vary);
-                }
-                // It depends on a field that does not select it, such as a new permission for
-                // Origin.
-                slab().remove(stale.handle());
-                yield withNewHead(encode(updated, freshness), null);
+        Freshening updated =
+                Freshening.of(
+                        request.head(), stored, notModified, responseTimes, request.storePolicy());
+        if (updated.notStored() == null) {
+            VaryKey vary = vary(updated.head());
+            if (vary(stored()).names().containsAll(vary.names())) {
+                return freshen(updated.head(), updated.freshness(), vary);
             }
-            case Freshening.ServeOnce(
-                            ResponseHead updated,
-                            Freshness freshness,
-                            Storability.Reason _) ->
-                    withNewHead(encode(updated, freshness), null);
-        };
+            // It depends on a field that does not select it, such as a new permission for Origin.
+            slab().remove(stale.handle());
+        }
+        return withNewHead(encode(updated.head(), updated.freshness()), null);
     }
 
     /** Returns the values of this fill's request that select a response. */

@@ -23,7 +23,7 @@ public final class ByteRanges {
     /** A gap smaller than the head of a part is cheaper to send than to skip (§15.3.7.2). */
     static final int MERGE_GAP_BYTES = 80;
 
-    private static final String UNIT = "bytes";
+    private static final String UNIT = "bytes=";
     private static final Selection WHOLE = new Whole();
 
     private ByteRanges() {}
@@ -77,27 +77,19 @@ public final class ByteRanges {
     /** Parses a Range value. Other units and invalid values select the whole representation. */
     public static Selection parse(String range, long length) {
         String value = Tokens.trim(range);
-        int equals = value.indexOf('=');
-        if (equals < 0 || !value.substring(0, equals).equalsIgnoreCase(UNIT)) {
+        List<String> specs = Tokens.list(value.substring(value.indexOf('=') + 1));
+        if (!value.regionMatches(true, 0, UNIT, 0, UNIT.length())
+                || specs.isEmpty()
+                || specs.size() > MAX_RANGES) {
             return WHOLE;
         }
         List<Single> parts = new ArrayList<>(2);
-        int specs = 0;
-        int from = equals + 1;
-        while (from <= value.length()) {
-            int comma = value.indexOf(',', from);
-            int to = comma < 0 ? value.length() : comma;
-            String spec = Tokens.trim(value.substring(from, to));
-            from = to + 1;
-            if (spec.isEmpty()) {
-                continue;
-            }
-            specs++;
-            if (specs > MAX_RANGES || !addPart(spec, length, parts)) {
+        for (String spec : specs) {
+            if (!addPart(spec, length, parts)) {
                 return WHOLE;
             }
         }
-        return specs == 0 ? WHOLE : ofParts(parts, length);
+        return ofParts(parts, length);
     }
 
     private static Selection ofParts(List<Single> parts, long length) {
@@ -121,7 +113,10 @@ public final class ByteRanges {
         long first = Tokens.digits(spec.substring(0, dash), Long.MAX_VALUE);
         long last = Tokens.digits(spec.substring(dash + 1), Long.MAX_VALUE);
         if (dash == 0) {
-            return last != Tokens.NOT_A_NUMBER && addSuffix(last, length, parts);
+            if (last > 0) {
+                parts.add(new Single(Math.max(0, length - last), length - 1));
+            }
+            return last != Tokens.NOT_A_NUMBER;
         }
         boolean openEnded = dash == spec.length() - 1;
         if (first == Tokens.NOT_A_NUMBER || (!openEnded && last < first)) {
@@ -129,13 +124,6 @@ public final class ByteRanges {
         }
         if (first < length) {
             parts.add(new Single(first, openEnded ? length - 1 : Math.min(last, length - 1)));
-        }
-        return true;
-    }
-
-    private static boolean addSuffix(long suffixLength, long length, List<Single> parts) {
-        if (suffixLength > 0) {
-            parts.add(new Single(Math.max(0, length - suffixLength), length - 1));
         }
         return true;
     }
@@ -181,41 +169,25 @@ public final class ByteRanges {
         return "bytes */" + length;
     }
 
-    /** Returns the Content-Type of a multipart response. */
-    public static String multipartType(String boundary) {
-        return "multipart/byteranges; boundary=" + boundary;
-    }
-
     /**
-     * Returns the text before the bytes of a part.
+     * Returns the text before each part of a multipart response, and then that after the last.
      *
-     * @param contentType the type of the representation, or null if it has none
+     * @param type of the representation, or null if it has none
      */
-    public static String partHead(
-            String boundary, @Nullable String contentType, Single part, long length) {
-        StringBuilder head =
-                new StringBuilder(128).append("\r\n--").append(boundary).append("\r\n");
-        if (contentType != null) {
-            head.append("Content-Type: ").append(contentType).append("\r\n");
+    public static List<String> delimiters(
+            String boundary, @Nullable String type, Multi multi, long length) {
+        String start = "\r\n--" + boundary;
+        String typeLine = type == null ? "" : "\r\nContent-Type: " + type;
+        List<String> texts = new ArrayList<>();
+        for (Single part : multi.parts()) {
+            texts.add(
+                    start
+                            + typeLine
+                            + "\r\nContent-Range: "
+                            + contentRange(part, length)
+                            + "\r\n\r\n");
         }
-        return head.append("Content-Range: ")
-                .append(contentRange(part, length))
-                .append("\r\n\r\n")
-                .toString();
-    }
-
-    /** Returns the text after the last part. */
-    public static String multipartEnd(String boundary) {
-        return "\r\n--" + boundary + "--\r\n";
-    }
-
-    /** Returns the Content-Length of a multipart response. */
-    public static long multipartLength(
-            String boundary, @Nullable String contentType, Multi selection, long length) {
-        long total = multipartEnd(boundary).length();
-        for (Single part : selection.parts()) {
-            total += partHead(boundary, contentType, part, length).length() + part.length();
-        }
-        return total;
+        texts.add(start + "--\r\n");
+        return texts;
     }
 }

@@ -52,7 +52,6 @@ public final class CacheControl {
      * The directives of a request (§5.2.1). Seconds are {@link #ABSENT} or 0 to 2^31.
      *
      * @param maxStale {@link #MAX_DELTA_SECONDS} if the client accepts any age
-     * @param staleIfError RFC 5861 §4
      */
     public record Request(
             boolean noCache,
@@ -60,11 +59,9 @@ public final class CacheControl {
             boolean onlyIfCached,
             long maxAge,
             long maxStale,
-            long minFresh,
-            long staleIfError) {
+            long minFresh) {
         /** A request without directives. */
-        public static final Request NONE =
-                new Request(false, false, false, ABSENT, ABSENT, ABSENT, ABSENT);
+        public static final Request NONE = new Request(false, false, false, ABSENT, ABSENT, ABSENT);
     }
 
     /**
@@ -97,29 +94,11 @@ public final class CacheControl {
             privateFields = List.copyOf(privateFields);
         }
 
-        /** Returns whether the response may be served to others without validation. */
-        boolean allowsReuse() {
-            return (!noStore || mustUnderstand) && !noCache && !isPrivate;
-        }
-
-        /** Returns a copy without some directives. Those that name fields stay. */
-        Response without(Set<StorePolicy.Directive> ignored) {
-            boolean revalidates = !ignored.contains(StorePolicy.Directive.MUST_REVALIDATE);
-            return new Response(
-                    noStore && !ignored.contains(StorePolicy.Directive.NO_STORE),
-                    noCache && !ignored.contains(StorePolicy.Directive.NO_CACHE),
-                    noCacheFields,
-                    isPrivate && !ignored.contains(StorePolicy.Directive.PRIVATE),
-                    privateFields,
-                    isPublic,
-                    mustRevalidate && revalidates,
-                    proxyRevalidate && revalidates,
-                    mustUnderstand,
-                    maxAge,
-                    sharedMaxAge,
-                    staleWhileRevalidate,
-                    staleIfError,
-                    targeted);
+        /** Returns whether it may be served to others without validation, if some do not count. */
+        boolean allowsReuse(Set<StorePolicy.Directive> ignored) {
+            return (!noStore || mustUnderstand || ignored.contains(StorePolicy.Directive.NO_STORE))
+                    && (!noCache || ignored.contains(StorePolicy.Directive.NO_CACHE))
+                    && (!isPrivate || ignored.contains(StorePolicy.Directive.PRIVATE));
         }
     }
 
@@ -127,7 +106,7 @@ public final class CacheControl {
     public static Request ofRequest(Fields fields) {
         if (!fields.contains(CACHE_CONTROL)) {
             return Tokens.has(fields, "Pragma", "no-cache")
-                    ? new Request(true, false, false, ABSENT, ABSENT, ABSENT, ABSENT)
+                    ? new Request(true, false, false, ABSENT, ABSENT, ABSENT)
                     : Request.NONE;
         }
         Directives all = Directives.of(fields);
@@ -140,8 +119,7 @@ public final class CacheControl {
                         "max-stale",
                         Math::min,
                         each -> each.isBare() ? MAX_DELTA_SECONDS : each.seconds(0)),
-                all.strictest("min-fresh", Math::max, each -> each.seconds(MAX_DELTA_SECONDS)),
-                all.seconds("stale-if-error"));
+                all.strictest("min-fresh", Math::max, each -> each.seconds(MAX_DELTA_SECONDS)));
     }
 
     /**

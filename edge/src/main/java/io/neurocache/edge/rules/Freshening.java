@@ -6,9 +6,15 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** Updates stored responses after a validation (RFC 9111 §3.2, §4.3.3 to §4.3.5). */
-public final class Freshening {
+/**
+ * The head of a stored response after a validation (RFC 9111 §3.2, §4.3.3 to §4.3.5).
+ *
+ * @param notStored why it is served only once, and the stored head stays; null if it replaces that
+ */
+public record Freshening(
+        ResponseHead head, Freshness freshness, Storability.@Nullable Reason notStored) {
 
     /**
      * Fields of a 304 that do not replace stored ones: Content-Length by §3.2, and those that
@@ -20,18 +26,6 @@ public final class Freshening {
                     "content-encoding",
                     "content-range",
                     Tokens.lower(Slices.FIELD));
-
-    private Freshening() {}
-
-    /** The outcome for a stored response. */
-    public sealed interface Result {}
-
-    /** Store this head in place of the old one, keep the content, and serve it. */
-    public record Updated(ResponseHead head, Freshness freshness) implements Result {}
-
-    /** Serve this head with the stored content once, and leave the stored response unchanged. */
-    public record ServeOnce(ResponseHead head, Freshness freshness, Storability.Reason reason)
-            implements Result {}
 
     /**
      * Returns whether a 304 is for the stored response whose validators were sent (§4.3.4). If not,
@@ -52,34 +46,25 @@ public final class Freshening {
     }
 
     /** Merges a 304 into a stored response that it validates (§3.2, §4.3.4). */
-    public static Result notModified(
+    public static Freshening of(
             RequestHead request,
             ResponseHead stored,
             ResponseHead notModified,
-            ResponseTimes responseTimes,
+            ResponseTimes times,
             StorePolicy policy) {
-        ResponseHead merged = stored.withFields(merge(stored.fields(), notModified.fields()));
-        return switch (Storability.decide(
-                request.withMethod("GET"), merged, responseTimes, policy)) {
-            case Storability.Store(ResponseHead head, Freshness freshness) ->
-                    new Updated(head, freshness);
-            case Storability.DoNotStore(Storability.Reason reason) ->
-                    new ServeOnce(
-                            withoutAge(merged),
-                            Freshness.of(merged, responseTimes, policy),
-                            reason);
-        };
-    }
-
-    private static Fields merge(Fields stored, Fields received) {
         Fields fresh =
-                HopByHop.endToEnd(received)
+                HopByHop.endToEnd(notModified.fields())
                         .without(line -> KEPT.contains(Tokens.lower(line.name())));
         // Without a Date the response was generated now: the stored Date would make it look old.
-        return stored.toBuilder().remove("Date").setAll(fresh).build();
-    }
-
-    private static ResponseHead withoutAge(ResponseHead head) {
-        return head.withFields(head.fields().toBuilder().remove("Age").build());
+        Fields.Builder fields = stored.fields().toBuilder().remove("Date").setAll(fresh);
+        ResponseHead merged = stored.withFields(fields.build());
+        return switch (Storability.decide(request.withMethod("GET"), merged, times, policy)) {
+            case Storability.Store store -> new Freshening(store.head(), store.freshness(), null);
+            case Storability.DoNotStore(Storability.Reason reason) ->
+                    new Freshening(
+                            merged.withFields(fields.remove("Age").build()),
+                            Freshness.of(merged, times, policy),
+                            reason);
+        };
     }
 }

@@ -5,10 +5,12 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.rules.StorePolicy.Directive;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param freshnessLifetimeMillis the age at which it becomes stale (§4.2.1)
  * @param staleWhileRevalidateSeconds how long after that it may be served while it is revalidated
  * @param staleIfErrorSeconds how long after that it may be served if the origin fails; with {@link
- *     CacheControl#ABSENT}, {@link ReusePolicy} decides
+ *     CacheControl#ABSENT}, {@link StaleIfError} decides
  * @param alwaysValidate no-cache: must be validated before each use, even if fresh
  * @param staleForbidden whether the origin forbids serving it stale, even if a client accepts that
  * @param source where the lifetime comes from
@@ -134,7 +136,7 @@ public record Freshness(
 
     static Freshness of(
             ResponseHead response,
-            CacheControl.Response sent,
+            CacheControl.Response directives,
             ResponseTimes responseTimes,
             StorePolicy policy) {
         Fields fields = response.fields();
@@ -142,7 +144,7 @@ public record Freshness(
         long receivedDate = HttpDate.parse(fields, "Date", now);
         // A recipient with a clock uses its own time if Date is missing (RFC 9110 §6.6.1).
         long dateValue = receivedDate == HttpDate.INVALID ? wholeSecond(now) : receivedDate;
-        Lifetime lifetime = lifetime(response, sent, dateValue, now, policy);
+        Lifetime lifetime = lifetime(response, directives, dateValue, now, policy);
         if (lifetime.source().isExplicit()
                 && response.status() == StatusCodes.OK
                 && lifetime.millis() > 0
@@ -151,9 +153,11 @@ public record Freshness(
         }
         // An estimate, or the short lifetime of an error, overrides nothing.
         boolean isStated = lifetime.millis() > 0 && lifetime.source() != Source.HEURISTIC;
-        CacheControl.Response directives = isStated ? sent.without(policy.ignored()) : sent;
+        Set<Directive> ignored = isStated ? policy.ignored() : Set.of();
+        boolean noCache = directives.noCache() && !ignored.contains(Directive.NO_CACHE);
+        boolean revalidates = directives.mustRevalidate() || directives.proxyRevalidate();
         boolean explicitlyForbidden =
-                directives.mustRevalidate() || directives.proxyRevalidate() || directives.noCache();
+                noCache || (revalidates && !ignored.contains(Directive.MUST_REVALIDATE));
         // RFC 9111 §4.2.4 never serves a response with s-maxage stale. But many sites send
         // "s-maxage=60, stale-while-revalidate=300", or set that here, and expect both to work.
         boolean shared = directives.sharedMaxAge() != CacheControl.ABSENT;
@@ -167,9 +171,9 @@ public record Freshness(
                 lifetime.millis(),
                 explicitlyForbidden ? 0 : whileRevalidate,
                 explicitlyForbidden ? 0 : directives.staleIfError(),
-                directives.noCache(),
+                noCache,
                 explicitlyForbidden || shared,
-                directives.allowsReuse() && !sent.allowsReuse()
+                directives.allowsReuse(ignored) && !directives.allowsReuse(Set.of())
                         ? Source.OVERRIDDEN
                         : lifetime.source());
     }
@@ -179,10 +183,6 @@ public record Freshness(
 
         static Lifetime byPolicy(long millis, Source source) {
             return millis == 0 ? NONE : new Lifetime(millis, source);
-        }
-
-        static Lifetime explicit(long millis) {
-            return new Lifetime(millis, Source.EXPLICIT);
         }
     }
 
@@ -206,10 +206,10 @@ public record Freshness(
             return Lifetime.byPolicy(policy.ttlSeconds() * 1000, Source.FIXED);
         }
         if (directives.sharedMaxAge() != CacheControl.ABSENT) {
-            return Lifetime.explicit(directives.sharedMaxAge() * 1000);
+            return new Lifetime(directives.sharedMaxAge() * 1000, Source.EXPLICIT);
         }
         if (directives.maxAge() != CacheControl.ABSENT) {
-            return Lifetime.explicit(directives.maxAge() * 1000);
+            return new Lifetime(directives.maxAge() * 1000, Source.EXPLICIT);
         }
         if (!directives.targeted() && response.fields().contains("Expires")) {
             // An invalid date, in particular "0", counts as in the past (§5.3).
@@ -355,30 +355,23 @@ public record Freshness(
         if (bytes.byteSize() - at < ENCODED_BYTES) {
             return null;
         }
-        long responseTime = bytes.get(LONG, at);
-        long initialAge = bytes.get(LONG, at + Long.BYTES);
-        long lifetime = bytes.get(LONG, at + 2 * Long.BYTES);
-        long whileRevalidate = bytes.get(LONG, at + 3 * Long.BYTES);
-        long ifError = bytes.get(LONG, at + 4 * Long.BYTES);
         int flags = bytes.get(ValueLayout.JAVA_BYTE, at + 5 * Long.BYTES);
         Source source = Source.of(bytes.get(ValueLayout.JAVA_BYTE, at + 5 * Long.BYTES + 1));
-        boolean valid =
-                initialAge >= 0
-                        && lifetime >= 0
-                        && whileRevalidate >= 0
-                        && ifError >= CacheControl.ABSENT
-                        && (flags & ~(ALWAYS_VALIDATE_BIT | STALE_FORBIDDEN_BIT)) == 0;
-        if (!valid || source == null) {
+        if (source == null || (flags & ~(ALWAYS_VALIDATE_BIT | STALE_FORBIDDEN_BIT)) != 0) {
             return null;
         }
-        return new Freshness(
-                responseTime,
-                initialAge,
-                lifetime,
-                whileRevalidate,
-                ifError,
-                (flags & ALWAYS_VALIDATE_BIT) != 0,
-                (flags & STALE_FORBIDDEN_BIT) != 0,
-                source);
+        try {
+            return new Freshness(
+                    bytes.get(LONG, at),
+                    bytes.get(LONG, at + Long.BYTES),
+                    bytes.get(LONG, at + 2 * Long.BYTES),
+                    bytes.get(LONG, at + 3 * Long.BYTES),
+                    bytes.get(LONG, at + 4 * Long.BYTES),
+                    (flags & ALWAYS_VALIDATE_BIT) != 0,
+                    (flags & STALE_FORBIDDEN_BIT) != 0,
+                    source);
+        } catch (IllegalArgumentException negative) {
+            return null;
+        }
     }
 }

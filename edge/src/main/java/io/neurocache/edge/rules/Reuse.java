@@ -12,12 +12,8 @@ public enum Reuse {
     STALE,
     /** Validate it first: the response has no-cache. */
     RESPONSE_NO_CACHE,
-    /** Validate it first: the request has no-cache. */
-    REQUEST_NO_CACHE,
-    /** Validate it first: it is older than the request's max-age. */
-    REQUEST_MAX_AGE,
-    /** Validate it first: its remaining freshness is below the request's min-fresh. */
-    REQUEST_MIN_FRESH,
+    /** Validate it first: the request's no-cache, max-age or min-fresh rules it out. */
+    REQUEST_DIRECTIVE,
     /** The client accepts only a stored response, and none is usable: respond with 504. */
     GATEWAY_TIMEOUT;
 
@@ -26,43 +22,23 @@ public enum Reuse {
         return this == STALE || this == RESPONSE_NO_CACHE;
     }
 
-    private boolean needsValidation() {
-        return isExpired()
-                || this == REQUEST_NO_CACHE
-                || this == REQUEST_MAX_AGE
-                || this == REQUEST_MIN_FRESH;
-    }
-
     /**
      * Decides whether to use a stored response that matches the request by key and Vary.
      *
-     * @param request the request's directives
+     * <p>A client's directives are advisory (§5.2.1), and anyone could force requests past a shared
+     * edge with them. So they count only with only-if-cached, which causes less work, and against
+     * an estimated lifetime: apt, for example, sends max-age=0.
      */
-    public static Reuse decide(
-            CacheControl.Request request, Freshness stored, long nowMillis, ReusePolicy policy) {
-        // An estimated lifetime always yields to request directives; apt, for example, sends
-        // max-age=0.
-        boolean isGuess = stored.source() == Freshness.Source.HEURISTIC;
-        CacheControl.Request effective = isGuess ? request : effective(request, policy);
-        Reuse decision = decideBoth(effective, stored, nowMillis);
-        return effective.onlyIfCached() && decision.needsValidation() ? GATEWAY_TIMEOUT : decision;
+    public static Reuse decide(CacheControl.Request request, Freshness stored, long nowMillis) {
+        boolean counts = request.onlyIfCached() || stored.source() == Freshness.Source.HEURISTIC;
+        Reuse decision = honoring(counts ? request : CacheControl.Request.NONE, stored, nowMillis);
+        boolean needsValidation = decision.isExpired() || decision == REQUEST_DIRECTIVE;
+        return request.onlyIfCached() && needsValidation ? GATEWAY_TIMEOUT : decision;
     }
 
-    /** Returns whether a miss may be forwarded; only-if-cached forbids it (§5.2.1.7). */
-    public static boolean mayForward(CacheControl.Request request, ReusePolicy policy) {
-        return !effective(request, policy).onlyIfCached();
-    }
-
-    private static CacheControl.Request effective(
-            CacheControl.Request request, ReusePolicy policy) {
-        return policy.clientDirectives() == ReusePolicy.ClientDirectives.HONOR
-                ? request
-                : CacheControl.Request.NONE;
-    }
-
-    private static Reuse decideBoth(CacheControl.Request request, Freshness stored, long now) {
+    static Reuse honoring(CacheControl.Request request, Freshness stored, long now) {
         if (request.noCache()) {
-            return REQUEST_NO_CACHE;
+            return REQUEST_DIRECTIVE;
         }
         if (stored.alwaysValidate()) {
             return RESPONSE_NO_CACHE;
@@ -71,12 +47,12 @@ public enum Reuse {
         // Browsers send max-age=0 to reload a page, so it requires validation even at age 0.
         boolean tooOld = request.maxAge() == 0 || currentAge > request.maxAge() * 1000;
         if (request.maxAge() != CacheControl.ABSENT && tooOld) {
-            return REQUEST_MAX_AGE;
+            return REQUEST_DIRECTIVE;
         }
         long freshMillis = stored.freshnessLifetimeMillis() - currentAge;
         if (freshMillis > 0) {
             boolean longEnough = freshMillis >= request.minFresh() * 1000;
-            return longEnough ? FRESH : REQUEST_MIN_FRESH;
+            return longEnough ? FRESH : REQUEST_DIRECTIVE;
         }
         return ofStale(request, stored, -freshMillis);
     }

@@ -1,52 +1,49 @@
 package io.neurocache.edge.rules;
 
+import io.neurocache.base.Check;
+
 /**
- * Decides how to respond when the origin fails to validate a stored response (RFC 5861 §4, RFC 9111
- * §4.2.4, §4.3.3).
+ * When a stale response is served because its origin fails (RFC 5861 §4, RFC 9111 §4.2.4, §4.3.3).
+ * The operator's durations apply unless the response has its own.
+ *
+ * @param errorSeconds for how long after its expiry; 0 for never
+ * @param unreachableSeconds the same if there is no response at all, for which RFC 9111 §4.2.4
+ *     needs no permission; the longer of the two applies then
+ * @param isUnreachableStated whether the operator has set that, so that it overrides s-maxage
  */
-public enum StaleIfError {
-    /** The origin responded with a {@linkplain #isFailure failure}. */
-    ERROR_RESPONSE,
-    /** It sent no valid response in time, or was not asked. */
-    NO_RESPONSE;
+public record StaleIfError(
+        long errorSeconds, long unreachableSeconds, boolean isUnreachableStated) {
+    /** Only a response itself can allow it. */
+    public static final StaleIfError NONE = new StaleIfError(0, 0, false);
 
-    /** Returns whether the status of a response to a validation counts as a failure. */
-    public static boolean isFailure(int status) {
-        return status == 500 || status == 502 || status == 503 || status == 504;
+    public StaleIfError {
+        Check.argument(
+                errorSeconds >= 0 && unreachableSeconds >= 0, "the duration must not be negative");
     }
 
-    /** Returns whether a stored response may be served after this kind of failure. */
-    public boolean mayServe(
-            CacheControl.Request request, Freshness stored, long nowMillis, ReusePolicy policy) {
-        long windowSeconds = window(request, stored, policy);
+    /** Returns whether a stored response may be served instead of one with this status. */
+    public boolean mayReplace(int status, Freshness stored, long nowMillis) {
+        boolean isFailure = status == 500 || status == 502 || status == 503 || status == 504;
+        return isFailure && isWithin(errorSeconds, stored, nowMillis);
+    }
+
+    /** Returns whether it may be served if the origin sent no valid response, or was not asked. */
+    public boolean mayServeUnreachable(Freshness stored, long nowMillis) {
+        // s-maxage yields to what the operator has stated, but not to a default.
+        long allowed = isUnreachableStated || !stored.staleForbidden() ? unreachableSeconds : 0;
+        return isWithin(Math.max(errorSeconds, allowed), stored, nowMillis);
+    }
+
+    private static boolean isWithin(long routeSeconds, Freshness stored, long nowMillis) {
+        long own = stored.staleIfErrorSeconds();
+        long seconds = own == CacheControl.ABSENT ? routeSeconds : own;
         long staleMillis = stored.currentAgeMillis(nowMillis) - stored.freshnessLifetimeMillis();
-        return !stored.alwaysValidate() && windowSeconds > 0 && staleMillis < windowSeconds * 1000;
+        return !stored.alwaysValidate() && seconds > 0 && staleMillis < seconds * 1000;
     }
 
     /**
-     * Returns the response's own duration, otherwise the longer of the client's and the route's.
-     */
-    private long window(CacheControl.Request request, Freshness stored, ReusePolicy policy) {
-        if (stored.staleIfErrorSeconds() != CacheControl.ABSENT) {
-            return stored.staleIfErrorSeconds();
-        }
-        // s-maxage yields to what the operator has stated, but not to a default or a client.
-        boolean isAllowed = !stored.staleForbidden();
-        boolean honorsClient =
-                isAllowed && policy.clientDirectives() == ReusePolicy.ClientDirectives.HONOR;
-        boolean isUnreachable = this == NO_RESPONSE && (isAllowed || policy.isUnreachableStated());
-        long byRoute =
-                Math.max(
-                        policy.staleIfErrorSeconds(),
-                        isUnreachable ? policy.staleIfUnreachableSeconds() : 0);
-        return Math.max(honorsClient ? request.staleIfError() : 0, byRoute);
-    }
-
-    /**
-     * Returns the status if there is no response and a stored one may not be served:
-     * must-revalidate requires 504 (§5.2.2.2).
-     *
-     * @param usual the status of the failure
+     * Returns the status for a failure if a stored response may not be served: must-revalidate
+     * requires 504 (§5.2.2.2).
      */
     public static int errorStatus(int usual, Freshness stored) {
         return stored.staleForbidden() ? 504 : usual;

@@ -164,11 +164,7 @@ public final class Storability {
                 received.withFields(policy.keyFields().addToVary(received.fields()));
         CacheControl.Response directives = CacheControl.ofResponse(response.fields());
         Freshness freshness = Freshness.of(response, directives, responseTimes, policy);
-        Reason reason = forbiddenByRequest(request, response);
-        reason =
-                reason != null
-                        ? reason
-                        : forbiddenByResponse(request, response, directives, freshness);
+        Reason reason = forbiddenByMessages(request, response, directives, freshness);
         Fields unkeyed = policy.keyFields().removeFrom(request.fields());
         reason = reason != null ? reason : forbiddenByCredentials(unkeyed, directives, freshness);
         if (reason != null) {
@@ -192,23 +188,6 @@ public final class Storability {
         return new Store(response.withFields(toStore), freshness);
     }
 
-    private static @Nullable Reason forbiddenByRequest(RequestHead request, ResponseHead response) {
-        if (!request.method().equals("GET")) {
-            return Reason.METHOD;
-        }
-        if (request.fields().contains("Range") && response.status() > StatusCodes.PARTIAL_CONTENT) {
-            return Reason.ONE_REQUEST;
-        }
-        if (request.fields().contains("Sec-Purpose") && response.status() != StatusCodes.OK) {
-            // The origin may reject a prefetch. That response must not be served to others.
-            return Reason.ONE_REQUEST;
-        }
-        if (CacheControl.ofRequest(request.fields()).noStore()) {
-            return Reason.REQUEST_NO_STORE;
-        }
-        return null;
-    }
-
     private static @Nullable Reason forbiddenByCredentials(
             Fields request, CacheControl.Response directives, Freshness freshness) {
         // Nor is it stored to be validated: a date does not distinguish the files of two users, and
@@ -225,12 +204,25 @@ public final class Storability {
         return isStated || Credentials.find(request) == null ? null : Reason.CREDENTIAL;
     }
 
-    private static @Nullable Reason forbiddenByResponse(
+    private static @Nullable Reason forbiddenByMessages(
             RequestHead request,
             ResponseHead response,
             CacheControl.Response directives,
             Freshness freshness) {
         int status = response.status();
+        if (!request.method().equals("GET")) {
+            return Reason.METHOD;
+        }
+        if (request.fields().contains("Range") && status > StatusCodes.PARTIAL_CONTENT) {
+            return Reason.ONE_REQUEST;
+        }
+        if (request.fields().contains("Sec-Purpose") && status != StatusCodes.OK) {
+            // The origin may reject a prefetch. That response must not be served to others.
+            return Reason.ONE_REQUEST;
+        }
+        if (CacheControl.ofRequest(request.fields()).noStore()) {
+            return Reason.REQUEST_NO_STORE;
+        }
         if (status < StatusCodes.OK) {
             return Reason.INTERIM;
         }
@@ -277,22 +269,17 @@ public final class Storability {
     private static @Nullable Reason forbiddenByLifetime(
             ResponseHead response, CacheControl.Response directives, Freshness freshness) {
         boolean cacheable =
-                freshness.source().isExplicit()
-                        || freshness.source() == Freshness.Source.FIXED
-                        || freshness.source() == Freshness.Source.DEFAULT
-                        || freshness.source() == Freshness.Source.OVERRIDDEN
+                (freshness.source() != Freshness.Source.HEURISTIC
+                                && freshness.source() != Freshness.Source.NONE)
                         || directives.isPublic()
                         || StatusCodes.isHeuristicallyCacheable(response.status());
         if (!cacheable) {
             return Reason.STATUS;
         }
-        return isEverFresh(freshness) || hasValidator(response.fields())
+        Fields fields = response.fields();
+        return isEverFresh(freshness) || fields.contains("ETag") || fields.contains("Last-Modified")
                 ? null
                 : Reason.NOT_REUSABLE;
-    }
-
-    private static boolean hasValidator(Fields fields) {
-        return fields.contains("ETag") || fields.contains("Last-Modified");
     }
 
     /** Returns whether the origin or the route has declared a response reusable. */

@@ -9,7 +9,7 @@
  *     case Storability.DoNotStore not -> forwardOnly(not.reason().detail());
  * }
  * CacheControl.Request directives = CacheControl.ofRequest(next.fields());
- * switch (Reuse.decide(directives, freshness, nowMillis, ReusePolicy.DEFAULT)) {
+ * switch (Reuse.decide(directives, freshness, nowMillis)) {
  *     case FRESH -> serve();
  *     case STALE_WHILE_REVALIDATE -> serveAndRevalidate();
  *     case GATEWAY_TIMEOUT -> respond(504);

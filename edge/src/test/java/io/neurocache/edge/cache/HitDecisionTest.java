@@ -17,7 +17,7 @@ class HitDecisionTest {
             case "swr" -> Reuse.STALE_WHILE_REVALIDATE;
             case "max-stale" -> Reuse.MAX_STALE;
             case "stale" -> Reuse.STALE;
-            case "no-cache" -> Reuse.REQUEST_NO_CACHE;
+            case "no-cache" -> Reuse.REQUEST_DIRECTIVE;
             default -> Reuse.GATEWAY_TIMEOUT;
         };
     }

@@ -334,8 +334,15 @@ class SlicesTest {
     void suffixesMultipleRangesAndIfRangeWork() throws Exception {
         start();
         assertArrayEquals(FileOrigin.bytes(1, LENGTH - 9, 9), get("Range", "bytes=-9").body());
-        String parts =
-                new String(get("Range", "bytes=200000-200099,32760-32779").body(), ISO_8859_1);
+        var response = get("Range", "bytes=200000-200099,32760-32779");
+        String parts = new String(response.body(), ISO_8859_1);
+        String boundary = parts.substring("\r\n--".length(), parts.indexOf('\r', 1));
+        assertEquals(
+                "multipart/byteranges; boundary=" + boundary,
+                response.headers().firstValue("Content-Type").orElseThrow());
+        assertEquals(
+                parts.length(),
+                response.headers().firstValueAsLong("Content-Length").orElseThrow());
         int late = parts.indexOf(new String(FileOrigin.bytes(1, 200_000, 100), ISO_8859_1));
         int early = parts.indexOf(new String(FileOrigin.bytes(1, 32_760, 20), ISO_8859_1));
         assertTrue(0 < late && late < early, late + " " + early);

@@ -144,7 +144,7 @@ class CacheControlTest {
     @Test
     void allRequestDirectivesAreRead() {
         assertEquals(
-                new CacheControl.Request(true, true, true, 1, 2, 3, 4),
+                new CacheControl.Request(true, true, true, 1, 2, 3),
                 request(
                         "no-cache, no-store, only-if-cached, max-age=1, max-stale=2, min-fresh=3,"
                                 + " stale-if-error=4"));

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.http.Fields;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,60 +14,61 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisplayName("RFC 5861 §4: stale-if-error")
 class Rfc5861Test {
 
-    private static final ReusePolicy HOUR =
-            new ReusePolicy(3600, 0, false, ReusePolicy.ClientDirectives.HONOR);
+    private static final StaleIfError HOUR = new StaleIfError(3600, 0, false);
 
-    private static boolean after10(StaleIfError kind, String response, ReusePolicy policy) {
-        return kind.mayServe(
-                CacheControl.Request.NONE, freshness("Cache-Control", response), after(10), policy);
+    private static boolean afterError(String response, StaleIfError rule) {
+        return rule.mayReplace(500, freshness("Cache-Control", response), after(10));
+    }
+
+    private static boolean afterSilence(String response, StaleIfError rule) {
+        return rule.mayServeUnreachable(freshness("Cache-Control", response), after(10));
+    }
+
+    private static boolean isFailure(int status) {
+        return HOUR.mayReplace(status, freshness("Cache-Control", "max-age=5"), after(10));
     }
 
     @Test
     @DisplayName("§4: an error is a response of 500, 502, 503 or 504")
     void errorStatuses() {
-        assertTrue(StaleIfError.isFailure(500));
-        assertTrue(StaleIfError.isFailure(502));
-        assertTrue(StaleIfError.isFailure(503));
-        assertTrue(StaleIfError.isFailure(504));
-        assertFalse(StaleIfError.isFailure(501));
-        assertFalse(StaleIfError.isFailure(404));
+        assertTrue(isFailure(500));
+        assertTrue(isFailure(502));
+        assertTrue(isFailure(503));
+        assertTrue(isFailure(504));
+        assertFalse(isFailure(501));
+        assertFalse(isFailure(404));
     }
 
     @Test
     @DisplayName("§4: the stale response may be used until its window ends")
     void withinTheWindow() {
-        for (StaleIfError kind : StaleIfError.values()) {
-            assertTrue(after10(kind, "max-age=5, stale-if-error=6", ReusePolicy.DEFAULT));
-        }
-        assertFalse(
-                after10(
-                        StaleIfError.ERROR_RESPONSE,
-                        "max-age=5, stale-if-error=5",
-                        ReusePolicy.DEFAULT));
+        assertTrue(afterError("max-age=5, stale-if-error=6", StaleIfError.NONE));
+        assertTrue(afterSilence("max-age=5, stale-if-error=6", StaleIfError.NONE));
+        assertFalse(afterError("max-age=5, stale-if-error=5", StaleIfError.NONE));
     }
 
     @Test
     void withoutWindowTheErrorIsForwarded() {
-        assertFalse(after10(StaleIfError.ERROR_RESPONSE, "max-age=5", ReusePolicy.DEFAULT));
-        assertFalse(after10(StaleIfError.NO_RESPONSE, "max-age=5", ReusePolicy.DEFAULT));
+        assertFalse(afterError("max-age=5", StaleIfError.NONE));
+        assertFalse(afterSilence("max-age=5", StaleIfError.NONE));
         assertEquals(502, StaleIfError.errorStatus(502, freshness("Cache-Control", "max-age=5")));
     }
 
     @Test
     void theRoutesSettingAppliesUnlessTheResponseHasOne() {
-        assertTrue(after10(StaleIfError.NO_RESPONSE, "max-age=5", HOUR));
-        assertFalse(after10(StaleIfError.NO_RESPONSE, "max-age=5, stale-if-error=1", HOUR));
+        assertTrue(afterSilence("max-age=5", HOUR));
+        assertFalse(afterSilence("max-age=5, stale-if-error=1", HOUR));
     }
 
     @Test
     @DisplayName("RFC 9111 §4.2.4: a disconnected cache may serve stale without anybody's word")
     void disconnected() {
-        ReusePolicy hour = new ReusePolicy(0, 3600, false, ReusePolicy.ClientDirectives.IGNORE);
-        assertTrue(after10(StaleIfError.NO_RESPONSE, "max-age=5", hour));
+        StaleIfError hour = new StaleIfError(0, 3600, false);
+        assertTrue(afterSilence("max-age=5", hour));
 
-        assertFalse(after10(StaleIfError.ERROR_RESPONSE, "max-age=5", hour));
-        assertFalse(after10(StaleIfError.NO_RESPONSE, "max-age=5, stale-if-error=1", hour));
-        assertFalse(after10(StaleIfError.NO_RESPONSE, "max-age=5, must-revalidate", hour));
+        assertFalse(afterError("max-age=5", hour));
+        assertFalse(afterSilence("max-age=5, stale-if-error=1", hour));
+        assertFalse(afterSilence("max-age=5, must-revalidate", hour));
     }
 
     @ParameterizedTest
@@ -76,50 +76,29 @@ class Rfc5861Test {
     @ValueSource(strings = {"must-revalidate", "proxy-revalidate", "no-cache"})
     void prohibited(String directive) {
         String response = "max-age=2, stale-if-error=60, " + directive;
-        assertFalse(after10(StaleIfError.NO_RESPONSE, response, HOUR));
+        assertFalse(afterSilence(response, HOUR));
         assertEquals(504, StaleIfError.errorStatus(502, freshness("Cache-Control", response)));
-        assertFalse(after10(StaleIfError.ERROR_RESPONSE, response, HOUR));
+        assertFalse(afterError(response, HOUR));
     }
 
     @Test
     @DisplayName(
             "RFC 9111 §4.2.4: s-maxage prohibits it, unless the response or the operator allows it")
     void sharedMaxAge() {
-        ReusePolicy byDefault = new ReusePolicy(0, 3600, false, ReusePolicy.ClientDirectives.HONOR);
-        ReusePolicy stated = new ReusePolicy(0, 3600, true, ReusePolicy.ClientDirectives.HONOR);
-        CacheControl.Request tolerant =
-                CacheControl.ofRequest(Fields.of("Cache-Control", "stale-if-error=60"));
-        assertFalse(
-                StaleIfError.NO_RESPONSE.mayServe(
-                        tolerant, freshness("Cache-Control", "s-maxage=2"), after(10), byDefault));
-        assertTrue(after10(StaleIfError.NO_RESPONSE, "s-maxage=2", stated));
-        assertFalse(after10(StaleIfError.ERROR_RESPONSE, "s-maxage=2", stated));
-        assertTrue(after10(StaleIfError.NO_RESPONSE, "s-maxage=2", HOUR));
-        assertTrue(after10(StaleIfError.ERROR_RESPONSE, "s-maxage=2", HOUR));
-        assertFalse(after10(StaleIfError.ERROR_RESPONSE, "s-maxage=2, must-revalidate", HOUR));
+        StaleIfError byDefault = new StaleIfError(0, 3600, false);
+        StaleIfError stated = new StaleIfError(0, 3600, true);
+        assertFalse(afterSilence("s-maxage=2", byDefault));
+        assertTrue(afterSilence("s-maxage=2", stated));
+        assertFalse(afterError("s-maxage=2", stated));
+        assertTrue(afterSilence("s-maxage=2", HOUR));
+        assertTrue(afterError("s-maxage=2", HOUR));
+        assertFalse(afterError("s-maxage=2, must-revalidate", HOUR));
         assertEquals(504, StaleIfError.errorStatus(502, freshness("Cache-Control", "s-maxage=2")));
-        assertTrue(after10(StaleIfError.ERROR_RESPONSE, "s-maxage=2, stale-if-error=60", HOUR));
-    }
-
-    @Test
-    @DisplayName("§4: the request may carry the directive too")
-    void requestDirective() {
-        CacheControl.Request tolerant =
-                CacheControl.ofRequest(Fields.of("Cache-Control", "stale-if-error=60"));
-        Freshness stored = freshness("Cache-Control", "max-age=5");
-        assertTrue(
-                StaleIfError.NO_RESPONSE.mayServe(
-                        tolerant, stored, after(10), ReusePolicy.DEFAULT));
-        assertFalse(
-                StaleIfError.NO_RESPONSE.mayServe(
-                        tolerant,
-                        stored,
-                        after(10),
-                        new ReusePolicy(0, 0, false, ReusePolicy.ClientDirectives.IGNORE)));
+        assertTrue(afterError("s-maxage=2, stale-if-error=60", HOUR));
     }
 
     @Test
     void aFreshResponseMayBeServedDespiteRequestNoCache() {
-        assertTrue(after10(StaleIfError.NO_RESPONSE, "max-age=60", HOUR));
+        assertTrue(afterSilence("max-age=60", HOUR));
     }
 }

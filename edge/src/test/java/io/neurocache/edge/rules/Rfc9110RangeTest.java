@@ -149,24 +149,18 @@ class Rfc9110RangeTest {
     }
 
     @Test
-    @DisplayName("§14.6: multipart/byteranges, with its length known before it is sent")
+    @DisplayName("§14.6: multipart/byteranges")
     void multipart() {
         Multi multi = new Multi(List.of(new Single(0, 1), new Single(500, 502)));
-        String body =
-                ByteRanges.partHead("B", "text/plain", multi.parts().get(0), 1000)
-                        + "ab"
-                        + ByteRanges.partHead("B", "text/plain", multi.parts().get(1), 1000)
-                        + "cde"
-                        + ByteRanges.multipartEnd("B");
+        List<String> texts = ByteRanges.delimiters("B", "text/plain", multi, 1000);
+        String body = texts.get(0) + "ab" + texts.get(1) + "cde" + texts.get(2);
         assertEquals(
                 "\r\n--B\r\nContent-Type: text/plain\r\nContent-Range: bytes 0-1/1000\r\n\r\nab"
                         + "\r\n--B\r\nContent-Type: text/plain\r\n"
                         + "Content-Range: bytes 500-502/1000\r\n\r\ncde\r\n--B--\r\n",
                 body);
-        assertEquals(body.length(), ByteRanges.multipartLength("B", "text/plain", multi, 1000));
-        assertEquals("multipart/byteranges; boundary=B", ByteRanges.multipartType("B"));
         assertEquals(
-                "\r\n--B\r\nContent-Range: bytes 0-1/10\r\n\r\n",
-                ByteRanges.partHead("B", null, new Single(0, 1), 10));
+                "\r\n--B\r\nContent-Range: bytes 0-1/1000\r\n\r\n",
+                ByteRanges.delimiters("B", null, multi, 1000).getFirst());
     }
 }

@@ -17,19 +17,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisplayName("RFC 9111 §4 and §5.2.1, RFC 5861: reuse of stored responses")
 class Rfc9111ReuseTest {
 
-    private static final ReusePolicy POLICY = ReusePolicy.DEFAULT;
-
     private static CacheControl.Request directives(String value) {
         return CacheControl.ofRequest(Fields.of("Cache-Control", value));
     }
 
     /** Decides about a response with these directives after some seconds. */
     private static Reuse after10(String requestValue, String responseValue) {
-        return Reuse.decide(
-                directives(requestValue),
-                freshness("Cache-Control", responseValue),
-                after(10),
-                POLICY);
+        return Reuse.honoring(
+                directives(requestValue), freshness("Cache-Control", responseValue), after(10));
     }
 
     @Test
@@ -54,27 +49,24 @@ class Rfc9111ReuseTest {
     @Test
     @DisplayName("§5.2.1.4: request no-cache")
     void requestNoCache() {
-        assertEquals(Reuse.REQUEST_NO_CACHE, after10("no-cache", "max-age=60"));
+        assertEquals(Reuse.REQUEST_DIRECTIVE, after10("no-cache", "max-age=60"));
     }
 
     @Test
     @DisplayName("§5.2.1.1: request max-age")
     void requestMaxAge() {
-        assertEquals(Reuse.REQUEST_MAX_AGE, after10("max-age=9", "max-age=60"));
+        assertEquals(Reuse.REQUEST_DIRECTIVE, after10("max-age=9", "max-age=60"));
         assertEquals(Reuse.FRESH, after10("max-age=10", "max-age=60"));
         Reuse reload =
-                Reuse.decide(
-                        directives("max-age=0"),
-                        freshness("Cache-Control", "max-age=9"),
-                        NOW,
-                        POLICY);
-        assertEquals(Reuse.REQUEST_MAX_AGE, reload);
+                Reuse.honoring(
+                        directives("max-age=0"), freshness("Cache-Control", "max-age=9"), NOW);
+        assertEquals(Reuse.REQUEST_DIRECTIVE, reload);
     }
 
     @Test
     @DisplayName("§5.2.1.3: request min-fresh")
     void requestMinFresh() {
-        assertEquals(Reuse.REQUEST_MIN_FRESH, after10("min-fresh=51", "max-age=60"));
+        assertEquals(Reuse.REQUEST_DIRECTIVE, after10("min-fresh=51", "max-age=60"));
         assertEquals(Reuse.FRESH, after10("min-fresh=50", "max-age=60"));
         assertEquals(Reuse.STALE, after10("min-fresh=1", "max-age=5, stale-while-revalidate=60"));
     }
@@ -100,11 +92,17 @@ class Rfc9111ReuseTest {
     @Test
     @DisplayName("§5.2.1.7: only-if-cached gets a stored response or 504")
     void onlyIfCached() {
-        assertEquals(Reuse.FRESH, after10("only-if-cached", "max-age=60"));
-        assertEquals(Reuse.GATEWAY_TIMEOUT, after10("only-if-cached", "max-age=5"));
-        assertEquals(Reuse.MAX_STALE, after10("only-if-cached, max-stale", "max-age=5"));
-        assertFalse(Reuse.mayForward(directives("only-if-cached"), POLICY));
-        assertTrue(Reuse.mayForward(directives("no-cache"), POLICY));
+        Freshness stale = freshness("Cache-Control", "max-age=5");
+        Freshness fresh = freshness("Cache-Control", "max-age=60");
+        CacheControl.Request only = directives("only-if-cached");
+        assertEquals(Reuse.FRESH, Reuse.decide(only, fresh, after(10)));
+        assertEquals(Reuse.GATEWAY_TIMEOUT, Reuse.decide(only, stale, after(10)));
+        assertEquals(
+                Reuse.MAX_STALE,
+                Reuse.decide(directives("only-if-cached, max-stale"), stale, after(10)));
+        assertEquals(
+                Reuse.GATEWAY_TIMEOUT,
+                Reuse.decide(directives("only-if-cached, no-cache"), fresh, after(10)));
     }
 
     @Test
@@ -122,7 +120,7 @@ class Rfc9111ReuseTest {
                 Messages.freshness("Cache-Control", "s-maxage=5, stale-while-revalidate=60");
         assertEquals(
                 Reuse.STALE_WHILE_REVALIDATE,
-                Reuse.decide(CacheControl.Request.NONE, stored, after(10), POLICY));
+                Reuse.decide(CacheControl.Request.NONE, stored, after(10)));
         assertEquals(CacheControl.ABSENT, stored.staleIfErrorSeconds());
     }
 
@@ -130,26 +128,20 @@ class Rfc9111ReuseTest {
     void anUploadWithSharedMaxAgeIsNeverServedStale() {
         var upload = Messages.ok("Cache-Control", "s-maxage=5, stale-while-revalidate=60");
         Freshness stored = Freshness.ofUpload(upload, Messages.TIMES);
-        assertEquals(
-                Reuse.STALE, Reuse.decide(CacheControl.Request.NONE, stored, after(10), POLICY));
+        assertEquals(Reuse.STALE, Reuse.decide(CacheControl.Request.NONE, stored, after(10)));
     }
 
     @Test
-    void clientDirectivesCanBeIgnored() {
-        ReusePolicy deaf = new ReusePolicy(0, 0, false, ReusePolicy.ClientDirectives.IGNORE);
+    void clientDirectivesYieldToAStatedLifetime() {
         Freshness stored = freshness("Cache-Control", "max-age=60");
-        assertEquals(
-                Reuse.FRESH, Reuse.decide(directives("no-cache, max-age=0"), stored, NOW, deaf));
-        assertTrue(Reuse.mayForward(directives("only-if-cached"), deaf));
+        assertEquals(Reuse.FRESH, Reuse.decide(directives("no-cache, max-age=0"), stored, NOW));
     }
 
     @Test
     void clientDirectivesCountIfTheLifetimeIsEstimated() {
-        ReusePolicy deaf = new ReusePolicy(0, 0, false, ReusePolicy.ClientDirectives.IGNORE);
         Freshness guessed = freshness("Last-Modified", date(-86_400));
-        assertEquals(Reuse.FRESH, Reuse.decide(directives("max-age=60"), guessed, NOW, deaf));
-        assertEquals(
-                Reuse.REQUEST_MAX_AGE, Reuse.decide(directives("max-age=0"), guessed, NOW, deaf));
+        assertEquals(Reuse.FRESH, Reuse.decide(directives("max-age=60"), guessed, NOW));
+        assertEquals(Reuse.REQUEST_DIRECTIVE, Reuse.decide(directives("max-age=0"), guessed, NOW));
     }
 
     @Test
@@ -166,7 +158,7 @@ class Rfc9111ReuseTest {
 
     @Test
     void causesDistinguishRequestAndResponse() {
-        assertFalse(Reuse.REQUEST_MAX_AGE.isExpired());
+        assertFalse(Reuse.REQUEST_DIRECTIVE.isExpired());
         assertTrue(Reuse.STALE.isExpired());
         assertTrue(Reuse.RESPONSE_NO_CACHE.isExpired());
     }

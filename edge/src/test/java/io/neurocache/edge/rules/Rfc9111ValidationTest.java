@@ -8,13 +8,11 @@ import static io.neurocache.edge.rules.Messages.request;
 import static io.neurocache.edge.rules.Messages.response;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.rules.Freshening.ServeOnce;
-import io.neurocache.edge.rules.Freshening.Updated;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -46,12 +44,14 @@ class Rfc9111ValidationTest {
         return response(304, fields);
     }
 
-    private static Freshening.Result freshen(ResponseHead notModified) {
-        return Freshening.notModified(get(), STORED, notModified, LATER, StorePolicy.DEFAULT);
+    private static Freshening freshen(ResponseHead notModified) {
+        return Freshening.of(get(), STORED, notModified, LATER, StorePolicy.DEFAULT);
     }
 
-    private static Updated updated(String... fields) {
-        return assertInstanceOf(Updated.class, freshen(notModified(fields)));
+    private static Freshening updated(String... fields) {
+        Freshening result = freshen(notModified(fields));
+        assertNull(result.notStored());
+        return result;
     }
 
     @Test
@@ -125,7 +125,8 @@ class Rfc9111ValidationTest {
     @Test
     @DisplayName("§4.3.4: freshness starts again, with the new Date, Age and directives")
     void freshnessStartsAgain() {
-        Updated updated = updated("Cache-Control", "max-age=3600", "Date", date(3600), "Age", "10");
+        Freshening updated =
+                updated("Cache-Control", "max-age=3600", "Date", date(3600), "Age", "10");
         assertEquals(3_600_000, updated.freshness().freshnessLifetimeMillis());
         assertEquals(10, updated.freshness().currentAgeSeconds(after(3600)));
         assertTrue(updated.freshness().isFresh(after(3601)));
@@ -134,7 +135,7 @@ class Rfc9111ValidationTest {
     @Test
     @DisplayName("RFC 9110 §6.6.1: a 304 without Date was made now")
     void notModifiedWithoutDate() {
-        Updated updated = updated("ETag", "\"a\"");
+        Freshening updated = updated("ETag", "\"a\"");
         assertEquals(date(3600), updated.head().fields().first("Date"));
         assertEquals(0, updated.freshness().currentAgeSeconds(after(3600)));
         assertEquals(60_000, updated.freshness().freshnessLifetimeMillis());
@@ -143,11 +144,8 @@ class Rfc9111ValidationTest {
     @Test
     @DisplayName("§3: what must not be stored is served once")
     void servedOnce() {
-        ServeOnce once =
-                assertInstanceOf(
-                        ServeOnce.class,
-                        freshen(notModified("Cache-Control", "no-store", "Age", "9")));
-        assertEquals(Storability.Reason.NO_STORE, once.reason());
+        Freshening once = freshen(notModified("Cache-Control", "no-store", "Age", "9"));
+        assertEquals(Storability.Reason.NO_STORE, once.notStored());
         assertEquals("kept", once.head().fields().first("Other"));
         assertFalse(once.head().fields().contains("Age"));
         assertEquals(9, once.freshness().currentAgeSeconds(after(3600)), "that of the 304");
@@ -155,9 +153,8 @@ class Rfc9111ValidationTest {
 
     @Test
     void aHeadRequestMayValidate() {
-        Freshening.Result result =
-                Freshening.notModified(
-                        request("HEAD"), STORED, notModified(), LATER, StorePolicy.DEFAULT);
-        assertInstanceOf(Updated.class, result);
+        Freshening result =
+                Freshening.of(request("HEAD"), STORED, notModified(), LATER, StorePolicy.DEFAULT);
+        assertNull(result.notStored());
     }
 }

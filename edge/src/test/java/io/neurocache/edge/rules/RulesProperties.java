@@ -157,9 +157,8 @@ class RulesProperties {
             assertFalse(head.fields().contains("Connection"));
             assertFalse(head.fields().contains("Age"));
             assertTrue(HttpDate.parse(head.fields(), "Date", NOW) != HttpDate.INVALID);
-            Reuse.decide(
-                    CacheControl.ofRequest(requestFields), freshness, NOW, ReusePolicy.DEFAULT);
-            Freshening.notModified(request, head, response, Messages.TIMES, StorePolicy.DEFAULT);
+            Reuse.decide(CacheControl.ofRequest(requestFields), freshness, NOW);
+            Freshening.of(request, head, response, Messages.TIMES, StorePolicy.DEFAULT);
         }
         Conditional.evaluate(request, response, Conditional.Role.ORIGIN, NOW);
         ByteRanges.select(request, response, 50, NOW);
