@@ -2,7 +2,6 @@ package io.neurocache.edge;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.neurocache.base.Budget;
 import io.neurocache.edge.cache.SyntheticResponses;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
@@ -65,7 +64,7 @@ final class AuthRequest implements OriginListener {
                 new RequestHead("GET", request.scheme(), "", service.target(), fields.build());
         // No other request may use a connection that this one has authenticated.
         Object login = Caller.authenticatesConnection(request) ? this : null;
-        Caller caller = new Caller(Budget.clientOf(exchange.visitor().address()), login);
+        Caller caller = new Caller(exchange.visitor().client(), login);
         call =
                 upstreams
                         .origins()

@@ -194,13 +194,7 @@ public final class Edge extends EdgeCore {
                         started.isEmpty() || !started.getFirst().isHttps()
                                 ? SiteHandler.HTTPS_PORT
                                 : started.getFirst().visiblePort();
-                var handler =
-                        new SiteHandler(
-                                this::routes,
-                                pages,
-                                isHttps ? 0 : httpsPort,
-                                challenges,
-                                EdgeEnvironment.real().clock());
+                var handler = new SiteHandler(pages, isHttps ? 0 : httpsPort, challenges);
                 started.add(new SiteServer(listener, server().startAnother(options, handler)));
             }
         } catch (IOException | RuntimeException failed) {

@@ -5,11 +5,8 @@ import io.neurocache.base.Check;
 import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.access.AccessTokens;
 import io.neurocache.edge.cache.Cache;
-import io.neurocache.edge.cache.Prefetcher;
 import io.neurocache.edge.cache.Refresher;
-import io.neurocache.edge.cache.StoredObjectInspector;
 import io.neurocache.edge.cache.SyntheticResponses;
-import io.neurocache.edge.cache.UrlExplainer;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.PeerClient;
 import io.neurocache.edge.coherence.Cluster;
@@ -27,7 +24,6 @@ import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.environment.Worker;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.insight.CacheRefresher;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.EvictionPolicy;
@@ -58,7 +54,6 @@ import java.util.stream.Stream;
  * work. {@link Edge} adds the servers and clients. A simulation passes its own {@link Outside}.
  */
 public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
-    private final EdgeEnvironment environment;
 
     private final EdgeCounters counters = new EdgeCounters();
     private final ResponseStore store;
@@ -74,11 +69,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
     private final StagedPutResolver resolver;
     private final Cache cache;
-    private final StoredObjectInspector inspector;
+    private final CacheInspector inspector;
     private final Worker inspections;
     private final Refresher refresher;
-    private final Prefetcher prefetcher;
-    private final UrlExplainer explainer;
     private final ObjectApi objectApi;
     private final KeyRuleFile keyRules;
     private volatile List<Integer> sitePorts = List.of();
@@ -120,7 +113,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
             ObjectCatalog objectCatalog,
             EdgeObservers observers)
             throws IOException {
-        this.environment = outside.environment();
+        EdgeEnvironment environment = outside.environment();
 
         Limits limits = config.limits();
         EdgeClock clock = environment.clock();
@@ -155,11 +148,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         observers.starts().andThen(cache.history()::add),
                         observers.responses(),
                         counters.bytesToPeers);
-        explainer = new UrlExplainer(cache, this::names);
-        inspector = new StoredObjectInspector(cache);
+        inspector = new CacheInspector(context, objects, cache);
         inspections = environment.worker("edge-catalog");
         refresher = new Refresher(cache, outside.loops());
-        prefetcher = new Prefetcher(cache, refresher);
         objectApi = new ObjectApi(context, objects, resolver, upstreams, this::names, responses);
     }
 
@@ -224,7 +215,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     @Override
     public void prefetch(List<String> names) {
         if (isServing) {
-            prefetcher.fetch(names);
+            refresher.prefetch(names);
         }
     }
 
@@ -254,7 +245,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      * @throws IllegalArgumentException if it is not a URL; the message says what to enter
      */
     public UrlReport explain(String url, RequestHead question) {
-        return explainer.explain(url, question);
+        return inspector.explain(names(), url, question);
     }
 
     /**
@@ -309,7 +300,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     }
 
     public int activeFills() {
-        return cache.runningFills();
+        return cache.fills().running();
     }
 
     /** Returns how full the slab is. */

@@ -40,17 +40,18 @@ final class EdgeHandler implements ExchangeHandler {
     private static final Pattern PURGE_API = Pattern.compile("purge(/\\d+)?");
 
     private static final String OBJECT_METHODS = "GET, HEAD, PUT, DELETE, OPTIONS";
+    private static final Fields ALLOW = Fields.of("Allow", OBJECT_METHODS);
     private static final String[] RESERVED = {
         "cache", "purge", "metrics", "metrics.json", "health", "wire", "ui", "admin"
     };
 
-    private final Supplier<Routes> routes;
+    final Supplier<Routes> routes;
     private final RouteGate gate;
     private final Cache cache;
 
     private final ObjectApi objectApi;
 
-    private final SyntheticResponses responses;
+    final SyntheticResponses responses;
     private final AccessControl accessControl;
     private final ExchangeHandler operations;
 
@@ -82,16 +83,12 @@ final class EdgeHandler implements ExchangeHandler {
     @Override
     public RequestHead received(RequestHead request) {
         RequestHead known = cache.upstreams().received(request);
-        return hasToken(known) && isForContent(known) ? withoutToken(known) : known;
+        return hasToken(known) && isForContent(known) ? known.without("Authorization") : known;
     }
 
     /** Returns whether a request has a token that this node accepts. */
     boolean hasToken(RequestHead request) {
         return accessControl.hasToken(request);
-    }
-
-    static RequestHead withoutToken(RequestHead request) {
-        return request.withFields(request.fields().toBuilder().remove("Authorization").build());
     }
 
     private boolean isForContent(RequestHead request) {
@@ -241,7 +238,7 @@ final class EdgeHandler implements ExchangeHandler {
         switch (request.method()) {
             case "GET", "HEAD" -> {
                 CacheRequest cacheRequest =
-                        CacheRequest.ofKey(routes.get(), request, key, cache.lastFill());
+                        CacheRequest.ofKey(routes.get(), request, key, cache.fills().lastNumber());
                 exchange.routed(cacheRequest.route(), cacheRequest.key());
                 gate.enter(exchange, cacheRequest, () -> cache.serve(exchange, cacheRequest));
             }
@@ -255,24 +252,21 @@ final class EdgeHandler implements ExchangeHandler {
                     objectApi.delete(exchange, key);
                 }
             }
-            case "OPTIONS" -> responses.empty(exchange, 204, allow());
-            default -> responses.text(exchange, 405, "Use one of " + OBJECT_METHODS + ".", allow());
+            case "OPTIONS" -> responses.empty(exchange, 204, ALLOW);
+            default -> responses.text(exchange, 405, "Use one of " + OBJECT_METHODS + ".", ALLOW);
         }
     }
 
     /** Handles a request of a peer for an upload, to which no route applies here. */
     private void handleUploadStep(Exchange exchange, String key, UploadStep step) {
         CacheRequest cacheRequest =
-                CacheRequest.ofKey(Routes.NONE, exchange.request(), key, cache.lastFill());
+                CacheRequest.ofKey(
+                        Routes.NONE, exchange.request(), key, cache.fills().lastNumber());
         switch (step.kind()) {
             case READ -> cache.serve(exchange, cacheRequest);
             case READ_STAGED -> cache.serveStaged(exchange, cacheRequest, step.version());
             case COPY, PUBLISH, DROP -> objectApi.hold(exchange, key, step);
         }
-    }
-
-    private static Fields allow() {
-        return Fields.of("Allow", OBJECT_METHODS);
     }
 
     private boolean isAllowed(Exchange exchange, Scope scope) {
@@ -320,43 +314,30 @@ final class EdgeHandler implements ExchangeHandler {
         }
         String scheme = exchange.visitor().scheme();
         CacheRequest cacheRequest =
-                CacheRequest.ofPage(active, request, scheme, path, cache.lastFill(), peer);
+                CacheRequest.ofPage(
+                        active, request, scheme, path, cache.fills().lastNumber(), peer);
         exchange.routed(cacheRequest.route(), cacheRequest.key());
+        Route route = cacheRequest.route();
         if (cache.upstreams().requests().hasLooped(request)) {
             responses.text(exchange, 508, "Loop detected: the origin of this path is this edge.");
-            return;
-        }
-        if (request.target().equals("*")) {
+        } else if (request.target().equals("*")) {
             responses.empty(exchange, 204, Fields.EMPTY);
-            return;
-        }
-        if (PurgeMethod.matches(request)) {
-            purge(exchange, cacheRequest.route());
-            return;
-        }
-        if (request.method().equals("TRACE")) {
+        } else if (PurgeMethod.matches(request)) {
+            purge(exchange, route);
+        } else if (request.method().equals("TRACE")) {
             responses.text(exchange, 405, "TRACE is not forwarded.");
-            return;
-        }
-        Route route = cacheRequest.route();
-        if (route == null && path.literal().isEmpty()) {
+        } else if (route == null && path.literal().isEmpty()) {
             // No site has a home page here, so the node shows its own.
             operate(exchange);
-            return;
-        }
-        if (route != null
+        } else if (route != null
                 && peer != null
                 && !(route.isCached() && cacheRequest.isFromEqualPeer())) {
             // The request has the secrets of the peer's route, and the peer would store the
             // response.
             responses.text(exchange, 404, "This edge has another route for the request.");
-            return;
-        }
-        if (route == null && !request.isRead()) {
+        } else if (route == null && !request.isRead()) {
             responses.text(exchange, 404, "No origin matches this path.");
-            return;
-        }
-        if (route != null
+        } else if (route != null
                 && !active.permitsDestination(route, request, exchange.visitor().address())) {
             responses.text(
                     exchange, 403, "The Destination or a folder's content has stricter rules.");

@@ -1,21 +1,17 @@
 package io.neurocache.edge;
 
 import io.neurocache.edge.address.HostMap;
-import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
-import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.tls.ChallengeSource;
 import io.neurocache.edge.write.PurgeMethod;
 import java.nio.charset.StandardCharsets;
-import java.util.function.Supplier;
 
 /**
  * Handles requests on a public listener. Only the hosts of sites are served, all paths belong to
@@ -27,28 +23,19 @@ final class SiteHandler implements ExchangeHandler {
 
     static final int HTTPS_PORT = 443;
 
-    private final Supplier<Routes> routes;
     private final EdgeHandler pages;
     private final int httpsPort;
     private final ChallengeSource challenges;
-    private final EdgeClock clock;
 
     /**
      * Creates a handler.
      *
      * @param httpsPort the port to redirect to; 0 for the one that the client used
      */
-    SiteHandler(
-            Supplier<Routes> routes,
-            EdgeHandler pages,
-            int httpsPort,
-            ChallengeSource challenges,
-            EdgeClock clock) {
-        this.routes = routes;
+    SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges) {
         this.pages = pages;
         this.httpsPort = httpsPort;
         this.challenges = challenges;
-        this.clock = clock;
     }
 
     /**
@@ -59,11 +46,11 @@ final class SiteHandler implements ExchangeHandler {
     public RequestHead received(RequestHead request) {
         RequestHead known =
                 request.fields().contains(PeerRequestInfo.NAME)
-                        ? PeerRequestInfo.removeFrom(request)
+                        ? request.without(PeerRequestInfo.NAME)
                         : request;
         return hasUnusedToken(known)
                         && !EdgeHandler.isReserved(UrlPath.of(known.target()).literal())
-                ? EdgeHandler.withoutToken(known)
+                ? known.without("Authorization")
                 : known;
     }
 
@@ -73,13 +60,13 @@ final class SiteHandler implements ExchangeHandler {
 
     @Override
     public Visitor identify(RequestHead request, Visitor connected) {
-        return connected.resolve(request.fields(), routes.get());
+        return connected.resolve(request.fields(), pages.routes.get());
     }
 
     @Override
     public void handle(Exchange exchange) {
         RequestHead request = exchange.request();
-        Site site = routes.get().sites().find(request.authority());
+        Site site = pages.routes.get().sites().find(request.authority());
         if (site == null) {
             respond(exchange, 421, Fields.EMPTY, "No site is configured for this host.\n");
         } else if (hasUnusedToken(request)) {
@@ -110,14 +97,13 @@ final class SiteHandler implements ExchangeHandler {
         challenges.find(
                 HostMap.normalized(request.authority()),
                 answer ->
-                        exchange.eventLoop()
-                                .execute(() -> {
-                                    if (answer.startsWith(token + ".")) {
-                                        respond(exchange, 200, Fields.EMPTY, answer);
-                                    } else {
-                                        handlePage(exchange);
-                                    }
-                                }));
+                        exchange.execute(() -> {
+                            if (answer.startsWith(token + ".")) {
+                                respond(exchange, 200, Fields.EMPTY, answer);
+                            } else {
+                                handlePage(exchange);
+                            }
+                        }));
     }
 
     private static boolean mustRedirect(Exchange exchange, Site site) {
@@ -140,7 +126,7 @@ final class SiteHandler implements ExchangeHandler {
 
     private void respond(Exchange exchange, int status, Fields more, String text) {
         byte[] body = text.getBytes(StandardCharsets.ISO_8859_1);
-        Fields.Builder fields = Fields.builder().add("Date", HttpDate.format(clock.millis()));
+        Fields.Builder fields = pages.responses.dated();
         exchange.send(status, fields.add("Content-Type", "text/plain").addAll(more), body);
     }
 }

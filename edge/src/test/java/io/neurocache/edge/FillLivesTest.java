@@ -16,7 +16,6 @@ import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.LocalCatalog;
 import io.neurocache.edge.testing.LoopEnvironment;

@@ -3,7 +3,6 @@ package io.neurocache.edge.cache;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.neurocache.base.Budget;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.MappedCopy;
 import io.neurocache.edge.http.Fields;
@@ -94,7 +93,7 @@ final class BodySender implements Exchange.Listener {
     }
 
     private void pin() {
-        Object client = Budget.clientOf(exchange.visitor().address());
+        Object client = exchange.visitor().client();
         pin = source.pin(client, () -> exchange.eventLoop().execute(exchange::abort));
         if (parts.getLast().length() == BodyPart.TO_THE_END) {
             // If that fails, the exchange ends.

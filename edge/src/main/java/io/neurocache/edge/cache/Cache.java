@@ -1,6 +1,11 @@
 package io.neurocache.edge.cache;
 
+import io.netty.channel.EventLoop;
 import io.neurocache.base.Crawlers;
+import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.ObjectCatalog;
@@ -12,7 +17,9 @@ import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.MissReason;
+import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.fill.ActiveFills;
+import io.neurocache.edge.fill.FillResult;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -21,6 +28,8 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.insight.OriginError;
+import io.neurocache.edge.insight.OriginResponse;
 import io.neurocache.edge.insight.RequestHistory;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.Freshness;
@@ -34,6 +43,7 @@ import io.neurocache.edge.store.StagedPuts;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
+import io.neurocache.edge.upstream.SliceTranslator;
 import io.neurocache.edge.upstream.UpstreamSelector;
 import io.neurocache.slab.Slab;
 import java.util.Objects;
@@ -139,7 +149,6 @@ public final class Cache {
     final Invalidator invalidator;
 
     final SyntheticResponses responses;
-    final OriginRecorder recorder;
 
     /** When the last soft purge was applied; at first the start, as earlier ones are unknown. */
     private volatile long softPurgeMillis;
@@ -173,7 +182,6 @@ public final class Cache {
         this.invalidator = new Invalidator(this);
 
         this.responses = new SyntheticResponses(clock);
-        this.recorder = new OriginRecorder(history, clock);
         this.softPurgeMillis = clock.millis();
     }
 
@@ -260,14 +268,8 @@ public final class Cache {
         } else if (checksLeft == 0) {
             responses.unavailable(exchange, "This edge has not applied the latest purge yet.");
         } else {
-            var _ =
-                    exchange.eventLoop()
-                            .schedule(
-                                    () ->
-                                            serveWhenCaughtUp(
-                                                    exchange, request, peer, checksLeft - 1),
-                                    CATCH_UP_MILLIS,
-                                    TimeUnit.MILLISECONDS);
+            Runnable again = () -> serveWhenCaughtUp(exchange, request, peer, checksLeft - 1);
+            var _ = exchange.eventLoop().schedule(again, CATCH_UP_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -326,7 +328,7 @@ public final class Cache {
     }
 
     /** Reads an acquired object and releases it. Returns null where {@link #headOrRelease} does. */
-    <T> @Nullable T read(long handle, BiFunction<Long, StoredHead, @Nullable T> reader) {
+    public <T> @Nullable T read(long handle, BiFunction<Long, StoredHead, @Nullable T> reader) {
         StoredHead head = headOrRelease(handle);
         if (head == null) {
             return null;
@@ -340,18 +342,80 @@ public final class Cache {
 
     /** Returns the slices of the stored response for a request; null if there are no slices. */
     @Nullable Slices slices(CacheRequest request) {
-        long handle =
-                variants.acquire(request.key(), request.routeIdentity(), request.head().fields());
-        return read(handle, (_, head) -> head.slices());
+        return read(acquire(request), (_, head) -> head.slices());
     }
 
-    /** Returns the number of the latest fill, for {@link CacheRequest#fillsAtArrival}. */
-    public long lastFill() {
-        return fills.lastNumber();
+    long acquire(CacheRequest request) {
+        return variants.acquire(request.key(), request.routeIdentity(), request.head().fields());
     }
 
-    public int runningFills() {
-        return fills.running();
+    /** Returns {@link Slab#COLD} instead of waiting for a disk. Then call {@link #load}. */
+    long tryAcquire(CacheRequest request) {
+        return variants.tryAcquire(request.key(), request.routeIdentity(), request.head().fields());
+    }
+
+    void load(CacheRequest request, EventLoop loop, Runnable again) {
+        variants.load(request.key(), request.routeIdentity(), request.head().fields(), loop, again);
+    }
+
+    /**
+     * Requests a slice from the origin without a fill, at the cost of an exchange's client.
+     *
+     * @param visitor whom the origin sees
+     */
+    OriginCall askOrigin(
+            Exchange exchange,
+            CacheRequest request,
+            Slice slice,
+            Visitor visitor,
+            OriginListener listener) {
+        RequestHead shared = upstreams.requests().shared(request.ofSlice(slice).client(visitor));
+        SliceTranslator translator = new SliceTranslator(slice, shared, listener);
+        RequestHead head = translator.toOrigin();
+        Caller caller = new Caller(exchange.visitor().client(), null, false, request.urls());
+        return upstreams
+                .origins()
+                .send(exchange.eventLoop(), request.group(), head, 0, caller, translator);
+    }
+
+    /** Records for {@code explain} that the origin sent no response. */
+    void recordFailure(CacheRequest request, OriginFailure failure) {
+        if (request.route() != null) {
+            boolean isDown = failure.kind() == OriginFailure.Kind.UNREACHABLE;
+            var stage = isDown ? OriginError.Stage.CONNECTION : OriginError.Stage.HEAD;
+            history.failed(
+                    request.key(),
+                    new OriginError(clock.millis(), failure.origin(), failure.detail(), stage));
+        }
+    }
+
+    /**
+     * Records the response of a fill for {@code explain}, unless the request has only joined it.
+     */
+    void recordFill(CacheRequest request, FillResult result) {
+        if (result.status() instanceof CacheStatus.Forwarded fetch
+                && fetch.sharing() != CacheStatus.Sharing.COLLAPSED) {
+            long millis = millisSince(result.startNanos());
+            String upstream = result.source().address();
+            var response =
+                    new OriginResponse(
+                            clock.millis(),
+                            fetch.status(),
+                            millis,
+                            upstream,
+                            null,
+                            Fields.EMPTY,
+                            "");
+            history.responded(request.key(), response, true);
+        }
+    }
+
+    long millisSince(long nanos) {
+        return Math.max(0, (clock.nanoTime() - nanos) / 1_000_000);
+    }
+
+    public ActiveFills fills() {
+        return fills;
     }
 
     public UpstreamSelector upstreams() {

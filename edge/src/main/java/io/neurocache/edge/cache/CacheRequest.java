@@ -47,8 +47,22 @@ public record CacheRequest(
         @Nullable Route route,
         long fillsAtArrival,
         @Nullable PeerRequestInfo peer) {
+
     private static final FieldChanges PASSWORD =
             new FieldChanges(List.of("Authorization"), Fields.EMPTY);
+
+    /** Lets origins and peers distinguish prefetches from clients' requests (Fetch, §2.2). */
+    static final String PURPOSE = "prefetch";
+
+    /** Without User-Agent and Accept, firewalls reject a request and sites send other pages. */
+    static final Fields OF_PREFETCH =
+            Fields.of(
+                    "Sec-Purpose",
+                    PURPOSE,
+                    "User-Agent",
+                    "Mozilla/5.0 (compatible; NeuroCache)",
+                    "Accept",
+                    "*/*");
 
     /** The path of objects that are addressed by key. */
     public static final String CACHE_PATH = "/cache/";
@@ -81,6 +95,15 @@ public record CacheRequest(
                 peer);
     }
 
+    /** Creates the GET request for the key of a page, which no client has sent. */
+    public static CacheRequest ofUrl(Routes routes, String url, Fields fields) {
+        String scheme = CacheKey.scheme(url);
+        var head =
+                new RequestHead(
+                        "GET", scheme, CacheKey.authority(url), CacheKey.target(url), fields);
+        return ofPage(routes, head, scheme, UrlPath.of(head.target()), 0, null);
+    }
+
     /**
      * Creates the request for an object under /cache/. The object belongs to no site, so the Host
      * field selects neither a route nor what is requested from the origin.
@@ -109,8 +132,11 @@ public record CacheRequest(
 
     /** Returns the request with the fields that the client sent, for a response to it alone. */
     CacheRequest unshared(RequestHead sent) {
-        return new CacheRequest(
-                changed(sent, route, FieldChanges.NONE), key, target, route, fillsAtArrival, peer);
+        return with(changed(sent, route, FieldChanges.NONE));
+    }
+
+    private CacheRequest with(RequestHead other) {
+        return new CacheRequest(other, key, target, route, fillsAtArrival, peer);
     }
 
     private static RequestHead changed(
@@ -140,7 +166,7 @@ public record CacheRequest(
     }
 
     /** Returns {@link Route#identity}; 0 without a route. */
-    long routeIdentity() {
+    public long routeIdentity() {
         return route == null ? 0 : route.identity();
     }
 
@@ -162,24 +188,19 @@ public record CacheRequest(
 
     /** Returns it for the coding of a response. An origin that omits Vary could send another. */
     CacheRequest inCodingOf(Fields response) {
-        Fields fields =
-                response.contains("Content-Encoding")
-                        ? head.fields()
-                        : head.fields().toBuilder().remove("Accept-Encoding").build();
-        return new CacheRequest(head.withFields(fields), key, target, route, fillsAtArrival, peer);
+        return response.contains("Content-Encoding") ? this : with(head.without("Accept-Encoding"));
     }
 
     /** Returns it without the client's fields, except those that select a stored response. */
     CacheRequest ofEdge(Fields response) {
-        Fields.Builder own = Prefetcher.FIELDS.toBuilder().remove("Sec-Purpose");
+        Fields.Builder own = OF_PREFETCH.toBuilder().remove("Sec-Purpose");
         for (String name : Tokens.list(response, "Vary")) {
             own.remove(name);
             head.fields().all(name).forEach(value -> own.add(name, value));
         }
         own.remove("Accept-Encoding");
         response.all("Content-Encoding").forEach(coding -> own.add("Accept-Encoding", coding));
-        return new CacheRequest(
-                head.withFields(own.build()), key, target, route, fillsAtArrival, peer);
+        return with(head.withFields(own.build()));
     }
 
     /** Returns how URLs in fields are mapped for this client; null for not at all. */
@@ -245,6 +266,13 @@ public record CacheRequest(
     /** Returns what may be stored and for how long it is fresh. */
     StorePolicy storePolicy() {
         return route == null ? StorePolicy.DEFAULT : route.storePolicy(key);
+    }
+
+    /** Returns its fields without those that the route has made part of the key. */
+    Fields unkeyedFields() {
+        return route == null
+                ? head.fields()
+                : route.storePolicy().keyFields().removeFrom(head.fields());
     }
 
     StaleIfError staleIfError() {

@@ -117,19 +117,10 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     /** Looks the object up, and serves it or starts to get it. */
     void start() {
         long seenIndex = cache.cluster.appliedIndex();
-        long handle = cache.variants.tryAcquire(key(), routeIdentity(), head().fields());
+        long handle = cache.tryAcquire(request);
         if (handle == Slab.COLD) {
             exchange.setListener(this);
-            cache.variants.load(
-                    key(),
-                    routeIdentity(),
-                    head().fields(),
-                    eventLoop(),
-                    () -> {
-                        if (!isGone) {
-                            start();
-                        }
-                    });
+            cache.load(request, eventLoop(), this::loaded);
             return;
         }
         StoredHead head = cache.headOrRelease(handle);
@@ -141,6 +132,12 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             countMiss(whyAbsent());
         }
         miss();
+    }
+
+    private void loaded() {
+        if (!isGone) {
+            start();
+        }
     }
 
     private Lookup next(int nextAttempts) {
@@ -579,10 +576,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
 
     @Override
     public Fields unkeyedFields() {
-        Route route = request.route();
-        return route == null
-                ? head().fields()
-                : route.storePolicy().keyFields().removeFrom(head().fields());
+        return request.unkeyedFields();
     }
 
     @Override
@@ -646,15 +640,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
 
     // ---- The outcomes of a fill.
 
-    /** Continues on the exchange's event loop, at once if that is the current thread. */
-    private void onLoop(Runnable work) {
-        if (eventLoop().inEventLoop()) {
-            work.run();
-        } else {
-            eventLoop().execute(work);
-        }
-    }
-
     /** Continues there without the stale response, which is no longer needed. */
     private void finish(Runnable work) {
         StaleResponse held = stale;
@@ -662,13 +647,13 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         if (held != null) {
             release(held.handle());
         }
-        onLoop(work);
+        exchange.onLoop(work);
     }
 
     @Override
     public void serve(FillResult result) {
         finish(() -> {
-            cache.recorder.fetched(request, result);
+            cache.recordFill(request, result);
             filledVary = result.vary();
             // A peer learns whether the origin was asked.
             boolean isCached = request.peer() != null && result.source().isPeerCache();
@@ -701,7 +686,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                         CacheStatus.Reason.STALE,
                         originStatus,
                         originStatus == CacheStatus.NO_STATUS ? "unreachable" : "stale-if-error");
-        onLoop(() -> respond(response, status, Outcome.STALE, ""));
+        exchange.onLoop(() -> respond(response, status, Outcome.STALE, ""));
     }
 
     @Override
@@ -732,7 +717,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
 
     @Override
     public void retry(VaryKey vary) {
-        onLoop(() -> {
+        exchange.onLoop(() -> {
             attempts++;
             cache.fills.fetch(this, vary);
         });
@@ -744,7 +729,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             finish(this::retryUpload);
             return;
         }
-        cache.recorder.originFailed(request, failure);
+        cache.recordFailure(request, failure);
         StaleResponse held = stale;
         int status = failure.kind().status();
         if (held == null

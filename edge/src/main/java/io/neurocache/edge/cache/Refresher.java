@@ -12,11 +12,14 @@ import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.fill.FillRequest;
 import io.neurocache.edge.fill.StaleResponse;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.insight.CacheRefresher;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
+import io.neurocache.edge.rules.Slices;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.slab.Slab;
@@ -27,9 +30,11 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -63,8 +68,25 @@ public final class Refresher implements CacheRefresher {
 
     private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0, 0);
 
+    /** Further names of an operator are dropped. Their objects are fetched on request. */
+    private static final int MAX_WAITING = 10_000;
+
+    /** The limit that matters if names are long. */
+    private static final int MAX_WAITING_CHARS = 1 << 20;
+
+    /** Low, so that origins have capacity for the misses of clients. */
+    private static final int MAX_RUNNING = 8;
+
+    /** The authority of a request for a key, which belongs to no site. */
+    private static final String NO_SITE = "localhost";
+
     private final Cache cache;
     private final EventLoopGroup loops;
+
+    // The prefetches of operators. Guarded by this.
+    private final Queue<String> waiting = new ArrayDeque<>();
+    private int waitingChars;
+    private int running;
 
     /** Creates a refresher whose fills run on the event loops of a group. */
     public Refresher(Cache cache, EventLoopGroup loops) {
@@ -155,13 +177,14 @@ public final class Refresher implements CacheRefresher {
         return request == null || isLimited(request)
                 ? State.FORBIDDEN
                 : Objects.requireNonNullElse(
-                        cache.read(acquire(request), (_, head) -> state(key, head)), State.ABSENT);
+                        cache.read(cache.acquire(request), (_, head) -> state(key, head)),
+                        State.ABSENT);
     }
 
     @Override
     public List<String> segmentsAfter(String playlist, String key, int count) {
         CacheRequest list = request(playlist, SelectedVariant.NONE.id());
-        long handle = list == null ? Slab.NONE : acquire(list);
+        long handle = list == null ? Slab.NONE : cache.acquire(list);
         try {
             String text = cache.read(handle, (_, head) -> text(playlist, handle, head));
             CacheRequest current = request(key, OF_BROWSERS);
@@ -224,8 +247,7 @@ public final class Refresher implements CacheRefresher {
      */
     private Stream<String> listedKey(URI playlist, String uri, CacheRequest current) {
         URI url = playlist.resolve(uri.strip());
-        CacheRequest request =
-                Prefetcher.request(url.toString(), cache.routes.get(), Prefetcher.FIELDS);
+        CacheRequest request = named(url.toString(), CacheRequest.OF_PREFETCH);
         return request != null
                         && request.routeIdentity() == current.routeIdentity()
                         && request.target().equals(UrlPath.withoutDotSegments(request.target()))
@@ -269,7 +291,7 @@ public final class Refresher implements CacheRefresher {
     }
 
     private @Nullable CacheRequest request(String key, VaryKey vary) {
-        Fields.Builder fields = Prefetcher.FIELDS.toBuilder();
+        Fields.Builder fields = CacheRequest.OF_PREFETCH.toBuilder();
         for (int i = 0; i < vary.names().size(); i++) {
             String name = vary.names().get(i);
             String value = vary.values().get(i);
@@ -278,8 +300,8 @@ public final class Refresher implements CacheRefresher {
                 fields.add(name, value);
             }
         }
-        fields.set("Sec-Purpose", Prefetcher.PURPOSE);
-        CacheRequest request = Prefetcher.request(key, cache.routes.get(), fields.build());
+        fields.set("Sec-Purpose", CacheRequest.PURPOSE);
+        CacheRequest request = named(key, fields.build());
         return request != null
                         && request.key().equals(key)
                         && mayAskOrigin(request)
@@ -288,19 +310,31 @@ public final class Refresher implements CacheRefresher {
                 : null;
     }
 
+    /** Returns the request for a key under /cache/ or a URL; null if it is neither. */
+    private @Nullable CacheRequest named(String name, Fields fields) {
+        String key = CacheKey.canonical(name);
+        if (!key.chars().allMatch(c -> Tokens.isVisible(c) && c != '#')
+                || key.equals(CacheKey.ALL_PAGES)) {
+            return null;
+        }
+        if (!CacheKey.isPage(key)) {
+            var head =
+                    new RequestHead("GET", "http", NO_SITE, CacheRequest.CACHE_PATH + key, fields);
+            return CacheRequest.ofKey(cache.routes.get(), head, key, 0);
+        }
+        return CacheKey.schemeLength(key) == 0 || CacheKey.authority(key).isEmpty()
+                ? null
+                : CacheRequest.ofUrl(cache.routes.get(), key, fields);
+    }
+
     /**
      * Returns false for failing origins: only visitors' requests find out whether they are back.
      */
-    boolean mayAskOrigin(CacheRequest request) {
+    private boolean mayAskOrigin(CacheRequest request) {
         Route route = request.route();
         return route != null
                 && route.mayPrefetch()
                 && !cache.upstreams.origins().isFailing(request.group());
-    }
-
-    private long acquire(CacheRequest request) {
-        return cache.variants.acquire(
-                request.key(), request.routeIdentity(), request.head().fields());
     }
 
     @Override
@@ -338,33 +372,25 @@ public final class Refresher implements CacheRefresher {
         return request.toFetch(Visitor.none(request.head().scheme()), cache.invalidator);
     }
 
-    /** Runs a task on an event loop. Returns false if the edge has been closed. */
-    boolean execute(Consumer<EventLoop> task) {
+    private void execute(Consumer<EventLoop> task) {
         EventLoop loop = loops.next();
         try {
             loop.execute(() -> task.accept(loop));
-            return true;
         } catch (RejectedExecutionException closed) {
-            return false;
+            LOG.debug("no refresh: the edge has been closed");
         }
     }
 
     /** Starts a fill on the current event loop, unless the stored response is young. */
-    void refresh(CacheRequest request, EventLoop loop, Consumer<Outcome> whenDone) {
+    private void refresh(CacheRequest request, EventLoop loop, Consumer<Outcome> whenDone) {
         refresh(request, toFetch(request), loop, whenDone);
     }
 
     private void refresh(
             CacheRequest request, FillRequest fill, EventLoop loop, Consumer<Outcome> whenDone) {
-        Fields fields = request.head().fields();
-        long handle = cache.variants.tryAcquire(request.key(), request.routeIdentity(), fields);
+        long handle = cache.tryAcquire(request);
         if (handle == Slab.COLD) {
-            cache.variants.load(
-                    request.key(),
-                    request.routeIdentity(),
-                    fields,
-                    loop,
-                    () -> refresh(request, fill, loop, whenDone));
+            cache.load(request, loop, () -> refresh(request, fill, loop, whenDone));
             return;
         }
         StoredHead head = cache.headOrRelease(handle);
@@ -394,27 +420,85 @@ public final class Refresher implements CacheRefresher {
         SelectedVariant variant = storedVariant(cache, request);
         Result stored =
                 cache.read(
-                        acquire(request),
+                        cache.acquire(request),
                         (handle, head) -> {
-                            long now = cache.clock.millis();
+                            Freshness freshness = head.freshness();
                             // A failed refresh leaves the old response, which is about to expire.
-                            boolean isRenewed =
-                                    state(request.key(), head) == State.FRESH
-                                            && (source != Outcome.MISS
-                                                    || head.freshness().responseTimeMillis()
-                                                            >= startMillis);
-                            return isRenewed
-                                    ? new Result(
-                                            source,
-                                            freshMillis(head.freshness(), now),
-                                            variant.isRefreshable()
-                                                    ? lifetimeMillis(
-                                                            head, cache.store.bodyLength(handle))
-                                                    : 0,
-                                            staleMillis(head.freshness()),
-                                            variant.id())
-                                    : null;
+                            if (state(request.key(), head) != State.FRESH
+                                    || (source == Outcome.MISS
+                                            && freshness.responseTimeMillis() < startMillis)) {
+                                return null;
+                            }
+                            long lifetime = lifetimeMillis(head, cache.store.bodyLength(handle));
+                            return new Result(
+                                    source,
+                                    freshMillis(freshness, cache.clock.millis()),
+                                    variant.isRefreshable() ? lifetime : 0,
+                                    staleMillis(freshness),
+                                    variant.id());
                         });
         return stored == null ? new Result(source, 0, 0, 0, 0) : stored;
+    }
+
+    // ---- Prefetches of operators.
+
+    /** Queues objects to be refreshed, a few at a time and with their slices. Does not block. */
+    public synchronized void prefetch(List<String> names) {
+        for (String name : names) {
+            if (waiting.size() < MAX_WAITING && waitingChars + name.length() <= MAX_WAITING_CHARS) {
+                waiting.add(name);
+                waitingChars += name.length();
+            } else {
+                cache.counters.prefetchesDropped.increment();
+            }
+        }
+        startPrefetches();
+    }
+
+    private void startPrefetches() {
+        for (; running < MAX_RUNNING && !waiting.isEmpty(); running++) {
+            String name = waiting.remove();
+            waitingChars -= name.length();
+            execute(loop -> prefetch(name, loop));
+        }
+    }
+
+    private synchronized void prefetchEnded() {
+        running--;
+        startPrefetches();
+    }
+
+    private void prefetch(String name, EventLoop loop) {
+        CacheRequest request = named(name, CacheRequest.OF_PREFETCH);
+        if (request != null
+                && (request.route() == null ? cache.upstreams.hasPeers() : mayAskOrigin(request))) {
+            refresh(request, loop, _ -> fetchSlices(request, cache.slices(request), 0));
+        } else {
+            cache.counters.prefetchesDropped.increment();
+            prefetchEnded();
+        }
+    }
+
+    /**
+     * Fetches the slices from an offset on, one after the other, up to a quarter of the cache.
+     * Stops after one that was not stored.
+     */
+    private void fetchSlices(CacheRequest request, @Nullable Slices slices, long position) {
+        if (slices == null || position >= Math.min(slices.length(), cache.store.maxBodyBytes())) {
+            prefetchEnded();
+            return;
+        }
+        CacheRequest slice = request.ofSlice(slices.at(position));
+        byte[] key = CacheKey.bytes(slice.key());
+        long end = position + slices.sliceBytes();
+        Consumer<Outcome> next =
+                _ -> fetchSlices(request, cache.variants.exists(key) ? slices : null, end);
+        execute(loop -> {
+            if (cache.variants.exists(key)) {
+                next.accept(Outcome.HIT);
+            } else {
+                refresh(slice, loop, next);
+            }
+        });
     }
 }

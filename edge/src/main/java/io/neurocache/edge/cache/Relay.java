@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
-import io.neurocache.base.Budget;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
@@ -25,10 +24,13 @@ import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.UpstreamFields;
+import io.neurocache.edge.insight.OriginResponse;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.CompressionRules;
+import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.rules.StorePolicy;
+import io.neurocache.edge.upstream.ClientRequest;
 import io.neurocache.edge.upstream.UpstreamCall;
 import java.net.InetAddress;
 import java.util.Arrays;
@@ -105,30 +107,19 @@ final class Relay implements OriginListener {
     static void forward(
             Cache cache, Exchange exchange, CacheRequest request, CacheStatus.Reason reason) {
         cache.counters.passed.increment();
+        ClientRequest sent = request.unshared(exchange.request()).client(exchange.visitor());
         RequestHead plain =
                 cache.upstreams
                         .requests()
-                        .forwarded(
-                                request.unshared(exchange.request()).client(exchange.visitor()),
-                                cache.sender(exchange),
-                                exchange.identity());
+                        .forwarded(sent, cache.sender(exchange), exchange.identity());
         RequestHead head =
-                exchange.upgrade().isEmpty()
-                        ? plain
-                        : plain.withFields(
-                                plain.fields().toBuilder()
-                                        .set("Upgrade", exchange.upgrade())
-                                        .build());
+                exchange.upgrade().isEmpty() ? plain : plain.with("Upgrade", exchange.upgrade());
         Relay relay = new Relay(cache, exchange, request, reason, null, cache.clock.nanoTime());
         OriginClient origins = cache.upstreams.origins();
         OriginGroup group = request.group();
         long length = exchange.requestBodyLength();
-        Caller caller =
-                new Caller(
-                        Budget.clientOf(exchange.visitor().address()),
-                        login(exchange, request),
-                        false,
-                        request.urls());
+        Object client = exchange.visitor().client();
+        Caller caller = new Caller(client, login(exchange, request), false, request.urls());
         relay.start(() -> origins.send(exchange.eventLoop(), group, head, length, caller, relay));
     }
 
@@ -258,28 +249,50 @@ final class Relay implements OriginListener {
         String upstream = call == null ? "" : call.upstream();
         cache.invalidator.responded(exchange.eventLoop(), exchange.request(), fromOrigin);
         exchange.describe(Outcome.PASS, upstream);
-        Storability.Reason why =
-                cache.recorder.passed(
-                        exchange,
-                        request,
-                        fromOrigin,
-                        notStored,
-                        reason == CacheStatus.Reason.REQUEST,
-                        upstream,
-                        startNanos);
+        Storability.Reason why = notStored == null ? whyNotStored(fromOrigin) : notStored;
+        if (why != null) {
+            recordForExplain(fromOrigin, upstream, why);
+        }
         if (reason == CacheStatus.Reason.URI_MISS && request.head().method().equals("GET")) {
-            cache.fills
-                    .privateKeys()
-                    .passed(
-                            request.key(),
-                            request.head().fields(),
-                            fromOrigin.status(),
-                            why,
-                            cache.clock.nanoTime());
+            Fields fields = request.head().fields();
+            long now = cache.clock.nanoTime();
+            cache.fills.privateKeys().passed(request.key(), fields, fromOrigin.status(), why, now);
         }
         return PeerRequestInfo.of(exchange.request().fields()) == null
                 ? forClient(fromOrigin, why)
                 : forPeer(fromOrigin);
+    }
+
+    /** Returns why no fill could store a response; null if one could, as for part of a file. */
+    private Storability.@Nullable Reason whyNotStored(ResponseHead response) {
+        RequestHead head = request.head();
+        RequestHead asGet = head.method().equals("HEAD") ? head.withMethod("GET") : head;
+        long now = cache.clock.millis();
+        if (Storability.decide(asGet, response, new ResponseTimes(now, now), request.storePolicy())
+                instanceof Storability.DoNotStore(Storability.Reason why)) {
+            boolean isAsked = why == Storability.Reason.PARTIAL && head.fields().contains("Range");
+            return isAsked ? Storability.Reason.ONE_REQUEST : why;
+        }
+        if (exchange.requestBodyLength() != 0) {
+            return Storability.Reason.REQUEST_BODY;
+        }
+        return reason == CacheStatus.Reason.REQUEST ? Storability.Reason.BYPASSED : null;
+    }
+
+    private void recordForExplain(ResponseHead response, String upstream, Storability.Reason why) {
+        Route route = request.route();
+        boolean isTypical =
+                switch (why) {
+                    case METHOD, REQUEST_BODY, BYPASSED, PARTIAL, ONE_REQUEST, REQUEST_NO_STORE ->
+                            false;
+                    case CACHE_OFF -> route == null || !route.isConditional();
+                    default -> true;
+                };
+        long now = cache.clock.millis();
+        ResponseTimes times = new ResponseTimes(now - cache.millisSince(startNanos), now);
+        var last =
+                OriginResponse.notStored(times, upstream, why, request.unkeyedFields(), response);
+        cache.history.responded(request.key(), last, isTypical);
     }
 
     private ResponseHead forClient(ResponseHead fromOrigin, Storability.@Nullable Reason why) {
@@ -354,7 +367,7 @@ final class Relay implements OriginListener {
             exchange.abort();
         } else {
             cache.counters.originFailures.increment();
-            cache.recorder.originFailed(request, failure);
+            cache.recordFailure(request, failure);
             exchange.describe(Outcome.LOCAL, failure.origin());
             cache.responses.originFailed(exchange, failure, failure.kind().status());
         }

@@ -43,21 +43,14 @@ final class Responder {
     private final SelectedResponse selected;
 
     /** The lines that are not stored. */
-    private final Fields.Builder fields;
+    private final Fields.Builder fields = Fields.builder(MAX_OWN_LINES);
 
-    private final Supplier<Fields> trailers;
+    private Supplier<Fields> trailers = () -> Fields.EMPTY;
 
-    private Responder(
-            Exchange exchange,
-            CacheRequest cacheRequest,
-            SelectedResponse selected,
-            Fields.Builder fields,
-            Supplier<Fields> trailers) {
+    private Responder(Exchange exchange, CacheRequest cacheRequest, SelectedResponse selected) {
         this.exchange = exchange;
         this.cacheRequest = cacheRequest;
         this.selected = selected;
-        this.fields = fields;
-        this.trailers = trailers;
     }
 
     /**
@@ -72,39 +65,37 @@ final class Responder {
             SelectedResponse selected,
             CacheStatus cacheStatus) {
         long now = cache.clock.millis();
-        Fields.Builder fields = Fields.builder(MAX_OWN_LINES);
-        fields.add("Age", Long.toString(selected.head().freshness().currentAgeSeconds(now)));
-        Supplier<Fields> trailers = () -> Fields.EMPTY;
+        Responder responder = new Responder(exchange, request, selected);
+        long age = selected.head().freshness().currentAgeSeconds(now);
+        responder.fields.add("Age", Long.toString(age));
         if (request.peer() == null) {
-            fields.add(CacheStatus.NAME, cacheStatus.fieldValue());
+            responder.fields.add(CacheStatus.NAME, cacheStatus.fieldValue());
         } else {
-            MemorySegment tags = selected.head().encodedTags();
-            if (tags.byteSize() > 0) {
-                fields.add(TagHashes.FIELD, TagHashes.fieldValue(tags));
-            }
-            PeerResponseInfo info = peerResponse(cache, request, selected, cacheStatus);
-            fields.add(PeerRequestInfo.NAME, info.fieldValue());
-            if (info.checksum().isEmpty()) {
-                fields.add("Trailer", PeerRequestInfo.NAME);
-                trailers =
-                        () ->
-                                Fields.of(
-                                        PeerRequestInfo.NAME,
-                                        peerResponse(cache, request, selected, cacheStatus)
-                                                .fieldValue());
-            }
+            responder.describeToPeer(cache.upstreams.self(), cacheStatus);
         }
-
-        new Responder(exchange, request, selected, fields, trailers).send(now);
+        responder.send(now);
     }
 
-    private static PeerResponseInfo peerResponse(
-            Cache cache, CacheRequest request, SelectedResponse selected, CacheStatus status) {
+    private void describeToPeer(int self, CacheStatus status) {
+        MemorySegment tags = selected.head().encodedTags();
+        if (tags.byteSize() > 0) {
+            fields.add(TagHashes.FIELD, TagHashes.fieldValue(tags));
+        }
+        PeerResponseInfo info = peerResponse(self, status);
+        fields.add(PeerRequestInfo.NAME, info.fieldValue());
+        if (info.checksum().isEmpty()) {
+            fields.add("Trailer", PeerRequestInfo.NAME);
+            trailers =
+                    () -> Fields.of(PeerRequestInfo.NAME, peerResponse(self, status).fieldValue());
+        }
+    }
+
+    private PeerResponseInfo peerResponse(int self, CacheStatus status) {
         StoredHead head = selected.head();
         return new PeerResponseInfo(
-                cache.upstreams.self(),
+                self,
                 // A slice outlives the soft purges of its head.
-                Slice.isKey(request.key()) ? PeerResponseInfo.NOW : head.asOfIndex(),
+                Slice.isKey(cacheRequest.key()) ? PeerResponseInfo.NOW : head.asOfIndex(),
                 status instanceof CacheStatus.Forwarded fetch
                         && fetch.sharing() != CacheStatus.Sharing.COLLAPSED,
                 head.provenance() == StoredHead.Provenance.UPLOAD,
@@ -130,14 +121,20 @@ final class Responder {
     }
 
     private void send(long now) {
-        RequestHead request = exchange.request();
         if (cacheRequest.peer() != null && isAtPeer()) {
             headOnly(304, selected.head().fields());
             return;
         }
-        if (Conditional.isConditional(request.fields()) && respondToPrecondition(now)) {
-            return;
+        switch (preconditions(now)) {
+            case PROCEED -> sendContent(now);
+            case NOT_MODIFIED ->
+                    headOnly(304, Conditional.notModifiedFields(selected.head().fields()));
+            case PRECONDITION_FAILED -> empty(412);
         }
+    }
+
+    private void sendContent(long now) {
+        RequestHead request = exchange.request();
         if (selected.length() <= 0 || !request.fields().contains("Range")) {
             whole();
             return;
@@ -163,26 +160,14 @@ final class Responder {
                                 checksum.getAsInt()));
     }
 
-    private boolean respondToPrecondition(long now) {
+    private Conditional.Outcome preconditions(long now) {
         // For an object that a client PUT, this edge is the origin. Otherwise only the real origin
         // evaluates If-Match.
-        Conditional.Role role =
-                selected.head().provenance() == StoredHead.Provenance.UPLOAD
-                        ? Conditional.Role.ORIGIN
-                        : Conditional.Role.CACHE;
-        return switch (Conditional.evaluate(
-                exchange.request(), selected.head().response(), role, now)) {
-            case PROCEED -> false;
-            case NOT_MODIFIED -> {
-                headOnly(304, Conditional.notModifiedFields(selected.head().fields()));
-                yield true;
-            }
-            case PRECONDITION_FAILED -> {
-                fields.add("Content-Length", "0");
-                headOnly(412, Fields.EMPTY);
-                yield true;
-            }
-        };
+        boolean isUpload = selected.head().provenance() == StoredHead.Provenance.UPLOAD;
+        Conditional.Role role = isUpload ? Conditional.Role.ORIGIN : Conditional.Role.CACHE;
+        return Conditional.isConditional(exchange.request().fields())
+                ? Conditional.evaluate(exchange.request(), selected.head().response(), role, now)
+                : Conditional.Outcome.PROCEED;
     }
 
     private void headOnly(int status, Fields more) {
@@ -245,10 +230,13 @@ final class Responder {
     }
 
     private void unsatisfiable() {
-        long length = selected.length();
-        fields.add("Content-Range", ByteRanges.unsatisfiedContentRange(length));
+        fields.add("Content-Range", ByteRanges.unsatisfiedContentRange(selected.length()));
+        empty(416);
+    }
+
+    private void empty(int status) {
         fields.add("Content-Length", "0");
-        headOnly(416, Fields.EMPTY);
+        headOnly(status, Fields.EMPTY);
     }
 
     /** Sends the head with the field lines as they are stored. Returns whether a body follows. */

@@ -1,7 +1,6 @@
 package io.neurocache.edge.cache;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.base.Budget;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
@@ -65,9 +64,7 @@ final class SliceLookup implements WaitingRequest {
         this.request = request.ofSlice(slice);
         this.slice = slice;
         // The head must be evicted last, also after a long download: nothing else finds the slices.
-        long head =
-                cache.variants.tryAcquire(
-                        request.key(), request.routeIdentity(), request.head().fields());
+        long head = cache.tryAcquire(request);
         if (head != Slab.NONE && head != Slab.COLD) {
             cache.store.touched(head);
             cache.store.slab().release(head);
@@ -103,16 +100,7 @@ final class SliceLookup implements WaitingRequest {
         onDone = action;
         long handle = cache.variants.tryAcquire(key(), routeIdentity(), Fields.EMPTY);
         if (handle == Slab.COLD) {
-            cache.variants.load(
-                    key(),
-                    routeIdentity(),
-                    Fields.EMPTY,
-                    eventLoop(),
-                    () -> {
-                        if (!isClosed) {
-                            start(action);
-                        }
-                    });
+            cache.variants.load(key(), routeIdentity(), Fields.EMPTY, eventLoop(), this::restart);
             return;
         }
         StoredHead head = cache.headOrRelease(handle);
@@ -127,6 +115,12 @@ final class SliceLookup implements WaitingRequest {
         }
     }
 
+    private void restart() {
+        if (!isClosed) {
+            start(onDone);
+        }
+    }
+
     private void done(@Nullable SelectedResponse found) {
         response = found;
         isDone = true;
@@ -135,7 +129,7 @@ final class SliceLookup implements WaitingRequest {
             return;
         }
         if (found != null) {
-            Object client = Budget.clientOf(exchange.visitor().address());
+            Object client = exchange.visitor().client();
             pin = found.body().pin(client, () -> exchange.execute(exchange::abort));
         }
         onDone.run();
@@ -249,9 +243,7 @@ final class SliceLookup implements WaitingRequest {
     public void retry() {
         exchange.execute(() -> {
             attempts++;
-            if (!isClosed) {
-                start(onDone);
-            }
+            restart();
         });
     }
 

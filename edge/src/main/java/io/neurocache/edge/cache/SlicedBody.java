@@ -2,8 +2,6 @@ package io.neurocache.edge.cache;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
-import io.neurocache.base.Budget;
-import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
@@ -12,7 +10,6 @@ import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.fill.FillResult;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.rules.ByteRanges;
@@ -25,7 +22,6 @@ import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
-import io.neurocache.edge.upstream.SliceTranslator;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -162,24 +158,20 @@ final class SlicedBody implements BodyReader {
             lookup.forward();
         } else {
             exchange.setListener(lookup);
-            check(
-                    first.slice,
-                    first.rejected,
-                    isOther -> {
-                        if (isOther && isHeadNew) {
-                            stopSlicing();
-                        } else if (isOther) {
-                            invalidate();
-                        }
-                        if (lookup.isGone()) {
-                            return;
-                        }
-                        if (isOther) {
-                            lookup.retry();
-                        } else {
-                            lookup.forward();
-                        }
-                    });
+            check(first.slice, first.rejected, isOther -> checked(lookup, isOther));
+        }
+    }
+
+    private void checked(Lookup lookup, boolean isOther) {
+        if (isOther && isHeadNew) {
+            stopSlicing();
+        } else if (isOther) {
+            invalidate();
+        }
+        if (isOther && !lookup.isGone()) {
+            lookup.retry();
+        } else if (!lookup.isGone()) {
+            lookup.forward();
         }
     }
 
@@ -421,24 +413,8 @@ final class SlicedBody implements BodyReader {
         void start(@Nullable ResponseHead after) {
             suspect = after;
             attempts++;
-            RequestHead shared =
-                    cache.upstreams
-                            .requests()
-                            .shared(toOrigin.ofSlice(range).client(exchange.visitor()));
-            SliceTranslator translator = new SliceTranslator(range, shared, this);
-            Object client = Budget.clientOf(exchange.visitor().address());
-            OriginCall started =
-                    cache.upstreams
-                            .origins()
-                            .send(
-                                    exchange.eventLoop(),
-                                    request.group(),
-                                    translator.toOrigin(),
-                                    0,
-                                    new Caller(client, null, false, request.urls()),
-                                    translator);
-            call = started;
-            started.waitForClient();
+            call = cache.askOrigin(exchange, toOrigin, range, exchange.visitor(), this);
+            call.waitForClient();
         }
 
         @Override
@@ -522,7 +498,7 @@ final class SlicedBody implements BodyReader {
         @Override
         public void failed(OriginFailure failure) {
             cache.counters.originFailures.increment();
-            cache.recorder.originFailed(request, failure);
+            cache.recordFailure(request, failure);
             if (received > range.first() || !pausesAfter(failure)) {
                 end(Fields.EMPTY);
             }

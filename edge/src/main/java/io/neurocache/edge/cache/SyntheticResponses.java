@@ -70,17 +70,18 @@ public final class SyntheticResponses {
     }
 
     private void send(Exchange exchange, int status, String type, String line, Fields more) {
-        byte[] body = (line + "\n").getBytes(StandardCharsets.UTF_8);
-        Fields.Builder fields = Fields.builder().add("Date", HttpDate.format(clock.millis()));
-        exchange.send(
-                status,
-                fields.add("Content-Type", type).add("Cache-Control", "no-store").addAll(more),
-                body);
+        Fields.Builder fields = dated().add("Content-Type", type).add("Cache-Control", "no-store");
+        exchange.send(status, fields.addAll(more), (line + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the first field of each response. */
+    public Fields.Builder dated() {
+        return Fields.builder().add("Date", HttpDate.format(clock.millis()));
     }
 
     /** Sends a head without a body. */
     public void empty(Exchange exchange, int status, Fields more) {
-        Fields.Builder fields = Fields.builder().add("Date", HttpDate.format(clock.millis()));
+        Fields.Builder fields = dated();
         if (status != 204 && status != 304) {
             fields.add("Content-Length", "0");
         }
@@ -94,8 +95,7 @@ public final class SyntheticResponses {
             empty(exchange, response.status(), Fields.EMPTY);
             return;
         }
-        Fields.Builder fields = Fields.builder().add("Date", HttpDate.format(clock.millis()));
-        fields.add("Content-Type", "text/plain; charset=utf-8");
+        Fields.Builder fields = dated().add("Content-Type", "text/plain; charset=utf-8");
         exchange.send(response.status(), fields, response.body().getBytes(StandardCharsets.UTF_8));
     }
 

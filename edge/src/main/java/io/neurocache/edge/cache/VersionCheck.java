@@ -1,20 +1,16 @@
 package io.neurocache.edge.cache;
 
 import io.netty.buffer.ByteBuf;
-import io.neurocache.base.Budget;
-import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.Storability;
-import io.neurocache.edge.upstream.SliceTranslator;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -71,20 +67,9 @@ final class VersionCheck implements OriginListener {
 
     /** Sends the request, at the cost of the client that has caused it. */
     void start(Exchange exchange) {
-        Visitor none = Visitor.none(request.head().scheme());
-        RequestHead shared = cache.upstreams.requests().shared(request.ofSlice(slice).client(none));
-        SliceTranslator translator = new SliceTranslator(slice, shared, this);
-        Object client = Budget.clientOf(exchange.visitor().address());
         call =
-                cache.upstreams
-                        .origins()
-                        .send(
-                                exchange.eventLoop(),
-                                request.group(),
-                                translator.toOrigin(),
-                                0,
-                                new Caller(client, null, false, request.urls()),
-                                translator);
+                cache.askOrigin(
+                        exchange, request, slice, Visitor.none(request.head().scheme()), this);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.neurocache.edge.exchange;
 
 import io.netty.util.NetUtil;
+import io.neurocache.base.Budget;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.RequestValues;
 import io.neurocache.edge.config.Routes;
@@ -167,6 +168,11 @@ public record Visitor(
     /** Returns whether a request is an edge's own prefetch. Browsers send the same field. */
     public boolean isPrefetching(RequestHead request) {
         return address.equals(NO_ADDRESS) && request.fields().contains("Sec-Purpose");
+    }
+
+    /** Returns the client that is charged for its requests: its key in a {@link Budget}. */
+    public Object client() {
+        return Budget.clientOf(address);
     }
 
     /**

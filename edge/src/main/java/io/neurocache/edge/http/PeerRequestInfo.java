@@ -51,11 +51,6 @@ public record PeerRequestInfo(
                 members.get("key") instanceof ByteSequenceItem(String base64) ? base64 : "");
     }
 
-    /** Returns a request without the field. */
-    public static RequestHead removeFrom(RequestHead request) {
-        return request.withFields(request.fields().toBuilder().remove(NAME).build());
-    }
-
     public String fieldValue() {
         String field =
                 "member=" + member + ", ordered=" + lastPurgeIndex + ", origins=" + routeIdentity;

@@ -21,6 +21,15 @@ public record RequestHead(
         return new RequestHead(method, scheme, authority, target, otherFields);
     }
 
+    /** Returns it with one line for a field, at the end. */
+    public RequestHead with(String name, String value) {
+        return withFields(fields.toBuilder().set(name, value).build());
+    }
+
+    public RequestHead without(String name) {
+        return withFields(fields.toBuilder().remove(name).build());
+    }
+
     public RequestHead withMethod(String otherMethod) {
         return new RequestHead(otherMethod, scheme, authority, target, fields);
     }

@@ -38,7 +38,8 @@ public record KeyHistory(
                                 OriginResponse.UNKNOWN,
                                 "",
                                 null,
-                                copy.fields()),
+                                copy.fields(),
+                                ""),
                 error != null && error.timeMillis() >= time ? error : null,
                 outcomes);
     }

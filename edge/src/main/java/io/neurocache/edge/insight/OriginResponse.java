@@ -44,17 +44,6 @@ public record OriginResponse(
 
     private static final int MAX_VALUE_CHARS = 80;
 
-    /** Creates one for which no field of the request decided. */
-    public OriginResponse(
-            long timeMillis,
-            int status,
-            long tookMillis,
-            String upstream,
-            Storability.@Nullable Reason reason,
-            Fields fields) {
-        this(timeMillis, status, tookMillis, upstream, reason, fields, "");
-    }
-
     /** Creates one for a response that is not stored. */
     public static OriginResponse notStored(
             ResponseTimes times,
@@ -73,7 +62,7 @@ public record OriginResponse(
     }
 
     OriginResponse withReason(Storability.Reason other) {
-        return new OriginResponse(timeMillis, status, tookMillis, upstream, other, fields);
+        return new OriginResponse(timeMillis, status, tookMillis, upstream, other, fields, "");
     }
 
     /**

@@ -113,7 +113,7 @@ public final class UpstreamSelector {
         }
         PeerRequestInfo info = PeerRequestInfo.of(request.fields());
         if (info == null || info.key().isEmpty()) {
-            return PeerRequestInfo.removeFrom(request);
+            return request.without(PeerRequestInfo.NAME);
         }
         if (peerSet.accepts(new PeerKey(info.key()))) {
             return request;

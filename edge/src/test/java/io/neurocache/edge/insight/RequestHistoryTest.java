@@ -19,7 +19,7 @@ class RequestHistoryTest {
     private final RequestHistory history = new RequestHistory();
 
     private static OriginResponse response(int status, Storability.@Nullable Reason reason) {
-        return new OriginResponse(1, status, 2, "origin:80", reason, Fields.EMPTY);
+        return new OriginResponse(1, status, 2, "origin:80", reason, Fields.EMPTY, "");
     }
 
     private int status() {

@@ -3,6 +3,7 @@ package io.neurocache.edge.testing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.buffer.Unpooled;
+import io.neurocache.edge.CacheInspector;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeCore;
@@ -22,7 +23,6 @@ import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;

@@ -3,6 +3,7 @@ package io.neurocache.edge.testing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.edge.CacheInspector;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.EdgeObservers;
@@ -15,7 +16,6 @@ import io.neurocache.edge.client.pool.PeerPool;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.edge.server.MemoryServer;

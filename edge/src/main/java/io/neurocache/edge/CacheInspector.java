@@ -1,0 +1,247 @@
+package io.neurocache.edge;
+
+import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.cache.Cache;
+import io.neurocache.edge.cache.CacheRequest;
+import io.neurocache.edge.coherence.ActivePurges;
+import io.neurocache.edge.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.config.NameParser;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Site;
+import io.neurocache.edge.environment.EdgeContext;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.insight.KeyHistory;
+import io.neurocache.edge.insight.OriginResponse;
+import io.neurocache.edge.insight.StoredCopy;
+import io.neurocache.edge.insight.UrlReport;
+import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.Freshness;
+import io.neurocache.edge.rules.Slice;
+import io.neurocache.edge.rules.VariantSet;
+import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.StoredHead;
+import io.neurocache.edge.store.StoredKey;
+import io.neurocache.edge.store.StoredObjects;
+import io.neurocache.slab.KeyListener;
+import io.neurocache.slab.Slab;
+import java.util.Comparator;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A read-only view of the stored objects: nothing is counted, fetched or validated.
+ *
+ * <p>An object is named by its key under /cache/, or as {@code https://host/path?query} if it
+ * belongs to a site. If it has variants, any of them represents it. Purged objects are left out.
+ */
+public final class CacheInspector {
+    private final Cache cache;
+    private final StoredObjects objects;
+    private final ResponseStore store;
+    private final EdgeContext context;
+
+    CacheInspector(EdgeContext context, StoredObjects objects, Cache cache) {
+        this.cache = cache;
+        this.objects = objects;
+        this.store = objects.store();
+        this.context = context;
+    }
+
+    /** Returns how an object is stored, fresh or not; null if it is not. */
+    public @Nullable StoredObject find(String name) {
+        String key = CacheKey.canonical(name);
+        return read(key, VariantSet.ANY_ROUTE, (handle, head) -> describe(key, handle, head));
+    }
+
+    private <T> @Nullable T read(
+            String key, long route, BiFunction<Long, StoredHead, @Nullable T> reader) {
+        return key.isEmpty() || key.length() > Slab.MAX_KEY_BYTES
+                ? null
+                : cache.read(objects.variants().acquireAny(key, route), reader);
+    }
+
+    /**
+     * Visits some objects in no particular order, one with variants more than once. Starting with 1
+     * and repeating until the result is 0 visits every object that is stored all the time.
+     *
+     * @param count the maximum number of objects to examine
+     * @param wanted selects them by key
+     * @return where to continue, or 0 at the end
+     */
+    public int visit(
+            int from, int count, Predicate<String> wanted, Consumer<StoredObject> visitor) {
+        Slab slab = store.slab();
+        return slab.visit(
+                from,
+                count,
+                handle -> {
+                    byte[] slabKey = slab.key(handle);
+                    String key = StoredKey.cacheKey(slabKey);
+                    StoredHead head =
+                            wanted.test(key) && !StoredKey.isPut(slabKey)
+                                    ? store.head(handle)
+                                    : null;
+                    StoredObject object = head == null ? null : describe(key, handle, head);
+                    if (object != null) {
+                        visitor.accept(object);
+                    }
+                });
+    }
+
+    private @Nullable StoredObject describe(String key, long handle, StoredHead head) {
+        Verdict verdict = head.verdict(context.cluster().activePurges(), key);
+        if (verdict == Verdict.PURGED || Slice.isKey(key)) {
+            return null;
+        }
+        long now = context.clock().millis();
+        return new StoredObject(
+                key,
+                store.objectLength(handle),
+                store.checksum(handle, head),
+                head.provenance() == StoredHead.Provenance.UPLOAD,
+                verdict == Verdict.CURRENT && head.freshness().isServable(now),
+                store.slab().storedAtMillis(handle),
+                Math.max(0, now + head.freshness().ttlSeconds(now) * 1000));
+    }
+
+    /** Returns whether the catalog may list an upload of a key that is staged here. */
+    public boolean isStaged(String key) {
+        return objects.stagedPuts().mayBeListed(key);
+    }
+
+    /** Passes the key of each upload that is stored or removed from now on, on any thread. */
+    public void watchUploads(Consumer<String> listener) {
+        KeyListener uploads =
+                new KeyListener() {
+                    @Override
+                    public void added(long handle) {
+                        StoredHead head = store.head(handle);
+                        if (head != null && head.provenance() == StoredHead.Provenance.UPLOAD) {
+                            listener.accept(StoredKey.cacheKey(store.slab().key(handle)));
+                        }
+                    }
+
+                    @Override
+                    public void removed(long handle) {
+                        added(handle);
+                    }
+                };
+        store.slab().addKeyListener(uploads);
+    }
+
+    /**
+     * How an object is stored. Times are in milliseconds since 1970.
+     *
+     * @param bytes of its body
+     * @param checksum the CRC-32C of its body
+     * @param isUpload whether a client has stored it with a PUT
+     * @param isFresh whether it may be served without validation
+     */
+    public record StoredObject(
+            String key,
+            long bytes,
+            int checksum,
+            boolean isUpload,
+            boolean isFresh,
+            long storedAtMillis,
+            long expiresMillis) {}
+
+    /** Returns what requests use now. Without requests anything else than nothing is a leak. */
+    public InUse inUse() {
+        return new InUse(
+                cache.fills().running(),
+                cache.fills().unattended(),
+                cache.fills().waiting(),
+                store.slab().heldObjects(),
+                store.pins().pinnedBytes());
+    }
+
+    /**
+     * What requests use.
+     *
+     * @param fills the number of fetches in progress
+     * @param unattended what those without an initiator use of {@code max-fills}
+     * @param waiting the number of requests that wait for them
+     * @param objects the number of objects in the slab that are being read or written
+     * @param pinnedBytes the size of those for which clients are charged
+     */
+    public record InUse(int fills, int unattended, int waiting, int objects, long pinnedBytes) {
+        public static final InUse NOTHING = new InUse(0, 0, 0, 0, 0);
+    }
+
+    /** See {@link EdgeCore#explain}. Without named sites, a path is of the last request's host. */
+    UrlReport explain(NameParser parser, String url, RequestHead question) {
+        String last = cache.history().lastPage();
+        String lastHost = last.isEmpty() ? question.authority() : CacheKey.authority(last);
+        String text = url.strip();
+        if (parser.routes().sites().hosts().stream().allMatch(HostMap.ANY::equals)
+                && text.startsWith("/")
+                && !CacheKey.isPage(text)) {
+            String scheme = last.isEmpty() ? question.scheme() : CacheKey.scheme(last);
+            text = CacheKey.ofPage(scheme, lastHost, text);
+        }
+        // Of several meanings, the one that visitors use is the most informative.
+        Comparator<UrlReport> order =
+                Comparator.comparing((UrlReport report) -> report.copy() == null)
+                        .thenComparing(report -> report.route() == null)
+                        .thenComparing(report -> !report.request().authority().equals(lastHost));
+        return parser.parse(text).stream()
+                .map(name -> report(parser.routes(), name))
+                .min(order)
+                .orElseThrow();
+    }
+
+    private UrlReport report(Routes routes, String name) {
+        if (!CacheKey.isPage(name)) {
+            var head = new RequestHead("GET", "http", "", "/" + name, Fields.EMPTY);
+            return report(CacheRequest.ofKey(routes, head, name, 0), null);
+        }
+        Site site = routes.sites().find(CacheKey.authority(name));
+        return report(CacheRequest.ofUrl(routes, name, Fields.EMPTY), site);
+    }
+
+    private UrlReport report(CacheRequest request, @Nullable Site site) {
+        String key = request.key();
+        StoredCopy copy = copy(key, request.routeIdentity());
+        int scheme = CacheKey.schemeLength(key);
+        if (copy == null && scheme > 0) {
+            // Behind a proxy that ends TLS, the edge may see http where visitors see https.
+            String other = (key.startsWith("https") ? "http:" : "https:") + key.substring(scheme);
+            copy = copy(other, request.routeIdentity());
+            key = copy == null ? key : other;
+        }
+        KeyHistory known = cache.history().find(key);
+        return new UrlReport(
+                request.head(),
+                key,
+                site,
+                request.route(),
+                copy == null ? known : known.with(copy),
+                copy);
+    }
+
+    private @Nullable StoredCopy copy(String key, long route) {
+        return read(key, route, (handle, head) -> copy(key, handle, head));
+    }
+
+    private @Nullable StoredCopy copy(String key, long handle, StoredHead head) {
+        ActivePurges purges = context.cluster().activePurges();
+        Verdict verdict = head.verdict(purges, key);
+        Freshness freshness =
+                verdict == Verdict.SOFT_PURGED
+                        ? head.freshness().staleFrom(head.softPurgeMillis(purges, key))
+                        : head.freshness();
+        return verdict == Verdict.PURGED
+                ? null
+                : new StoredCopy(
+                        head.status(),
+                        OriginResponse.shown(head.response()),
+                        freshness,
+                        head.provenance() == StoredHead.Provenance.UPLOAD,
+                        store.objectLength(handle),
+                        objects.variants().count(key));
+    }
+}
