@@ -58,7 +58,7 @@ public final class RequestCheck {
     /**
      * The request is rejected: send this response, then close the connection or reset the stream.
      *
-     * @param status 400, 414, 431, 501 or 505
+     * @param status 400, 414, 417, 431, 501 or 505
      * @param reason the text for the response and the log; contains nothing from the request
      */
     public record Rejected(int status, String reason) implements Result {}
@@ -241,6 +241,14 @@ public final class RequestCheck {
                         site,
                         path,
                         HopByHop.withoutConnectionOptions(all));
+        // HTTP/1.0 has no expectations (RFC 9110 §10.1.1).
+        String expected =
+                received.protocol() == HttpVersion.HTTP_1_0
+                        ? null
+                        : head.fields().combined("Expect");
+        if (expected != null && !expected.equalsIgnoreCase("100-continue")) {
+            return new Rejected(417, "the expectation is not supported");
+        }
         if (fields.contains("Content-Length")) {
             return new Accepted(head, FieldCheck.contentLength(fields));
         }

@@ -12,6 +12,7 @@ import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.exchange.Exchange.BodyReceiver;
 import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.exchange.RequestRecord;
@@ -27,6 +28,10 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.server.codec.FieldBlockReader;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
+import io.neurocache.edge.server.limits.UploadRate;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -74,13 +79,16 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
         ENDED
     }
 
-    final ServerContext serverContext;
+    final ClientConnection client;
     final Share share;
     RequestBodyReader body;
+
+    /** Whether the client waits for a 100 response before it sends the body. */
+    boolean continuePending;
+
     private final RequestHead request;
     private final Visitor visitor;
     private final HttpVersion protocol;
-    private final boolean isEncrypted;
     private final long requestBodyLength;
     private final EventLoop eventLoop;
     private Phase phase = Phase.READY;
@@ -123,18 +131,25 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
      * @param share of the connection or stream; moved to the visitor
      */
     BaseExchange(
-            ServerContext serverContext,
-            EventLoop loop,
+            ClientConnection client,
             Share share,
-            Visitor connected,
+            HttpVersion protocol,
             RequestHead request,
             long bodyLength) {
-        this.serverContext = serverContext;
-        this.eventLoop = loop;
-        this.protocol = connected.version();
-        this.isEncrypted = connected.scheme().equals("https");
-        this.request = serverContext.handler.received(request);
-        this.visitor = serverContext.handler.identify(this.request, connected);
+        ServerContext server = client.server();
+        var connected =
+                new Visitor(
+                        client.address().getAddress(),
+                        List.of(),
+                        request.scheme(),
+                        protocol,
+                        ServerNameHandler.certificate(client.channel()),
+                        ThreadLocalRandom.current().nextLong());
+        this.client = client;
+        this.eventLoop = client.channel().eventLoop();
+        this.protocol = protocol;
+        this.request = server.handler.received(request);
+        this.visitor = server.handler.identify(this.request, connected);
         this.source =
                 this.request.fields().contains(PeerRequestInfo.NAME)
                         ? Outcome.TO_PEER
@@ -142,15 +157,19 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
         this.share = share;
         share.moveTo(Budget.clientOf(visitor.address()));
         this.requestBodyLength = bodyLength;
-        this.body =
-                bodyLength == 0
-                        ? RequestBodyReader.absent(this, serverContext.counters)
-                        : new RequestBodyReader(
-                                this,
-                                protocol.isMultiplexed() && request.isGrpc()
-                                        ? null
-                                        : serverContext.uploadRate(),
-                                serverContext.counters);
+        if (bodyLength == 0) {
+            body = RequestBodyReader.absent(this, server.counters);
+        } else {
+            boolean mayPause = protocol.isMultiplexed() && request.isGrpc();
+            var rate =
+                    new UploadRate(
+                            server.timeouts.uploadGrace().toNanos(),
+                            server.limits.uploadBytesPerSecond());
+            body = new RequestBodyReader(this, mayPause ? null : rate, server.counters);
+            continuePending =
+                    protocol != HttpVersion.HTTP_1_0 && request.fields().contains("Expect");
+        }
+        server.counters.request(protocol);
     }
 
     /** Writes the final head. Takes ownership of the field block. */
@@ -173,9 +192,6 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     /** Called when the demand for the request body may have changed. */
     abstract void demandChanged();
 
-    /** Called when the handler starts to receive the body. */
-    abstract void bodyRequested();
-
     @Override
     public final RequestHead request() {
         return request;
@@ -193,11 +209,18 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
 
     @Override
     public final boolean secure() {
-        return isEncrypted;
+        return client.isSecure();
     }
 
     @Override
-    public abstract Channel connection();
+    public final InetSocketAddress remoteAddress() {
+        return client.address();
+    }
+
+    @Override
+    public final Channel connection() {
+        return client.channel();
+    }
 
     @Override
     public final boolean isFromOwnUser() {
@@ -217,8 +240,8 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     @Override
     public final void receiveBody(BodyReceiver receiver) {
         checkLoop();
-        if (!body.inputEnded()) {
-            bodyRequested();
+        if (continuePending && !body.inputEnded()) {
+            interim(new ResponseHead(100, Fields.EMPTY));
         }
         if (!body.receive(receiver)) {
             receiver.failed("the body was discarded or has another receiver");
@@ -272,6 +295,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
                 && head.status() >= 100
                 && head.status() < 200
                 && head.status() != 101) {
+            continuePending &= head.status() != 100;
             sendInterim(head);
         }
     }
@@ -346,10 +370,10 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
         phase = Phase.STREAMING;
         headNanos = System.nanoTime();
         status = (short) head.status();
-        serverContext.options.responses().responseStarted(this);
+        client.server().options.responses().responseStarted(this);
         remaining = bodyless || (!bodyFollows && length < 0) ? 0 : length;
         if (tunnel) {
-            body = RequestBodyReader.ofTunnel(this, serverContext.counters);
+            body = new RequestBodyReader(this, null, client.server().counters);
         }
         sendHead(
                 cookies.count() == 0
@@ -379,13 +403,13 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
             remaining -= bytes;
         }
         bodyBytes += bytes;
-        serverContext.counters.bodyBytesSent.add(bytes);
+        client.server().counters.bodyBytesSent.add(bytes);
         sendData(guarded(data), remaining == 0);
     }
 
     /** Without encryption only the kernel reads a view of the slab, and reports errors. */
     private ByteBuf guarded(ByteBuf data) {
-        MappedBytes view = isEncrypted ? MemoryBudget.viewOf(data) : null;
+        MappedBytes view = secure() ? MemoryBudget.viewOf(data) : null;
         if (view != null) {
             view.hideFromNativeCode();
         }
@@ -494,7 +518,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
             bytesSeen = bytes;
             activeNanos = nowNanos;
         }
-        return nowNanos - activeNanos > serverContext.timeouts.silence().toNanos();
+        return nowNanos - activeNanos > client.server().timeouts.silence().toNanos();
     }
 
     // ---- For the response listener.
@@ -644,7 +668,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     private void notifyEnd(boolean wasComplete) {
         complete = wasComplete;
         activeNanos = System.nanoTime();
-        serverContext.options.responses().responseEnded(this);
+        client.server().options.responses().responseEnded(this);
         body.drop();
         if (listener != null) {
             listener.closed(wasComplete && !isReplaced);

@@ -1,7 +1,6 @@
 package io.neurocache.edge.server;
 
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,73 +10,52 @@ import org.slf4j.LoggerFactory;
  * <p>A sweep costs a few nanoseconds per connection and nothing per request, whereas individual
  * timers would be set and cancelled with every request. Deadlines fire late by at most one period.
  */
+@SuppressWarnings("ReferenceEquality") // Checks are nodes of a linked list.
 final class DeadlineSweeper implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(DeadlineSweeper.class);
 
-    private @Nullable DeadlineCheck first;
-    private @Nullable DeadlineCheck cursor;
+    /** The start and the end of the ring of checks. */
+    private final DeadlineCheck head = DeadlineCheck.of(_ -> {});
 
-    void add(DeadlineCheck deadlineCheck) {
-        if (deadlineCheck.watched) {
-            return;
-        }
-        deadlineCheck.watched = true;
-        deadlineCheck.previous = null;
-        deadlineCheck.next = first;
-        if (first != null) {
-            first.previous = deadlineCheck;
-        }
-        first = deadlineCheck;
+    private DeadlineCheck cursor = head;
+
+    void add(DeadlineCheck check) {
+        remove(check);
+        check.previous = head;
+        check.next = head.next;
+        head.next.previous = check;
+        head.next = check;
     }
 
-    // Checks are nodes of a linked list, so they are compared by identity.
-    @SuppressWarnings("ReferenceEquality")
-    void remove(DeadlineCheck deadlineCheck) {
-        if (!deadlineCheck.watched) {
-            return;
+    void remove(DeadlineCheck check) {
+        if (cursor == check) {
+            cursor = check.next;
         }
-        deadlineCheck.watched = false;
-        if (cursor == deadlineCheck) {
-            cursor = deadlineCheck.next;
-        }
-        if (deadlineCheck.previous == null) {
-            first = deadlineCheck.next;
-        } else {
-            deadlineCheck.previous.next = deadlineCheck.next;
-        }
-        if (deadlineCheck.next != null) {
-            deadlineCheck.next.previous = deadlineCheck.previous;
-        }
-        deadlineCheck.previous = null;
-        deadlineCheck.next = null;
+        check.previous.next = check.next;
+        check.next.previous = check.previous;
+        check.previous = check;
+        check.next = check;
     }
 
     @Override
     public void run() {
         long nowNanos = System.nanoTime();
-        DeadlineCheck deadlineCheck = first;
-        while (deadlineCheck != null) {
-            cursor = deadlineCheck.next;
+        for (DeadlineCheck check = head.next; check != head; check = cursor) {
+            cursor = check.next;
             try {
-                deadlineCheck.check(nowNanos);
+                check.check(nowNanos);
             } catch (RuntimeException e) {
                 // The event loop would silently end the sweeps, and with them all timeouts.
                 LOG.error("cannot check the deadlines of a connection", e);
-                remove(deadlineCheck);
+                remove(check);
             }
-            deadlineCheck = cursor;
         }
-        cursor = null;
     }
 
-    /**
-     * Deadlines that the {@link DeadlineSweeper} of an event loop checks periodically. Confined to
-     * that loop.
-     */
+    /** The deadlines of a connection or stream. Outside a sweeper it is a ring of its own. */
     abstract static class DeadlineCheck {
-        @Nullable DeadlineCheck previous;
-        @Nullable DeadlineCheck next;
-        boolean watched;
+        private DeadlineCheck previous = this;
+        private DeadlineCheck next = this;
 
         static DeadlineCheck of(LongConsumer check) {
             return new DeadlineCheck() {

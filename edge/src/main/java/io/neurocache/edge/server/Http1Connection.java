@@ -3,10 +3,10 @@ package io.neurocache.edge.server;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
@@ -15,15 +15,13 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
+import io.neurocache.edge.exchange.HeadBuffer;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.HttpVersion;
-import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
+import io.neurocache.edge.http.HttpDate;
+import io.neurocache.edge.http.RequestCheck;
 import io.neurocache.edge.server.codec.Http1Decoder;
-import io.neurocache.edge.server.codec.Http1Head;
-import io.neurocache.edge.server.codec.Http1Message.Rejected;
-import io.neurocache.edge.server.codec.Http1Message.Request;
+import io.neurocache.edge.server.codec.Http1Decoder.Request;
 import io.neurocache.edge.server.limits.MemoryBudget;
-import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.RejectReason;
 import java.io.IOException;
 import java.util.Objects;
@@ -54,38 +52,39 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         CLOSING
     }
 
-    final Share share;
+    private final ClientConnection client;
     private final ServerContext serverContext;
 
     private final FlushConsolidator flush;
     private final Http1Decoder decoder;
-    private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::checkDeadlines);
     private @Nullable ChannelHandlerContext context;
     private @Nullable Http1Exchange exchange;
     private State state = State.IDLE;
-    private long sinceNanos;
+    private long sinceNanos = System.nanoTime();
     private boolean headStarted;
     private boolean firstRequest = true;
 
     /** The bytes of a tunnel in both directions when its connection was last checked. */
     private long tunnelBytes = -1;
 
-    Http1Connection(ServerContext serverContext, Channel channel, boolean secure) {
-        this.share = TcpGuard.of(channel.pipeline()).share;
-        this.flush = new FlushConsolidator(channel, share);
-        this.serverContext = serverContext;
-
-        this.decoder = new Http1Decoder(this, serverContext.limits, secure);
+    private Http1Connection(ClientConnection client) {
+        this.client = client;
+        this.serverContext = client.server();
+        this.flush = new FlushConsolidator(client.channel(), client.share());
+        this.decoder = new Http1Decoder(this, serverContext.limits, client.isSecure());
     }
 
-    Http1Decoder decoder() {
-        return decoder;
+    static void addTo(ClientConnection client) {
+        var connection = new Http1Connection(client);
+        ChannelPipeline pipeline = client.channel().pipeline();
+        TcpGuard.of(pipeline).enter(connection.decoder::heldBytes, connection::checkDeadlines);
+        pipeline.addLast(connection.decoder, connection);
     }
 
     /** A client that does not read its responses gets no more of them. */
     @Override
     public boolean wantsHead() {
-        return state == State.IDLE && share.isOpen() && context().channel().isWritable();
+        return state == State.IDLE && client.share().isOpen() && client.channel().isWritable();
     }
 
     @Override
@@ -96,20 +95,13 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
-        sinceNanos = System.nanoTime();
-        serverContext.sweeper(ctx.channel().eventLoop()).add(deadlineCheck);
-    }
-
-    @Override
-    public void handlerRemoved(ChannelHandlerContext ctx) {
-        serverContext.sweeper(ctx.channel().eventLoop()).remove(deadlineCheck);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) {
         switch (msg) {
             case Request request -> start(request);
-            case Rejected rejected -> reject(rejected.status(), rejected.reason());
+            case RequestCheck.Rejected(int status, String reason) -> reject(status, reason);
             case HttpContent content -> content(content);
             case ByteBuf bytes when exchange != null -> exchange.body.data(bytes);
             default -> ReferenceCountUtil.release(msg);
@@ -166,9 +158,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         state = State.BUSY;
         headStarted = false;
         firstRequest = false;
-        HttpVersion protocol = request.version11() ? HttpVersion.HTTP_1_1 : HttpVersion.HTTP_1_0;
-        serverContext.counters.request(protocol);
-        Http1Exchange started = new Http1Exchange(serverContext, this, protocol, request);
+        Http1Exchange started = new Http1Exchange(client, this, request);
         exchange = started;
         if (started.hold(MemoryBudget.bytesOf(request.head()))) {
             serverContext.handler.handle(started);
@@ -197,7 +187,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
      * connection is closed, after an error response if no response has started.
      */
     private void rejectBody(int status, String reason) {
-        serverContext.counters.countRejection(RejectReason.of(status));
+        client.count(RejectReason.of(status));
         decoder.discard();
         Http1Exchange failed = exchange;
         if (failed == null || state != State.BUSY) {
@@ -275,7 +265,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     /** Rejects a request before or while its handler runs. */
     private void reject(int status, String reason) {
         if (status != 500) {
-            serverContext.counters.countRejection(RejectReason.of(status));
+            client.count(RejectReason.of(status));
         }
         decoder.discard();
         Http1Exchange failed = exchange;
@@ -294,16 +284,18 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     private void sendError(int status, String reason) {
         Http1Exchange failed = exchange;
         state = State.CLOSING;
-        var _ = context().write(Http1Head.errorResponse(context().alloc(), status, reason));
+        HeadBuffer response =
+                Http1Exchange.head(status)
+                        .add("Date", HttpDate.format(System.currentTimeMillis()))
+                        .add("Content-Type", "text/plain")
+                        .add("Connection", "close")
+                        .add("Content-Length", Integer.toString(reason.length() + 1));
+        var _ = context().write(response.crlf().text(reason + "\n").toBuffer(context().alloc()));
         if (failed != null) {
             failed.rejected(status, reason);
         } else {
-            serverContext.recordRejection(
-                    decoder.unfinishedHead(),
-                    decoder.httpVersion(),
-                    ProxyProtocol.clientAddress(context().channel()),
-                    status,
-                    headStarted ? System.nanoTime() - sinceNanos : 0);
+            long nanos = headStarted ? System.nanoTime() - sinceNanos : 0;
+            client.recordRejection(decoder.unfinishedHead(), decoder.httpVersion(), status, nanos);
         }
         linger();
     }
@@ -340,12 +332,10 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     void shutdownOutput() {
         context()
                 .writeAndFlush(Unpooled.EMPTY_BUFFER)
-                .addListener(
-                        (ChannelFutureListener)
-                                done -> {
-                                    sinceNanos = System.nanoTime();
-                                    shutdownOutput(done.channel());
-                                });
+                .addListener(_ -> {
+                    sinceNanos = System.nanoTime();
+                    shutdownOutput(client.channel());
+                });
     }
 
     void closeNow() {

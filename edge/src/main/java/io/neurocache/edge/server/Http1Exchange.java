@@ -1,16 +1,15 @@
 package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.neurocache.edge.exchange.HeadBuffer;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
-import io.neurocache.edge.server.codec.Http1Head;
-import io.neurocache.edge.server.codec.Http1Message.Request;
-import java.net.InetSocketAddress;
+import io.neurocache.edge.server.codec.Http1Decoder.Request;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
  * An exchange over HTTP/1.0 or 1.1.
@@ -19,34 +18,32 @@ import java.util.Objects;
  * stored block as it is. Body buffers go to the socket without copying.
  */
 final class Http1Exchange extends BaseExchange {
+    private static final String[] STATUS_LINES =
+            IntStream.range(0, 600).mapToObj(Http1Exchange::statusLine).toArray(String[]::new);
+
     private final Http1Connection connection;
-    private final Request request;
+    private final String upgrade;
     private boolean keepAlive;
     private boolean chunked;
     private boolean tunnel;
     private boolean endsWithConnection;
-    private boolean continuePending;
 
-    Http1Exchange(
-            ServerContext serverContext,
-            Http1Connection connection,
-            HttpVersion protocol,
-            Request request) {
-        super(
-                serverContext,
-                connection.context().channel().eventLoop(),
-                connection.share,
-                ServerContext.connected(
-                        connection.context().channel(),
-                        ProxyProtocol.clientAddress(connection.context().channel()),
-                        request.head(),
-                        protocol),
-                request.head(),
-                request.bodyLength());
+    Http1Exchange(ClientConnection client, Http1Connection connection, Request request) {
+        super(client, client.share(), request.version(), request.head(), request.bodyLength());
         this.connection = connection;
-        this.request = request;
+        this.upgrade = request.upgrade();
         this.keepAlive = request.keepAlive();
-        this.continuePending = request.expectContinue();
+    }
+
+    /** Starts the head of a response. */
+    static HeadBuffer head(int status) {
+        String line = status < STATUS_LINES.length ? STATUS_LINES[status] : statusLine(status);
+        return HeadBuffer.start().text(line);
+    }
+
+    private static String statusLine(int status) {
+        String reason = status < 600 ? HttpResponseStatus.valueOf(status).reasonPhrase() : "";
+        return "HTTP/1.1 " + status + " " + reason + "\r\n";
     }
 
     /** Returns whether the connection may be reused after this exchange. */
@@ -63,7 +60,7 @@ final class Http1Exchange extends BaseExchange {
 
     @Override
     public String upgrade() {
-        return request.upgrade();
+        return upgrade;
     }
 
     @Override
@@ -72,31 +69,13 @@ final class Http1Exchange extends BaseExchange {
     }
 
     @Override
-    public InetSocketAddress remoteAddress() {
-        return ProxyProtocol.clientAddress(connection.context().channel());
-    }
-
-    @Override
-    public Channel connection() {
-        return connection.context().channel();
-    }
-
-    @Override
     public boolean isWritable() {
-        return !ended() && share.isOpen() && connection.context().channel().isWritable();
+        return !ended() && share.isOpen() && connection().isWritable();
     }
 
     /** Does nothing: TCP's window opens as the connection reads. */
     @Override
     public void consumed(int bytes) {}
-
-    @Override
-    void bodyRequested() {
-        if (continuePending && !headSent()) {
-            continuePending = false;
-            write(HeadBuffer.start().text("HTTP/1.1 100 Continue").crlf().crlf());
-        }
-    }
 
     @Override
     void demandChanged() {
@@ -105,10 +84,8 @@ final class Http1Exchange extends BaseExchange {
 
     @Override
     void sendInterim(ResponseHead head) {
-        if (request.version11()) {
-            continuePending = continuePending && head.status() != 100;
-            HeadBuffer bytes = HeadBuffer.start();
-            write(bytes.add(Http1Head.statusLine(head.status())).add(head.fields()).crlf());
+        if (protocol() == HttpVersion.HTTP_1_1) {
+            write(head(head.status()).add(head.fields()).crlf());
         }
     }
 
@@ -119,31 +96,26 @@ final class Http1Exchange extends BaseExchange {
     @Override
     void sendHead(ResponseHead head, ByteBuf storedFields, BodyKind kind) {
         tunnel = kind == BodyKind.TUNNEL;
-        chunked = kind == BodyKind.OPEN && request.version11();
+        chunked = kind == BodyKind.OPEN && protocol() == HttpVersion.HTTP_1_1;
         endsWithConnection = tunnel || (kind == BodyKind.OPEN && !chunked);
         // Without a 100 response the client may or may not send the body (RFC 9110 §10.1.1), so the
         // start of the next request is unknown.
-        keepAlive &= !endsWithConnection && !continuePending && !serverContext.drainAnnounced();
-        HeadBuffer bytes = HeadBuffer.start();
-        bytes.add(Http1Head.statusLine(head.status())).add(head.fields());
+        keepAlive &= !endsWithConnection && !continuePending && !client.server().drainAnnounced();
+        HeadBuffer bytes = head(head.status()).add(head.fields());
         if (chunked) {
             bytes.add("Transfer-Encoding", "chunked");
         } else if (kind == BodyKind.EMPTY) {
             bytes.add("Content-Length", "0");
         }
         if (tunnel) {
-            bytes.add("Connection", "Upgrade")
-                    .add(
-                            "Upgrade",
-                            Tokens.oneLine(
-                                    Objects.requireNonNullElse(
-                                            head.fields().combined("Upgrade"), upgrade())));
+            String chosen = Objects.requireNonNullElse(head.fields().combined("Upgrade"), upgrade);
+            bytes.add("Connection", "Upgrade").add("Upgrade", Tokens.oneLine(chosen));
         } else if (!keepAlive) {
             bytes.add("Connection", "close");
-        } else if (!request.version11()) {
+        } else if (protocol() == HttpVersion.HTTP_1_0) {
             bytes.add("Connection", "keep-alive");
         }
-        String altSvc = secure() ? serverContext.altSvc(connection.context().channel()) : null;
+        String altSvc = secure() ? client.server().altSvc(connection()) : null;
         if (altSvc != null) {
             bytes.add("Alt-Svc", altSvc);
         }

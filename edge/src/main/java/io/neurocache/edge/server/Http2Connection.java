@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
@@ -26,8 +25,6 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.neurocache.edge.http.HttpVersion;
-import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
-import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.RejectReason;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -61,12 +58,15 @@ final class Http2Connection extends Http2ConnectionHandler {
     private static final int NO_SHUTDOWN_TIMEOUT = -1;
 
     final FlushConsolidator flush;
-    final StreamInput.Connection streams;
+    final ClientConnection client;
+
+    /** Limits requests that are cancelled at once, and frames without a request. */
+    final FrequencyLimit waste = new FrequencyLimit(System.nanoTime(), this::endExcess);
+
     private final ServerContext serverContext;
 
     private final PropertyKey streamKey = connection().newKey();
     private final Channel channel;
-    private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::checkIdle);
 
     private boolean hasSentData;
     private boolean isCompletingRead;
@@ -74,34 +74,22 @@ final class Http2Connection extends Http2ConnectionHandler {
     private long lastBusyNanos = System.nanoTime();
 
     private Http2Connection(
-            ServerContext serverContext,
-            Channel channel,
-            boolean secure,
+            ClientConnection client,
             Http2ConnectionDecoder decoder,
             Http2ConnectionEncoder encoder,
             Http2Settings settings) {
         super(decoder, encoder, settings);
-        Share share = TcpGuard.of(channel.pipeline()).share;
-        this.serverContext = serverContext;
-
-        this.channel = channel;
-        this.flush = new FlushConsolidator(channel, share);
-        this.streams =
-                new StreamInput.Connection(
-                        serverContext,
-                        channel,
-                        HttpVersion.HTTP_2,
-                        ProxyProtocol.clientAddress(channel),
-                        secure,
-                        share,
-                        new FrequencyLimit(System.nanoTime(), this::endExcess));
+        this.client = client;
+        this.serverContext = client.server();
+        this.channel = client.channel();
+        this.flush = new FlushConsolidator(channel, client.share());
         var frames = new Frames();
         decoder.frameListener(frames);
         connection().addListener(frames);
     }
 
-    static void addTo(ChannelPipeline pipeline, ServerContext serverContext, boolean secure) {
-        pipeline.addLast(new Builder(serverContext, pipeline.channel(), secure).create());
+    static void addTo(ClientConnection client) {
+        client.channel().pipeline().addLast(new Builder(client).create());
     }
 
     ChannelHandlerContext context() {
@@ -130,14 +118,9 @@ final class Http2Connection extends Http2ConnectionHandler {
     }
 
     /** Counts and records a request that the codec rejects before a handler learns of it. */
-    private static void countRejection(ServerContext serverContext, Channel channel, int status) {
-        serverContext.counters.countRejection(RejectReason.of(status));
-        serverContext.recordRejection(
-                ServerContext.UNKNOWN_REQUEST,
-                HttpVersion.HTTP_2,
-                ProxyProtocol.clientAddress(channel),
-                status,
-                0);
+    private static void countRejection(ClientConnection client, int status) {
+        client.count(RejectReason.of(status));
+        client.recordRejection(ClientConnection.UNKNOWN_REQUEST, HttpVersion.HTTP_2, status, 0);
     }
 
     /**
@@ -149,14 +132,10 @@ final class Http2Connection extends Http2ConnectionHandler {
             extends AbstractHttp2ConnectionHandlerBuilder<Http2Connection, Builder> {
         private static final int CHUNK_BYTES = 16 << 10;
 
-        private final ServerContext serverContext;
-        private final Channel channel;
-        private final boolean secure;
+        private final ClientConnection client;
 
-        Builder(ServerContext serverContext, Channel channel, boolean secure) {
-            this.serverContext = serverContext;
-            this.channel = channel;
-            this.secure = secure;
+        Builder(ClientConnection client) {
+            this.client = client;
         }
 
         Http2Connection create() {
@@ -169,8 +148,8 @@ final class Http2Connection extends Http2ConnectionHandler {
             return connection(connection)
                     .initialSettings(
                             new Http2Settings()
-                                    .maxConcurrentStreams(serverContext.limits.streams())
-                                    .maxHeaderListSize(serverContext.limits.headerBytes())
+                                    .maxConcurrentStreams(client.server().limits.streams())
+                                    .maxHeaderListSize(client.server().limits.headerBytes())
                                     .initialWindowSize(STREAM_WINDOW_BYTES))
                     .gracefulShutdownTimeoutMillis(NO_SHUTDOWN_TIMEOUT)
                     .encoderEnforceMaxQueuedControlFrames(MAX_QUEUED_CONTROL_FRAMES)
@@ -194,9 +173,7 @@ final class Http2Connection extends Http2ConnectionHandler {
             Consumer<StreamException> rejections =
                     error ->
                             countRejection(
-                                    serverContext,
-                                    channel,
-                                    error instanceof HeaderListSizeException ? 431 : 400);
+                                    client, error instanceof HeaderListSizeException ? 431 : 400);
             var frames = new Http2StreamOrder(reader, encoder.connection(), rejections);
             var decoder =
                     new DefaultHttp2ConnectionDecoder(
@@ -208,11 +185,10 @@ final class Http2Connection extends Http2ConnectionHandler {
                             true,
                             true,
                             true);
-            var handler =
-                    new Http2Connection(serverContext, channel, secure, decoder, encoder, settings);
-            TcpGuard guard = TcpGuard.of(channel.pipeline());
+            var handler = new Http2Connection(client, decoder, encoder, settings);
+            TcpGuard guard = TcpGuard.of(client.channel().pipeline());
             handler.setCumulator(guard.frameInput);
-            guard.measureProtocol(() -> CODEC_BYTES + frames.heldBytes());
+            guard.enter(() -> CODEC_BYTES + frames.heldBytes(), handler::checkIdle);
             return handler;
         }
     }
@@ -268,7 +244,7 @@ final class Http2Connection extends Http2ConnectionHandler {
         public void onPingRead(ChannelHandlerContext ctx, long data) {
             // gRPC clients respond to data with a ping, to measure the bandwidth.
             if (!hasSentData) {
-                streams.waste().count(System.nanoTime());
+                waste.count(System.nanoTime());
             }
             hasSentData = false;
         }
@@ -280,7 +256,7 @@ final class Http2Connection extends Http2ConnectionHandler {
 
         @Override
         public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings) {
-            streams.waste().count(System.nanoTime());
+            waste.count(System.nanoTime());
         }
     }
 
@@ -291,18 +267,11 @@ final class Http2Connection extends Http2ConnectionHandler {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) throws Exception {
         super.handlerAdded(ctx);
-        serverContext.sweeper(channel.eventLoop()).add(deadlineCheck);
         decoder()
                 .flowController()
                 .incrementWindowSize(
                         connection().connectionStream(),
                         CONNECTION_WINDOW_BYTES - DEFAULT_WINDOW_BYTES);
-    }
-
-    @Override
-    protected void handlerRemoved0(ChannelHandlerContext ctx) throws Exception {
-        serverContext.sweeper(channel.eventLoop()).remove(deadlineCheck);
-        super.handlerRemoved0(ctx);
     }
 
     /** Netty would flush here, and the responses once more at the end of the loop's iteration. */
@@ -358,7 +327,7 @@ final class Http2Connection extends Http2ConnectionHandler {
         if (error == null) {
             LOG.debug("closed an HTTP/2 connection after an error", cause);
         } else if (!outbound) {
-            countRejection(serverContext, channel, 400);
+            countRejection(client, 400);
         }
         super.onConnectionError(ctx, outbound, cause, error);
     }
@@ -371,7 +340,7 @@ final class Http2Connection extends Http2ConnectionHandler {
 
     /** Ends the connection without waiting for a client that may not be reading. */
     private void endExcess() {
-        serverContext.counters.countRejection(RejectReason.MALFORMED);
+        client.count(RejectReason.MALFORMED);
         goAway(connection().remote().lastStreamCreated(), Http2Error.ENHANCE_YOUR_CALM);
         var _ = context().close();
     }

@@ -1,7 +1,6 @@
 package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
@@ -13,20 +12,10 @@ import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
-import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.server.codec.FieldSectionEncoder;
 import java.nio.channels.ClosedChannelException;
 
 /** Receives and writes the frames of one HTTP/2 stream. */
 final class Http2RequestStream implements StreamOutput {
-    private static final AsciiString[] STATUSES = new AsciiString[600];
-
-    static {
-        for (int status = 100; status < STATUSES.length; status++) {
-            STATUSES[status] = AsciiString.cached(Integer.toString(status));
-        }
-    }
-
     /** Enough for 160 Mbit/s or more from 100 ms away. */
     private static final int MAX_WINDOW_BYTES = 4 << 20;
 
@@ -48,7 +37,7 @@ final class Http2RequestStream implements StreamOutput {
         this.stream = stream;
         this.connection = connection;
         this.ctx = connection.context();
-        this.input = new StreamInput(connection.streams, this);
+        this.input = new StreamInput(connection.client, connection.waste, this);
         input.opened();
     }
 
@@ -74,11 +63,8 @@ final class Http2RequestStream implements StreamOutput {
     }
 
     @Override
-    public ChannelFuture head(int status, Fields fields, ByteBuf block, boolean end) {
-        AsciiString[] section = FieldSectionEncoder.ofThisLoop().section(fields, block);
-        Http2Headers headers =
-                ReadOnlyHttp2Headers.serverHeaders(false, statusText(status), section);
-        return write(headers, end);
+    public ChannelFuture head(AsciiString status, AsciiString[] section, boolean end) {
+        return write(ReadOnlyHttp2Headers.serverHeaders(false, status, section), end);
     }
 
     private ChannelFuture write(Http2Headers headers, boolean end) {
@@ -89,12 +75,6 @@ final class Http2RequestStream implements StreamOutput {
                         .writeHeaders(ctx, stream.id(), headers, 0, end, ctx.newPromise());
     }
 
-    static AsciiString statusText(int status) {
-        return status < STATUSES.length
-                ? STATUSES[status]
-                : new AsciiString(Integer.toString(status));
-    }
-
     @Override
     public ChannelFuture data(ByteBuf data, boolean end) {
         connection.sentData();
@@ -102,24 +82,14 @@ final class Http2RequestStream implements StreamOutput {
     }
 
     @Override
-    public ChannelFuture end(Fields trailers) {
-        if (trailers.count() == 0) {
-            return data(Unpooled.EMPTY_BUFFER, true);
-        }
-        AsciiString[] section =
-                FieldSectionEncoder.ofThisLoop().section(trailers, Unpooled.EMPTY_BUFFER);
-        Http2Headers headers = ReadOnlyHttp2Headers.trailers(false, section);
-        return write(headers, true);
+    public ChannelFuture trailers(AsciiString[] section) {
+        return write(ReadOnlyHttp2Headers.trailers(false, section), true);
     }
 
     @Override
     public void flushLater() {
         connection.flush.schedule();
     }
-
-    /** Does nothing: the window applies back-pressure. */
-    @Override
-    public void readBody(boolean isWanted) {}
 
     /** Also doubles the window whenever all of it has been used, while memory is plentiful. */
     @Override
@@ -133,7 +103,7 @@ final class Http2RequestStream implements StreamOutput {
             consumedBytes += bytes;
             if (consumedBytes >= windowBytes
                     && windowBytes < MAX_WINDOW_BYTES
-                    && connection.streams.share().isPlentiful()) {
+                    && connection.client.share().isPlentiful()) {
                 windows.incrementWindowSize(stream, windowBytes);
                 consumedBytes = 0;
                 windowBytes *= 2;

@@ -17,7 +17,6 @@ import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.neurocache.base.Budget;
-import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.QuicBuffers;
@@ -46,7 +45,8 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private final ServerContext serverContext;
     private final QuicChannel channel;
     private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::sweep);
-    private final StreamInput.Connection streams;
+    private final ClientConnection client;
+    private final FrequencyLimit waste = new FrequencyLimit(System.nanoTime(), this::endExcess);
     private final QuicBuffers buffers;
     private final QuicStreamCredit credit;
     private long lastBusyNanos = System.nanoTime();
@@ -55,18 +55,15 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private boolean hasSentGoAway;
     private boolean draining;
 
-    private Http3Connection(ServerContext serverContext, QuicChannel channel, Object client) {
+    private Http3Connection(ServerContext serverContext, QuicChannel channel, Object charged) {
         this.serverContext = serverContext;
         this.channel = channel;
         this.credit = new QuicStreamCredit(channel);
         var address = (InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress());
         Share share =
                 serverContext.memory.openQuic(
-                        channel.eventLoop(), client, () -> end(Http3ErrorCode.H3_EXCESSIVE_LOAD));
-        var waste = new FrequencyLimit(System.nanoTime(), this::endExcess);
-        this.streams =
-                new StreamInput.Connection(
-                        serverContext, channel, HttpVersion.HTTP_3, address, true, share, waste);
+                        channel.eventLoop(), charged, () -> end(Http3ErrorCode.H3_EXCESSIVE_LOAD));
+        this.client = new ClientConnection(serverContext, channel, address, true, share);
         this.buffers =
                 new QuicBuffers(channel, share, serverContext.memory.quic(channel.eventLoop()));
     }
@@ -74,10 +71,10 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     /**
      * Sets up a new connection.
      *
-     * @param client who is charged until the handshake is complete
+     * @param charged who is charged until the handshake is complete
      */
-    static void addTo(QuicChannel channel, ServerContext serverContext, Object client) {
-        Http3Connection connection = new Http3Connection(serverContext, channel, client);
+    static void addTo(QuicChannel channel, ServerContext serverContext, Object charged) {
+        Http3Connection connection = new Http3Connection(serverContext, channel, charged);
         channel.pipeline()
                 .addLast(
                         connection,
@@ -110,7 +107,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                     activeStreams--;
                     credit.closed(stream.streamId());
                 });
-        stream.pipeline().addLast(new Http3RequestStream(streams, stream, buffers));
+        stream.pipeline().addLast(new Http3RequestStream(client, waste, stream, buffers));
         if (serverContext.drainAnnounced()) {
             announceDrain();
         }
@@ -131,12 +128,8 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void countControlFrame() {
-        streams.waste().count(System.nanoTime());
-    }
-
     private void endExcess() {
-        serverContext.counters.countRejection(RejectReason.MALFORMED);
+        client.count(RejectReason.MALFORMED);
         end(Http3ErrorCode.H3_EXCESSIVE_LOAD);
     }
 
@@ -149,13 +142,13 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object frame) {
             ReferenceCountUtil.release(frame);
-            countControlFrame();
+            waste.count(System.nanoTime());
         }
 
         /** Only counts the error: the codec has already closed the connection. */
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            serverContext.counters.countRejection(RejectReason.MALFORMED);
+            client.count(RejectReason.MALFORMED);
         }
     }
 
@@ -168,14 +161,14 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     public void handlerRemoved(ChannelHandlerContext ctx) {
         serverContext.sweeper(channel.eventLoop()).remove(deadlineCheck);
         buffers.close();
-        streams.share().close();
+        client.share().close();
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         serverContext.counters.opened();
         lastBusyNanos = System.nanoTime();
-        streams.share().moveTo(Budget.clientOf(streams.remoteAddress().getAddress()));
+        client.share().moveTo(Budget.clientOf(client.address().getAddress()));
         buffers.measure(lastBusyNanos);
         ctx.fireChannelActive();
     }
@@ -191,7 +184,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object msg) {
         if (msg instanceof QuicStreamChannel stream
                 && stream.type() == QuicStreamType.UNIDIRECTIONAL) {
-            countControlFrame();
+            waste.count(System.nanoTime());
         }
         ctx.fireChannelRead(msg);
     }
@@ -204,7 +197,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
             startDraining();
         } else if (event instanceof SslHandshakeCompletionEvent done && !done.isSuccess()) {
             // Netty would keep the channel open until the idle timeout.
-            serverContext.counters.countRejection(RejectReason.TLS);
+            client.count(RejectReason.TLS);
             var _ = channel.close();
         }
         ctx.fireUserEventTriggered(event);
@@ -241,7 +234,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         long waited = nowNanos - lastBusyNanos;
         if (!channel.isActive()) {
             if (waited > serverContext.timeouts.header().toNanos()) {
-                serverContext.counters.countRejection(RejectReason.TOO_SLOW);
+                client.count(RejectReason.TOO_SLOW);
                 var _ = channel.close();
             }
         } else if (activeStreams > 0) {

@@ -1,7 +1,6 @@
 package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
@@ -20,14 +19,15 @@ import io.netty.handler.codec.http3.Http3HeadersFrame;
 import io.netty.handler.codec.http3.Http3HeadersValidationException;
 import io.netty.handler.codec.http3.Http3RequestStreamInboundHandler;
 import io.netty.handler.codec.http3.Http3UnknownFrame;
+import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.util.AsciiString;
-import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.server.codec.FieldSectionEncoder;
+import io.neurocache.edge.exchange.MappedCopy;
 import io.neurocache.edge.server.limits.InputMeter;
 import io.neurocache.edge.server.limits.QuicBuffers;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Receives and writes the frames of one HTTP/3 request stream.
@@ -46,13 +46,23 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
     private final StreamInput input;
     private boolean hadEmptyFrame;
 
+    /**
+     * That of the write whose last byte gets the FIN. A FIN of its own, as {@code shutdownOutput}
+     * sends it, may never arrive: quiche 0.29 drops it when it sends earlier bytes again, and does
+     * not repeat it once all bytes are acknowledged.
+     */
+    private @Nullable ChannelPromise last;
+
     Http3RequestStream(
-            StreamInput.Connection connection, QuicStreamChannel channel, QuicBuffers buffers) {
+            ClientConnection client,
+            FrequencyLimit waste,
+            QuicStreamChannel channel,
+            QuicBuffers buffers) {
         this.channel = channel;
         this.buffers = buffers;
-        this.flush = new FlushConsolidator(channel, connection.share());
-        this.waste = connection.waste();
-        this.input = new StreamInput(connection, this);
+        this.flush = new FlushConsolidator(channel, client.share());
+        this.waste = waste;
+        this.input = new StreamInput(client, waste, this);
     }
 
     @Override
@@ -71,24 +81,24 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
     }
 
     @Override
-    public ChannelFuture head(int status, Fields fields, ByteBuf block, boolean end) {
-        Http3Headers headers = new DefaultHttp3Headers(false, BUCKETS);
-        headers.status(Http2RequestStream.statusText(status));
-        add(headers, FieldSectionEncoder.ofThisLoop().section(fields, block));
-        return write(new DefaultHttp3HeadersFrame(headers), end);
+    public ChannelFuture head(AsciiString status, AsciiString[] section, boolean end) {
+        return write(frame(new DefaultHttp3Headers(false, BUCKETS).status(status), section), end);
     }
 
-    private static void add(Http3Headers headers, AsciiString[] section) {
+    private static Http3HeadersFrame frame(Http3Headers headers, AsciiString[] section) {
         for (int i = 0; i < section.length; i += 2) {
             headers.add(section[i], section[i + 1]);
         }
+        return new DefaultHttp3HeadersFrame(headers);
     }
 
     private ChannelFuture write(Object frame, boolean end) {
-        return end
-                ? QuicStreams.writeLast(channel, frame)
-                        .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
-                : channel.write(frame);
+        if (!end) {
+            return channel.write(frame);
+        }
+        last = channel.newPromise();
+        return channel.writeAndFlush(frame, last)
+                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
     /**
@@ -102,13 +112,8 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
     }
 
     @Override
-    public ChannelFuture end(Fields trailers) {
-        if (trailers.count() == 0) {
-            return data(Unpooled.EMPTY_BUFFER, true);
-        }
-        Http3Headers headers = new DefaultHttp3Headers(false, BUCKETS);
-        add(headers, FieldSectionEncoder.ofThisLoop().section(trailers, Unpooled.EMPTY_BUFFER));
-        return write(new DefaultHttp3HeadersFrame(headers), true);
+    public ChannelFuture trailers(AsciiString[] section) {
+        return write(frame(new DefaultHttp3Headers(false, BUCKETS), section), true);
     }
 
     @Override
@@ -122,10 +127,6 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
             channel.config().setAutoRead(isWanted);
         }
     }
-
-    /** Does nothing: the QUIC library opens and grows the window as the stream is read. */
-    @Override
-    public void consumed(int bytes) {}
 
     @Override
     public void reset(End why) {
@@ -151,31 +152,35 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         input.opened();
-        var meter = new InputMeter();
-        ctx.pipeline().get(ByteToMessageDecoder.class).setCumulator(meter);
-        ctx.pipeline().addFirst(new RawBytes(meter), new SafeCopies(() -> reset(End.ABORTED)));
+        var raw = new RawBytes();
+        ctx.pipeline().get(ByteToMessageDecoder.class).setCumulator(raw.meter);
+        ctx.pipeline().addFirst(raw);
     }
 
     /** Sees the bytes of the stream as they leave and enter the QUIC library. */
     private final class RawBytes extends ChannelDuplexHandler {
-        private final InputMeter meter;
+        private final InputMeter meter = new InputMeter();
         private long takenBytes;
-
-        RawBytes(InputMeter meter) {
-            this.meter = meter;
-        }
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
-            buffers.read(bytes(message));
+            buffers.read(message instanceof ByteBuf bytes ? bytes.readableBytes() : 0);
             ctx.fireChannelRead(message);
             meter.settle();
             input.share.measured(meter.bytes());
         }
 
+        /** Copies views of the slab, for the same reason as {@link TlsRecords}. */
         @Override
         public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-            int bytes = bytes(message);
+            var frame = (ByteBuf) message;
+            int bytes = frame.readableBytes();
+            boolean isDirect = frame.isDirect();
+            ByteBuf direct = isDirect ? frame : ctx.alloc().directBuffer(bytes);
+            if (!isDirect && !MappedCopy.move(frame, direct)) {
+                TlsRecords.abort(() -> reset(End.ABORTED), promise);
+                return;
+            }
             ChannelPromise taken = promise.unvoid();
             taken.addListener(_ -> {
                 if (taken.isSuccess()) {
@@ -186,11 +191,8 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
                     takenBytes = 0;
                 }
             });
-            var _ = ctx.write(message, taken);
-        }
-
-        private static int bytes(Object message) {
-            return message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
+            Object out = taken.equals(last) ? new DefaultQuicStreamFrame(direct, true) : direct;
+            var _ = ctx.write(out, taken);
         }
     }
 

@@ -64,8 +64,8 @@ public final class HttpServer implements AutoCloseable {
         this.serverContext = new ServerContext(options, threads.group(), handler, counters, memory);
         try {
             if (options.certificates() != null) {
-                serverContext.replaceTls(
-                        TlsContexts.of(options.certificates(), options.listener().http3()));
+                serverContext.tls =
+                        TlsContexts.of(options.certificates(), options.listener().http3());
             }
             Bound bound = bind();
             this.tcp = bound.tcp();
@@ -212,8 +212,8 @@ public final class HttpServer implements AutoCloseable {
      */
     public void replaceCertificates(ServerCertificates certificates) throws IOException {
         Check.argument(
-                serverContext.tls() != null, "a plaintext server has no certificate to replace");
-        serverContext.replaceTls(TlsContexts.of(certificates, options.listener().http3()));
+                serverContext.tls != null, "a plaintext server has no certificate to replace");
+        serverContext.tls = TlsContexts.of(certificates, options.listener().http3());
     }
 
     /**

@@ -1,20 +1,18 @@
 package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslHandler;
-import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
+import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.RejectReason;
-import io.neurocache.edge.server.limits.ServerTimeouts;
-import java.nio.charset.StandardCharsets;
+import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
@@ -30,13 +28,11 @@ final class PortUnification extends ByteToMessageDecoder {
     private static final int HANDSHAKE_BYTES = 64 << 10;
 
     private static final int TLS_HANDSHAKE = 0x16;
-    private static final byte[] HTTP2_PREFACE =
-            "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1);
+    private static final ByteBuf HTTP2_PREFACE = Http2CodecUtil.connectionPrefaceBuf();
 
     private final ServerContext serverContext;
 
     private final long startNanos = System.nanoTime();
-    private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::checkDeadline);
     private final Channel channel;
 
     PortUnification(ServerContext serverContext, Channel channel) {
@@ -47,12 +43,7 @@ final class PortUnification extends ByteToMessageDecoder {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        serverContext.sweeper(channel.eventLoop()).add(deadlineCheck);
-    }
-
-    @Override
-    protected void handlerRemoved0(ChannelHandlerContext ctx) {
-        serverContext.sweeper(channel.eventLoop()).remove(deadlineCheck);
+        TcpGuard.of(ctx.pipeline()).enter(() -> 0, this::checkDeadline);
     }
 
     @Override
@@ -66,12 +57,12 @@ final class PortUnification extends ByteToMessageDecoder {
                 return;
             }
         } else if (matchesPreface(in)) {
-            if (in.readableBytes() < HTTP2_PREFACE.length) {
+            if (in.readableBytes() < HTTP2_PREFACE.readableBytes()) {
                 return;
             }
-            Http2Connection.addTo(pipeline, serverContext, false);
+            Http2Connection.addTo(client(false));
         } else {
-            addHttp1(pipeline, false);
+            Http1Connection.addTo(client(false));
         }
         pipeline.remove(this);
     }
@@ -91,13 +82,8 @@ final class PortUnification extends ByteToMessageDecoder {
     }
 
     private static boolean matchesPreface(ByteBuf in) {
-        int length = Math.min(in.readableBytes(), HTTP2_PREFACE.length);
-        for (int i = 0; i < length; i++) {
-            if (in.getByte(in.readerIndex() + i) != HTTP2_PREFACE[i]) {
-                return false;
-            }
-        }
-        return true;
+        int length = Math.min(in.readableBytes(), HTTP2_PREFACE.readableBytes());
+        return ByteBufUtil.equals(in, in.readerIndex(), HTTP2_PREFACE, 0, length);
     }
 
     private void checkDeadline(long nowNanos) {
@@ -107,43 +93,29 @@ final class PortUnification extends ByteToMessageDecoder {
         }
     }
 
-    void addHttp1(ChannelPipeline pipeline, boolean secure) {
-        Http1Connection connection = new Http1Connection(serverContext, pipeline.channel(), secure);
-        TcpGuard.of(pipeline).measureProtocol(connection.decoder()::heldBytes);
-        pipeline.addLast(connection.decoder(), connection);
+    ClientConnection client(boolean isSecure) {
+        Share share = TcpGuard.of(channel.pipeline()).share;
+        InetSocketAddress address = ProxyProtocol.clientAddress(channel);
+        return new ClientConnection(serverContext, channel, address, isSecure, share);
     }
 
     /** Adds TLS. Returns false if the server has no certificate. */
     private boolean addTls(ChannelPipeline pipeline) {
-        TlsContexts contexts = serverContext.tls();
+        TlsContexts contexts = serverContext.tls;
         if (contexts == null) {
             return false;
         }
         TcpGuard guard = TcpGuard.of(pipeline);
         guard.share.charge(TLS_BYTES);
-        guard.measureProtocol(() -> HANDSHAKE_BYTES);
+        // The handlers of TLS have timeouts of their own.
+        guard.enter(() -> HANDSHAKE_BYTES, _ -> {});
         ChannelHandler tls =
                 contexts.sites() == null
-                        ? newTls(
-                                contexts.own(),
-                                pipeline.channel().alloc(),
-                                serverContext.timeouts,
-                                guard)
+                        ? guard.newTls(contexts.own())
                         : new ServerNameHandler(serverContext, contexts, guard);
 
         pipeline.addLast(tls, new TlsRecords(pipeline.channel(), guard::reset), new Negotiated());
         return true;
-    }
-
-    static SslHandler newTls(
-            SslContext context,
-            ByteBufAllocator allocator,
-            ServerTimeouts timeouts,
-            TcpGuard guard) {
-        SslHandler tls = context.newHandler(allocator);
-        tls.setHandshakeTimeoutMillis(timeouts.header().toMillis());
-        tls.setCumulator(guard.tlsInput);
-        return tls;
     }
 
     /** Continues with the protocol that ALPN selected, by default HTTP/1.1. */
@@ -155,12 +127,12 @@ final class PortUnification extends ByteToMessageDecoder {
         @Override
         protected void configurePipeline(ChannelHandlerContext ctx, String protocol) {
             if (protocol.equals(ApplicationProtocolNames.HTTP_2)) {
-                Http2Connection.addTo(ctx.pipeline(), serverContext, true);
+                Http2Connection.addTo(client(true));
             } else if (protocol.equals(ServerNameHandler.ACME_TLS)) {
                 // The certificate was the response to the challenge (RFC 8737 §3).
                 var _ = ctx.close();
             } else {
-                addHttp1(ctx.pipeline(), true);
+                Http1Connection.addTo(client(true));
             }
         }
 

@@ -140,7 +140,7 @@ final class QuicListener {
     }
 
     private QuicSslContext currentContext() {
-        TlsContexts contexts = Objects.requireNonNull(serverContext.tls());
+        TlsContexts contexts = Objects.requireNonNull(serverContext.tls);
         return Objects.requireNonNull(contexts.quic());
     }
 

@@ -53,16 +53,16 @@ final class RequestBodyReader {
         ENDED
     }
 
-    /** Shared by all requests without a body; always empty. */
+    /** Shared by all readers that have got no data; always empty. */
     private static final Deque<ByteBuf> EMPTY_QUEUE = new ArrayDeque<>(0);
 
     private final Source source;
-    private final Deque<ByteBuf> pending;
     private final @Nullable UploadRate rate;
     private final ServerCounters counters;
+    private Deque<ByteBuf> pending = EMPTY_QUEUE;
     private State state = State.WAITING;
     private @Nullable BodyReceiver receiver;
-    private @Nullable Fields trailers;
+    private Fields trailers = Fields.EMPTY;
     private @Nullable String failure;
     private boolean paused;
     private boolean delivering;
@@ -77,29 +77,15 @@ final class RequestBodyReader {
      */
     RequestBodyReader(Source source, @Nullable UploadRate rate, ServerCounters counters) {
         this.source = source;
-        this.pending = new ArrayDeque<>(1);
         this.rate = rate;
         this.counters = counters;
     }
 
-    /** Creates the reader of an absent body, at its end from the start. */
-    private RequestBodyReader(Source source, ServerCounters counters) {
-        this.source = source;
-        this.pending = EMPTY_QUEUE;
-        this.rate = null;
-        this.counters = counters;
-        this.inputEnded = true;
-        this.trailers = Fields.EMPTY;
-    }
-
     /** Returns the reader of a request without a body. */
     static RequestBodyReader absent(Source source, ServerCounters counters) {
-        return new RequestBodyReader(source, counters);
-    }
-
-    /** Returns a reader for the bytes that a client sends on a tunnel, at any rate. */
-    static RequestBodyReader ofTunnel(Source source, ServerCounters counters) {
-        return new RequestBodyReader(source, null, counters);
+        var reader = new RequestBodyReader(source, null, counters);
+        reader.inputEnded = true;
+        return reader;
     }
 
     /** Returns whether the connection should read more of the body. */
@@ -222,6 +208,7 @@ final class RequestBodyReader {
      * Queues a copy of data, because a slice would keep the buffer of a whole read in memory.
      * Returns false if the client may not hold more.
      */
+    @SuppressWarnings("ReferenceEquality") // The shared queue must stay empty.
     private boolean enqueue(ByteBuf data, boolean passesThrough) {
         int bytes = data.readableBytes();
         try {
@@ -232,6 +219,7 @@ final class RequestBodyReader {
                     return false;
                 }
                 last = ByteBufAllocator.DEFAULT.ioBuffer(capacity, capacity);
+                pending = pending == EMPTY_QUEUE ? new ArrayDeque<>(1) : pending;
                 pending.add(last);
             }
             last.writeBytes(data);
@@ -310,7 +298,7 @@ final class RequestBodyReader {
             receiver().failed(failure);
         } else if (state == State.RECEIVING && !paused) {
             state = State.ENDED;
-            receiver().end(trailers == null ? Fields.EMPTY : trailers);
+            receiver().end(trailers);
         }
     }
 

@@ -5,27 +5,16 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
-import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.ExchangeHandler;
-import io.neurocache.edge.exchange.MissReason;
-import io.neurocache.edge.exchange.Outcome;
-import io.neurocache.edge.exchange.RequestRecord;
-import io.neurocache.edge.exchange.Visitor;
-import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.HttpVersion;
-import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.ServerCounters;
 import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.server.limits.ServerTimeouts;
-import io.neurocache.edge.server.limits.UploadRate;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * DeadlineSweeper} is confined to its event loop.
  */
 final class ServerContext {
-    /** Represents a request whose header section could not be read. */
-    static final RequestHead UNKNOWN_REQUEST = new RequestHead("", "", "", "", Fields.EMPTY);
 
     /** The user events by which a connection learns that the server stops. */
     enum Drain {
@@ -57,7 +44,9 @@ final class ServerContext {
     private volatile @Nullable String altSvc;
     private volatile boolean drainAnnounced;
     private volatile boolean draining;
-    private volatile @Nullable TlsContexts tls;
+
+    /** For new connections; null on a plaintext server. */
+    volatile @Nullable TlsContexts tls;
 
     ServerContext(
             ServerOptions options,
@@ -85,10 +74,6 @@ final class ServerContext {
         return Objects.requireNonNull(sweepers.get(loop), "not an event loop of this server");
     }
 
-    UploadRate uploadRate() {
-        return new UploadRate(timeouts.uploadGrace().toNanos(), limits.uploadBytesPerSecond());
-    }
-
     /**
      * Returns the value of Alt-Svc for encrypted responses on a TCP connection. Null until HTTP/3
      * is bound, and for hosts whose clients need a certificate, which are not served over it.
@@ -102,15 +87,6 @@ final class ServerContext {
         altSvc = "h3=\":" + port + "\"; ma=86400";
     }
 
-    /** Returns the TLS contexts for new connections, or null on a plaintext server. */
-    @Nullable TlsContexts tls() {
-        return tls;
-    }
-
-    void replaceTls(TlsContexts contexts) {
-        tls = contexts;
-    }
-
     /**
      * Adds a new connection to its group. Returns false if the server is draining. The connection
      * is added before that check, so that a drain that starts concurrently either finds it in the
@@ -119,42 +95,6 @@ final class ServerContext {
     boolean admits(Channel channel, ChannelGroup connections) {
         connections.add(channel);
         return !draining;
-    }
-
-    /** Returns the other end of a connection as the visitor of a request. */
-    static Visitor connected(
-            Channel connection,
-            InetSocketAddress remoteAddress,
-            RequestHead request,
-            HttpVersion protocol) {
-
-        return new Visitor(
-                remoteAddress.getAddress(),
-                List.of(),
-                request.scheme(),
-                protocol,
-                ServerNameHandler.certificate(connection),
-                ThreadLocalRandom.current().nextLong());
-    }
-
-    /**
-     * Passes a request that does not reach the handler to the response listener.
-     *
-     * @param request what is known of it
-     * @param nanos the time since its first byte, if known
-     */
-    void recordRejection(
-            RequestHead request,
-            HttpVersion protocol,
-            InetSocketAddress remoteAddress,
-            int status,
-            long nanos) {
-        RequestHead known = handler.received(request);
-        Visitor connected =
-                new Visitor(remoteAddress.getAddress(), List.of(), known.scheme(), protocol, "");
-        Visitor visitor = handler.identify(known, connected);
-        options.responses()
-                .responseEnded(new RejectedRequest(known, protocol, visitor, status, nanos));
     }
 
     /** Returns whether connections should close after their current requests. */
@@ -178,51 +118,5 @@ final class ServerContext {
 
     void stopTicks() {
         ticks.forEach(tick -> tick.cancel(false));
-    }
-
-    /**
-     * The end of a request that the server rejected before there was an exchange. Immutable.
-     *
-     * @param request what is known of it; the method and the target may be empty
-     * @param nanos the time since its first byte, if known
-     */
-    private record RejectedRequest(
-            RequestHead request, HttpVersion protocol, Visitor visitor, int status, long nanos)
-            implements RequestRecord {
-
-        @Override
-        public long bodyBytes() {
-            return 0;
-        }
-
-        @Override
-        public long firstByteNanos() {
-            return nanos;
-        }
-
-        @Override
-        public boolean isComplete() {
-            return false;
-        }
-
-        @Override
-        public Outcome source() {
-            return Outcome.LOCAL;
-        }
-
-        @Override
-        public @Nullable MissReason missReason() {
-            return null;
-        }
-
-        @Override
-        public @Nullable Route route() {
-            return null;
-        }
-
-        @Override
-        public String upstream() {
-            return "";
-        }
     }
 }

@@ -117,8 +117,9 @@ final class ServerNameHandler extends SniHandler {
             context.setSuccess(
                     answer.isEmpty()
                             ? null
-                            : TlsContexts.tcpContext(
-                                    AcmeCertificates.ofChallenge(name, answer), ACME_TLS));
+                            : TlsContexts.tcpBuilder(
+                                            AcmeCertificates.ofChallenge(name, answer), ACME_TLS)
+                                    .build());
         } catch (GeneralSecurityException | IOException e) {
             context.setFailure(e);
         }
@@ -146,6 +147,6 @@ final class ServerNameHandler extends SniHandler {
 
     @Override
     protected SslHandler newSslHandler(SslContext context, ByteBufAllocator allocator) {
-        return PortUnification.newTls(context, allocator, serverContext.timeouts, guard);
+        return guard.newTls(context);
     }
 }

@@ -6,14 +6,14 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
-import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.server.codec.FieldSectionEncoder;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
-import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /** An exchange on a stream of an HTTP/2 or HTTP/3 connection. */
@@ -33,60 +33,30 @@ final class StreamExchange extends BaseExchange {
     /** The type of an HTTP/3 frame without a meaning (RFC 9114 §7.2.8). */
     private static final long RESERVED_TYPE = 0x1f + 0x21;
 
-    private static final Fields EMPTY_BODY = Fields.of("content-length", "0");
-
     private final StreamOutput output;
-    private final Channel connection;
 
     /** That of an HTTP/3 stream. */
     private final @Nullable Channel channel;
-
-    private final InetSocketAddress remoteAddress;
 
     private boolean endSent;
 
     /** Whether the head announced trailers, so that the last byte does not end the stream. */
     private boolean hasTrailers;
 
-    private boolean continuePending;
     private boolean hasUnchargedView;
     private long pendingBytes;
     private long progressNanos = System.nanoTime();
 
     StreamExchange(
-            StreamInput.Connection connection,
+            ClientConnection client,
             StreamOutput output,
             Share share,
             RequestHead request,
             long bodyLength) {
-        super(
-                connection.serverContext(),
-                connection.channel().eventLoop(),
-                share,
-                ServerContext.connected(
-                        connection.channel(),
-                        connection.remoteAddress(),
-                        request,
-                        connection.protocol()),
-                request,
-                bodyLength);
+        super(client, share, output.protocol(), request, bodyLength);
         this.output = output;
-        this.connection = connection.channel();
         this.channel = output.channel();
-        this.remoteAddress = connection.remoteAddress();
-
-        this.continuePending = bodyLength != 0 && request.fields().contains("expect");
         demandChanged();
-    }
-
-    @Override
-    public InetSocketAddress remoteAddress() {
-        return remoteAddress;
-    }
-
-    @Override
-    public Channel connection() {
-        return connection;
     }
 
     @Override
@@ -136,7 +106,7 @@ final class StreamExchange extends BaseExchange {
                 && !endSent
                 && !ended()
                 && channel != null
-                && (!channel.isWritable() || request().fields().contains(PeerRequestInfo.NAME))) {
+                && (!channel.isWritable() || source() == Outcome.TO_PEER)) {
             pendingBytes++;
             progressNanos = nowNanos;
             var _ =
@@ -154,15 +124,7 @@ final class StreamExchange extends BaseExchange {
     /** Returns whether bytes are pending and the client has read nothing for too long. */
     boolean stalled(long nowNanos) {
         return pendingBytes > 0
-                && nowNanos - progressNanos > serverContext.timeouts.stalledWrite().toNanos();
-    }
-
-    @Override
-    void bodyRequested() {
-        if (continuePending && !headSent()) {
-            continuePending = false;
-            sendInterim(new ResponseHead(100, Fields.EMPTY));
-        }
+                && nowNanos - progressNanos > client.server().timeouts.stalledWrite().toNanos();
     }
 
     @Override
@@ -172,7 +134,7 @@ final class StreamExchange extends BaseExchange {
 
     @Override
     void sendInterim(ResponseHead head) {
-        var _ = output.head(head.status(), head.fields(), Unpooled.EMPTY_BUFFER, false);
+        output.head(head.status(), head.fields(), Unpooled.EMPTY_BUFFER, false);
         output.flushLater();
     }
 
@@ -182,16 +144,16 @@ final class StreamExchange extends BaseExchange {
         Fields fields = head.fields();
         String altSvc =
                 protocol() == HttpVersion.HTTP_2 && secure()
-                        ? serverContext.altSvc(connection)
+                        ? client.server().altSvc(connection())
                         : null;
         if (altSvc != null) {
             fields = fields.toBuilder().add("alt-svc", altSvc).build();
         }
         if (kind == BodyKind.EMPTY) {
-            fields = fields.toBuilder().addAll(EMPTY_BODY).build();
+            fields = fields.toBuilder().add("content-length", "0").build();
         }
         endSent = kind == BodyKind.EMPTY || kind == BodyKind.NONE || hasEmptyBody();
-        var _ = output.head(head.status(), fields, storedFields, endSent);
+        output.head(head.status(), fields, storedFields, endSent);
         storedFields.release();
         output.flushLater();
     }
@@ -251,7 +213,12 @@ final class StreamExchange extends BaseExchange {
     void sendEnd(Fields trailers) {
         if (!endSent) {
             endSent = true;
-            var _ = output.end(trailers);
+            var _ =
+                    trailers.count() == 0
+                            ? output.data(Unpooled.EMPTY_BUFFER, true)
+                            : output.trailers(
+                                    FieldSectionEncoder.ofThisLoop()
+                                            .section(trailers, Unpooled.EMPTY_BUFFER));
             output.flushLater();
         }
     }

@@ -2,18 +2,16 @@ package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
-import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.http.RequestCheck;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
 import io.neurocache.edge.server.codec.StreamHead;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.RejectReason;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -30,46 +28,36 @@ final class StreamInput extends DeadlineCheck {
     /** The objects of a stream. */
     private static final int STREAM_BYTES = 2 << 10;
 
-    /**
-     * What the streams of a connection have in common.
-     *
-     * @param share of the connection itself
-     * @param waste limits requests that are cancelled at once, and frames without a request
-     */
-    record Connection(
-            ServerContext serverContext,
-            Channel channel,
-            HttpVersion protocol,
-            InetSocketAddress remoteAddress,
-            boolean isSecure,
-            Share share,
-            FrequencyLimit waste) {}
-
     final Share share;
-    private final Connection connection;
-    private final ServerContext serverContext;
+    private final ClientConnection client;
+    private final FrequencyLimit waste;
     private final StreamOutput output;
     private final long startNanos = System.nanoTime();
 
     private @Nullable StreamExchange exchange;
-    private StreamHead.Result.@Nullable Valid waiting;
+    private RequestCheck.@Nullable Accepted waiting;
 
     /** What is known of a request that is rejected before its exchange begins. */
-    private RequestHead received = ServerContext.UNKNOWN_REQUEST;
+    private RequestHead received = ClientConnection.UNKNOWN_REQUEST;
 
     private boolean headSeen;
     private boolean inputEnded;
     private boolean done;
 
-    StreamInput(Connection connection, StreamOutput output) {
-        this.connection = connection;
-        this.serverContext = connection.serverContext();
+    /**
+     * Creates the input of a new stream.
+     *
+     * @param waste limits the requests of the connection that are cancelled at once
+     */
+    StreamInput(ClientConnection client, FrequencyLimit waste, StreamOutput output) {
+        this.client = client;
+        this.waste = waste;
         this.output = output;
-        this.share = connection.share().openStream(this::evict);
+        this.share = client.share().openStream(this::evict);
     }
 
     void opened() {
-        serverContext.sweeper(connection.channel().eventLoop()).add(this);
+        client.server().sweeper(client.channel().eventLoop()).add(this);
         share.charge(STREAM_BYTES);
     }
 
@@ -83,27 +71,26 @@ final class StreamInput extends DeadlineCheck {
             return;
         }
         headSeen = true;
-        StreamHead.Result result =
-                StreamHead.read(
-                        section,
-                        connection.protocol(),
-                        connection.isSecure(),
-                        serverContext.limits);
-        share.charge(MemoryBudget.bytesOf(result.head()));
+        var read = new StreamHead(section);
+        RequestCheck.Result result =
+                read.check(output.protocol(), client.isSecure(), client.server().limits);
+        RequestHead head =
+                result instanceof RequestCheck.Accepted valid ? valid.head() : read.asReceived();
+        share.charge(MemoryBudget.bytesOf(head));
         // A few bytes can become a large head, so one read can make many shares lose.
         share.evictLosers();
         if (done || output.isClosed()) {
             return;
         }
         switch (result) {
-            case StreamHead.Result.Valid valid -> waiting = valid;
-            case StreamHead.Result.Rejected rejected -> {
-                received = rejected.head();
-                reject(rejected.status(), rejected.reason());
-            }
-            case StreamHead.Result.Malformed malformed -> {
-                received = malformed.head();
-                malformed();
+            case RequestCheck.Accepted valid -> waiting = valid;
+            case RequestCheck.Rejected(int status, String reason) -> {
+                received = head;
+                if (status == 400) {
+                    malformed();
+                } else {
+                    reject(status, reason);
+                }
             }
         }
     }
@@ -118,12 +105,12 @@ final class StreamInput extends DeadlineCheck {
      * @param endOfInput whether the client will send nothing more
      */
     void headRead(boolean endOfInput) {
-        StreamHead.Result.Valid valid = waiting;
+        RequestCheck.Accepted valid = waiting;
         boolean waits =
                 valid != null
                         && !endOfInput
                         && valid.head().isRead()
-                        && valid.length() < 0
+                        && valid.contentLength() < 0
                         && !valid.head().fields().contains("expect");
         if (!waits) {
             dispatch(endOfInput);
@@ -132,26 +119,24 @@ final class StreamInput extends DeadlineCheck {
 
     /** Passes the request to the handler, now that it is known whether it may have a body. */
     private void dispatch(boolean bodyless) {
-        StreamHead.Result.Valid valid = waiting;
+        RequestCheck.Accepted valid = waiting;
         if (valid == null) {
             return;
         }
         waiting = null;
-        if (bodyless && valid.length() > 0) {
+        if (bodyless && valid.contentLength() > 0) {
             received = valid.head();
             malformed();
             return;
         }
-        serverContext.counters.request(connection.protocol());
-        StreamExchange started =
-                new StreamExchange(
-                        connection, output, share, valid.head(), bodyless ? 0 : valid.length());
+        long length = bodyless ? 0 : valid.contentLength();
+        var started = new StreamExchange(client, output, share, valid.head(), length);
         exchange = started;
-        if (!started.visitor().address().equals(connection.remoteAddress().getAddress())) {
+        if (!started.visitor().address().equals(client.address().getAddress())) {
             // The connections of a proxy or peer serve many visitors, and do not add up.
-            connection.share().moveTo(connection.channel());
+            client.share().moveTo(client.channel());
         }
-        serverContext.handler.handle(started);
+        client.server().handler.handle(started);
     }
 
     /** Handles part of the body; takes ownership. */
@@ -183,15 +168,18 @@ final class StreamInput extends DeadlineCheck {
             return;
         }
         dispatch(true);
-        StreamExchange current = exchange;
-        if (current == null) {
-            if (!headSeen) {
-                malformed();
-            }
-        } else if (current.requestBodyLength() > current.body.receivedBytes()) {
+        if (exchange != null) {
+            endBody(exchange, Fields.EMPTY);
+        } else if (!headSeen) {
+            malformed();
+        }
+    }
+
+    private void endBody(StreamExchange current, Fields trailers) {
+        if (current.requestBodyLength() > current.body.receivedBytes()) {
             malformed();
         } else {
-            current.body.end(Fields.EMPTY);
+            current.body.end(trailers);
         }
     }
 
@@ -205,12 +193,12 @@ final class StreamInput extends DeadlineCheck {
     void closed() {
         done = true;
         waiting = null;
-        serverContext.sweeper(connection.channel().eventLoop()).remove(this);
+        client.server().sweeper(client.channel().eventLoop()).remove(this);
         share.close();
         if (exchange != null) {
             exchange.transportClosed("the client disconnected");
             if (exchange.isComplete()) {
-                connection.waste().credit();
+                waste.credit();
             }
             exchange = null;
         }
@@ -227,7 +215,7 @@ final class StreamInput extends DeadlineCheck {
                         && System.nanoTime() - startNanos < MIN_WAIT_NANOS;
         closed();
         if (isWasted) {
-            connection.waste().count(System.nanoTime());
+            waste.count(System.nanoTime());
         }
     }
 
@@ -245,7 +233,7 @@ final class StreamInput extends DeadlineCheck {
 
     /** The codec rejects the request and resets the stream itself. */
     void rejected() {
-        serverContext.counters.countRejection(RejectReason.MALFORMED);
+        client.count(RejectReason.MALFORMED);
         done = true;
         closeExchange(400, "the request is malformed");
     }
@@ -262,7 +250,7 @@ final class StreamInput extends DeadlineCheck {
 
     /** Resets the stream of a malformed request (RFC 9113 §8.1.1). */
     void malformed() {
-        serverContext.counters.countRejection(RejectReason.MALFORMED);
+        client.count(RejectReason.MALFORMED);
         end(StreamOutput.End.MALFORMED, 400, "the request is malformed");
     }
 
@@ -277,39 +265,26 @@ final class StreamInput extends DeadlineCheck {
         if (exchange != null) {
             exchange.rejected(status, reason);
         } else {
-            serverContext.recordRejection(
-                    received,
-                    connection.protocol(),
-                    connection.remoteAddress(),
-                    status,
-                    System.nanoTime() - startNanos);
-            received = ServerContext.UNKNOWN_REQUEST;
+            client.recordRejection(
+                    received, output.protocol(), status, System.nanoTime() - startNanos);
+            received = ClientConnection.UNKNOWN_REQUEST;
         }
     }
 
     private void trailers(Iterable<Map.Entry<CharSequence, CharSequence>> section) {
         dispatch(false);
-        Fields fields = StreamHead.trailers(section);
+        Fields fields = new StreamHead(section).trailers();
         if (fields == null) {
             malformed();
         } else if (exchange != null) {
-            StreamExchange current = exchange;
-            if (current.requestBodyLength() > current.body.receivedBytes()) {
-                malformed();
-            } else {
-                current.body.end(fields);
-            }
+            endBody(exchange, fields);
         }
     }
 
-    private void rejectBody(int status, String reason) {
-        StreamExchange current = exchange;
-        if (current == null) {
-            return;
-        }
+    private void rejectBody(StreamExchange current, int status, String reason) {
         current.body.fail(reason);
         if (current.ended()) {
-            serverContext.counters.countRejection(RejectReason.of(status));
+            client.count(RejectReason.of(status));
             done = true;
             output.reset(StreamOutput.End.UNWANTED);
         } else if (!current.headSent()) {
@@ -320,7 +295,7 @@ final class StreamInput extends DeadlineCheck {
     /** Sends an error response in place of the handler. */
     private void reject(int status, String reason) {
         if (status != 500) {
-            serverContext.counters.countRejection(RejectReason.of(status));
+            client.count(RejectReason.of(status));
         }
         done = true;
         byte[] text = (reason + "\n").getBytes(StandardCharsets.ISO_8859_1);
@@ -329,7 +304,7 @@ final class StreamInput extends DeadlineCheck {
                         "date", HttpDate.format(System.currentTimeMillis()),
                         "content-type", "text/plain",
                         "content-length", Integer.toString(text.length));
-        var _ = output.head(status, fields, Unpooled.EMPTY_BUFFER, false);
+        output.head(status, fields, Unpooled.EMPTY_BUFFER, false);
         ChannelFuture written = output.data(Unpooled.wrappedBuffer(text), true);
         output.flushLater();
         closeExchange(status, reason);
@@ -345,17 +320,15 @@ final class StreamInput extends DeadlineCheck {
             // Netty does not close a channel with unread frames when its stream is closed.
             output.close();
         } else if (current == null) {
-            if (nowNanos - startNanos > serverContext.timeouts.header().toNanos()) {
-                serverContext.counters.countRejection(RejectReason.TOO_SLOW);
-                end(StreamOutput.End.CANCELLED, 408, "the request head took too long");
+            if (nowNanos - startNanos > client.server().timeouts.header().toNanos()) {
+                cancel(408, "the request head took too long");
             }
         } else if (current.isCanceled(nowNanos)) {
             output.reset(StreamOutput.End.CANCELLED);
         } else if (current.stalled(nowNanos)) {
-            serverContext.counters.countRejection(RejectReason.TOO_SLOW);
-            end(StreamOutput.End.CANCELLED, 408, "the client stopped reading");
+            cancel(408, "the client stopped reading");
         } else if (current.body.tooSlow(nowNanos)) {
-            rejectBody(408, "the request body is too slow");
+            rejectBody(current, 408, "the request body is too slow");
         } else if (current.isSilent(nowNanos)) {
             timeOut(current);
         } else {
@@ -366,10 +339,14 @@ final class StreamInput extends DeadlineCheck {
 
     private void timeOut(StreamExchange current) {
         if (current.headSent()) {
-            serverContext.counters.countRejection(RejectReason.TOO_SLOW);
-            end(StreamOutput.End.CANCELLED, 504, "the request took too long");
+            cancel(504, "the request took too long");
         } else {
             reject(504, "the request took too long");
         }
+    }
+
+    private void cancel(int status, String reason) {
+        client.count(RejectReason.TOO_SLOW);
+        end(StreamOutput.End.CANCELLED, status, reason);
     }
 }

@@ -7,6 +7,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.neurocache.edge.http.MappedBytes;
 import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
 import io.neurocache.edge.server.limits.InputMeter;
@@ -14,11 +16,13 @@ import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.RejectReason;
 import java.net.InetAddress;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
  * The first handler of every TCP connection. Counts it, charges its buffers to the memory budget
- * after each read and flush, and closes it when the client stops reading.
+ * after each read and flush, checks the deadlines of its protocol, and closes it when the client
+ * stops reading.
  */
 final class TcpGuard extends ChannelDuplexHandler {
     /** The kernel takes no more than this of what it cannot send yet. */
@@ -31,12 +35,13 @@ final class TcpGuard extends ChannelDuplexHandler {
     private static final int MAX_INSPECTED_WRITES = 64;
 
     final Share share;
-    final InputMeter tlsInput = new InputMeter();
     final InputMeter frameInput = new InputMeter();
+    private final InputMeter tlsInput = new InputMeter();
     private final ServerContext serverContext;
     private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::sweep);
     private final Channel channel;
     private LongSupplier protocolBytes = () -> 0;
+    private LongConsumer protocolDeadlines = _ -> {};
     private boolean isStalled;
     private boolean hasDrained;
     private long pendingSeen;
@@ -54,10 +59,24 @@ final class TcpGuard extends ChannelDuplexHandler {
         return pipeline.get(TcpGuard.class);
     }
 
-    /** Sets the source of the bytes that the current protocol holds for the whole connection. */
-    void measureProtocol(LongSupplier bytes) {
+    /**
+     * Replaces the current protocol.
+     *
+     * @param bytes returns what it holds for the whole connection
+     * @param deadlines gets the time of each sweep
+     */
+    void enter(LongSupplier bytes, LongConsumer deadlines) {
         protocolBytes = bytes;
+        protocolDeadlines = deadlines;
         measure();
+    }
+
+    /** Returns a handler for TLS whose input is measured. */
+    SslHandler newTls(SslContext context) {
+        SslHandler tls = context.newHandler(channel.alloc());
+        tls.setHandshakeTimeoutMillis(serverContext.timeouts.header().toMillis());
+        tls.setCumulator(tlsInput);
+        return tls;
     }
 
     @Override
@@ -161,6 +180,7 @@ final class TcpGuard extends ChannelDuplexHandler {
     }
 
     private void sweep(long nowNanos) {
+        protocolDeadlines.accept(nowNanos);
         checkProgress(nowNanos);
         afterRead();
     }

@@ -54,10 +54,14 @@ record TlsContexts(
      */
     private static final String[] QUIC_GROUPS = {"X25519MLKEM768", "X25519", "P-256", "P-384"};
 
+    private static final String[] HTTP = {
+        ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1
+    };
+
     static TlsContexts of(ServerCertificates certificates, boolean http3) throws SSLException {
         HostMap<ServerCertificate> sites = certificates.sites();
         return new TlsContexts(
-                tcpContext(unnamed(certificates)),
+                tcpBuilder(unnamed(certificates), HTTP).build(),
                 sites == null ? null : tcpContexts(sites, certificates.clientAuthorities()),
                 certificates.clientAuthorities(),
                 http3 && Quic.isAvailable() ? quicContext(certificates) : null);
@@ -84,21 +88,17 @@ record TlsContexts(
     private static HostMap<SslContext> tcpContexts(
             HostMap<ServerCertificate> sites, HostMap<List<X509Certificate>> clientAuthorities)
             throws SSLException {
-        HostMap<SslContext> shared = sites.map(TlsContexts::tcpContext);
+        HostMap<SslContext> shared = sites.map(each -> tcpBuilder(each, HTTP).build());
         Map<String, SslContext> byHost = new HashMap<>();
         for (String host : sites.hosts()) {
             SslContext context = shared.find(host);
             if (needsClientCertificate(clientAuthorities, host)) {
                 // Its own context also has its own session tickets: a session with another host
                 // cannot be resumed here.
+                var trusted = Objects.requireNonNull(clientAuthorities.find(host));
                 context =
-                        tcpBuilder(
-                                        Objects.requireNonNull(sites.find(host)),
-                                        ApplicationProtocolNames.HTTP_2,
-                                        ApplicationProtocolNames.HTTP_1_1)
-                                .trustManager(
-                                        Objects.requireNonNull(clientAuthorities.find(host))
-                                                .toArray(X509Certificate[]::new))
+                        tcpBuilder(Objects.requireNonNull(sites.find(host)), HTTP)
+                                .trustManager(trusted)
                                 .clientAuth(ClientAuth.REQUIRE)
                                 .build();
             }
@@ -116,23 +116,8 @@ record TlsContexts(
         return name == null || sites == null ? own : sites.find(name);
     }
 
-    private static SslContext tcpContext(ServerCertificate certificate) throws SSLException {
-        return tcpContext(
-                certificate, ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1);
-    }
-
-    /**
-     * Returns a context for TCP.
-     *
-     * @param protocols those that clients may negotiate with ALPN, the preferred one first
-     */
-    static SslContext tcpContext(ServerCertificate certificate, String... protocols)
-            throws SSLException {
-        return tcpBuilder(certificate, protocols).build();
-    }
-
-    private static SslContextBuilder tcpBuilder(
-            ServerCertificate certificate, String... protocols) {
+    /** Prepares a context for TCP, with the protocols for ALPN in the order of preference. */
+    static SslContextBuilder tcpBuilder(ServerCertificate certificate, String... protocols) {
         return SslContextBuilder.forServer(certificate.key(), certificate.chain())
                 .keyStoreType(Certificates.KEY_STORE)
                 .trustManager(new RejectingTrustManager())

@@ -9,13 +9,23 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.neurocache.edge.exchange.MappedCopy;
+import io.neurocache.edge.http.MappedBytes;
+import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Does for TLS over TCP what {@link SafeCopies} does for QUIC. It gathers all writes of a flush
- * into one buffer, from which Netty encrypts whole records without a copy of its own.
+ * Copies {@linkplain MappedBytes#hideFromNativeCode views of the slab} on their way to TLS. Netty
+ * would do that, but if a page is lost it drops some bytes and sends those that follow, which the
+ * client takes for the body.
+ *
+ * <p>It gathers all writes of a flush into one buffer, from which Netty encrypts whole records
+ * without a copy of its own.
  */
 final class TlsRecords extends ChannelOutboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsRecords.class);
+
     /** A multiple of the largest record. */
     private static final int MAX_BYTES = 128 << 10;
 
@@ -64,13 +74,20 @@ final class TlsRecords extends ChannelOutboundHandlerAdapter {
             }
             if (isLost) {
                 records.release();
-                SafeCopies.abort(reset, promise);
+                abort(reset, promise);
                 handlerRemoved(ctx);
             } else {
                 var _ = ctx.write(records, promise);
             }
         }
         hasPromises = false;
+    }
+
+    /** Ends a response with a lost page. The action lets no further write reach the client. */
+    static void abort(Runnable reset, ChannelPromise promise) {
+        LOG.warn("a response is aborted, because a disk has lost its bytes");
+        reset.run();
+        var _ = promise.tryFailure(new IOException("a mapped page is lost"));
     }
 
     /** They count towards the channel's water marks. */

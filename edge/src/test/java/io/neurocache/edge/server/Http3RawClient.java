@@ -1,10 +1,14 @@
 package io.neurocache.edge.server;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -17,6 +21,7 @@ import io.netty.handler.codec.http3.Http3DataFrame;
 import io.netty.handler.codec.http3.Http3HeadersFrame;
 import io.netty.handler.codec.http3.Http3RequestStreamInboundHandler;
 import io.netty.handler.codec.quic.BoringSSLContextOption;
+import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
@@ -218,7 +223,7 @@ final class Http3RawClient implements AutoCloseable {
         if (trailers.length == 0) {
             return response(stream, response);
         }
-        var _ = QuicStreams.writeLast(stream, frame(trailers));
+        var _ = writeLast(stream, frame(trailers));
         return response.text.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -228,6 +233,22 @@ final class Http3RawClient implements AutoCloseable {
             frame.headers().add(section[i], new AsciiString(section[i + 1]));
         }
         return frame;
+    }
+
+    /** Ends a stream with the last byte of a frame, because quiche may lose a FIN of its own. */
+    private static ChannelFuture writeLast(Channel stream, Object frame) {
+        ChannelPromise last = stream.newPromise();
+        var fin =
+                new ChannelOutboundHandlerAdapter() {
+                    @Override
+                    public void write(ChannelHandlerContext ctx, Object out, ChannelPromise done) {
+                        var _ =
+                                done.equals(last) && out instanceof ByteBuf bytes
+                                        ? ctx.write(new DefaultQuicStreamFrame(bytes, true), done)
+                                        : ctx.write(out, done);
+                    }
+                };
+        return stream.pipeline().addFirst(fin).writeAndFlush(frame, last);
     }
 
     /** Returns a field section as lines. */
@@ -242,7 +263,7 @@ final class Http3RawClient implements AutoCloseable {
     }
 
     private String response(QuicStreamChannel stream, Answer response) throws Exception {
-        var _ = QuicStreams.writeLast(stream, new DefaultHttp3DataFrame(Unpooled.EMPTY_BUFFER));
+        var _ = writeLast(stream, new DefaultHttp3DataFrame(Unpooled.EMPTY_BUFFER));
         return response.text.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
     }
 

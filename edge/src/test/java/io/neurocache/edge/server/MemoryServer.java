@@ -27,7 +27,7 @@ public final class MemoryServer {
         channel.attr(AttributeKey.<Boolean>valueOf(SocketOwner.class, "isOwn")).set(true);
         channel.pipeline()
                 .addLast(new TcpGuard(context, channel, InetAddress.getLoopbackAddress()));
-        new PortUnification(context, channel).addHttp1(channel.pipeline(), false);
+        Http1Connection.addTo(new PortUnification(context, channel).client(false));
     }
 
     public MemoryBudget memory() {

@@ -12,6 +12,7 @@ import io.neurocache.edge.http.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Converts field lines to the names and values of an HTTP/2 or HTTP/3 field section: names in lower
@@ -34,6 +35,12 @@ public final class FieldSectionEncoder {
     private static final AsciiString CACHE_STATUS = AsciiString.cached("cache-status");
     private static final AsciiString CONTENT_LENGTH = AsciiString.cached("content-length");
 
+    private static final AsciiString[] STATUSES =
+            IntStream.range(0, 600)
+                    .mapToObj(Integer::toString)
+                    .map(AsciiString::cached)
+                    .toArray(AsciiString[]::new);
+
     private final FieldLineCache<Line> known = new FieldLineCache<>();
     private final List<AsciiString> namesAndValues = new ArrayList<>();
 
@@ -44,6 +51,12 @@ public final class FieldSectionEncoder {
 
     public static FieldSectionEncoder ofThisLoop() {
         return OF_LOOP.get();
+    }
+
+    public static AsciiString status(int status) {
+        return status < STATUSES.length
+                ? STATUSES[status]
+                : new AsciiString(Integer.toString(status));
     }
 
     /** Returns the names and values of the fields and of a block of stored lines, alternating. */

@@ -4,9 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestCheck;
+import io.neurocache.edge.http.RequestCheck.Rejected;
 import io.neurocache.edge.http.Tokens;
-import io.neurocache.edge.server.codec.Http1Message.Rejected;
 import io.neurocache.edge.server.limits.ServerLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -47,7 +48,7 @@ final class HeadParser {
     private Fields.Builder fields = Fields.builder();
     private String method = "";
     private String target = "";
-    private boolean version11 = true;
+    private HttpVersion version = HttpVersion.HTTP_1_1;
     private int fieldCount;
     private int emptyLines;
     private boolean lineSeen;
@@ -73,7 +74,7 @@ final class HeadParser {
     void reset() {
         method = "";
         target = "";
-        version11 = true;
+        version = HttpVersion.HTTP_1_1;
         fields = Fields.builder();
         fieldCount = 0;
         emptyLines = 0;
@@ -133,20 +134,9 @@ final class HeadParser {
         return Objects.requireNonNull(rejected);
     }
 
-    String method() {
-        return method;
-    }
-
-    String target() {
-        return target;
-    }
-
-    boolean version11() {
-        return version11;
-    }
-
-    Fields fields() {
-        return fields.build();
+    /** Returns what has been read so far. */
+    RequestCheck.Received received(String scheme) {
+        return new RequestCheck.Received(version, scheme, method, target, "", fields.build());
     }
 
     private void reject(int status, String reason) {
@@ -245,7 +235,7 @@ final class HeadParser {
             reject(505, "the HTTP version is not supported");
         } else {
             // A higher minor version is treated as the highest supported one (RFC 9112 §2.3).
-            version11 = line[start + 7] != '0';
+            version = line[start + 7] == '0' ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1;
         }
     }
 

@@ -12,14 +12,12 @@ import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.util.AsciiString;
-import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestCheck;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.Upgrades;
-import io.neurocache.edge.server.codec.Http1Message.Rejected;
-import io.neurocache.edge.server.codec.Http1Message.Request;
+import io.neurocache.edge.http.RequestCheck.Rejected;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.ServerLimits;
 import java.util.HexFormat;
@@ -31,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * An HTTP/1.1 decoder that adds strict parsing to Netty's. {@link HeadParser} reads the heads.
  * Netty sees only valid heads of requests with a body, to find the end of that body. Confined to
  * the event loop.
+ *
+ * <p>A head becomes a {@link Request}, or a {@link Rejected} after which all input is discarded.
  *
  * <p>Nothing is decoded before the connection requests it. Pipelined requests wait as bytes: at
  * most {@link #MAX_AHEAD_BYTES} plus one read.
@@ -49,6 +49,20 @@ public final class Http1Decoder extends HttpRequestDecoder {
         /** Whether more of the body may be decoded. */
         boolean wantsBody();
     }
+
+    /**
+     * A valid request.
+     *
+     * @param bodyLength 0 without a body, -1 if it is chunked
+     * @param keepAlive whether the client wants to keep the connection open
+     * @param upgrade the protocols to which the client may switch; empty for none
+     */
+    public record Request(
+            RequestHead head,
+            HttpVersion version,
+            long bodyLength,
+            boolean keepAlive,
+            String upgrade) {}
 
     private final Demand demand;
     private final HeadParser parser;
@@ -124,14 +138,14 @@ public final class Http1Decoder extends HttpRequestDecoder {
 
     /** Returns what has been read of a head that is incomplete or was rejected. */
     public RequestHead unfinishedHead() {
-        Fields fields = parser.fields();
-        String host = Objects.requireNonNullElse(fields.first("Host"), "");
-        return new RequestHead(parser.method(), scheme, host, parser.target(), fields);
+        RequestCheck.Received read = parser.received(scheme);
+        String host = Objects.requireNonNullElse(read.fields().first("Host"), "");
+        return new RequestHead(read.method(), scheme, host, read.target(), read.fields());
     }
 
     /** Returns the HTTP version of that head. */
     public HttpVersion httpVersion() {
-        return parser.version11() ? HttpVersion.HTTP_1_1 : HttpVersion.HTTP_1_0;
+        return parser.received(scheme).protocol();
     }
 
     /** Returns whether a head has started and is incomplete. */
@@ -252,13 +266,17 @@ public final class Http1Decoder extends HttpRequestDecoder {
         if (progress == HeadParser.Progress.MORE) {
             return;
         }
-        switch (progress == HeadParser.Progress.REJECTED ? parser.rejected() : frame()) {
+        RequestCheck.Received received = parser.received(scheme);
+        switch (progress == HeadParser.Progress.REJECTED
+                ? parser.rejected()
+                : RequestCheck.check(received, limits.toRequestLimits())) {
             case Rejected rejected -> reject(rejected, in, out);
-            case Request request when request.bodyLength() == 0 -> {
+            case RequestCheck.Accepted valid when valid.contentLength() == 0 -> {
                 in.skipBytes(parser.length());
-                out.add(request);
+                out.add(request(valid, received.protocol()));
             }
-            case Request request -> headWithBody(ctx, request, in, out);
+            case RequestCheck.Accepted valid ->
+                    headWithBody(ctx, request(valid, received.protocol()), in, out);
         }
         if (!discarding) {
             parser.reset();
@@ -297,43 +315,21 @@ public final class Http1Decoder extends HttpRequestDecoder {
         out.add(rejected);
     }
 
-    /**
-     * Turns a syntactically valid head into a request or a rejection, and evaluates {@code Expect}
-     * and keep-alive (RFC 9110 §10.1.1, RFC 9112 §9.3).
-     */
-    private Http1Message frame() {
-        RequestCheck.Received received =
-                new RequestCheck.Received(
-                        httpVersion(),
-                        scheme,
-                        parser.method(),
-                        parser.target(),
-                        "",
-                        parser.fields());
-        return switch (RequestCheck.check(received, limits.toRequestLimits())) {
-            case RequestCheck.Rejected(int status, String reason) -> new Rejected(status, reason);
-            case RequestCheck.Accepted accepted -> accepted(accepted, parser.version11());
-        };
-    }
-
-    private static Http1Message accepted(RequestCheck.Accepted accepted, boolean version11) {
-        Fields fields = accepted.head().fields();
-        long length = accepted.contentLength();
-        String expected = version11 ? fields.combined("Expect") : null;
-        if (expected != null && !expected.equalsIgnoreCase("100-continue")) {
-            return new Rejected(417, "the expectation is not supported");
-        }
-        String connection = fields.combined("Connection");
+    /** Evaluates the options of the connection (RFC 9112 §9.3, RFC 9110 §7.8). */
+    private static Request request(RequestCheck.Accepted valid, HttpVersion version) {
+        RequestHead head = valid.head();
+        String connection = head.fields().combined("Connection");
+        boolean version11 = version == HttpVersion.HTTP_1_1;
+        // Browsers send the default, which need not be parsed.
         List<String> options =
-                connection == null ? List.of() : Tokens.list(Tokens.lower(connection));
-        return new Request(
-                accepted.head(),
-                version11,
-                length,
-                !options.contains("close") && (version11 || options.contains("keep-alive")),
-                expected != null && length != 0,
-                version11 && options.contains("upgrade") && !accepted.head().method().equals("HEAD")
-                        ? Upgrades.allowed(fields)
-                        : "");
+                connection == null || (version11 && connection.equals("keep-alive"))
+                        ? List.of()
+                        : Tokens.list(Tokens.lower(connection));
+        boolean keepAlive =
+                !options.contains("close") && (version11 || options.contains("keep-alive"));
+        boolean mayUpgrade =
+                version11 && options.contains("upgrade") && !head.method().equals("HEAD");
+        String upgrade = mayUpgrade ? Upgrades.allowed(head.fields()) : "";
+        return new Request(head, version, valid.contentLength(), keepAlive, upgrade);
     }
 }

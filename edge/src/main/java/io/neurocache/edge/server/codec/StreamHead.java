@@ -16,20 +16,6 @@ import org.jspecify.annotations.Nullable;
  * request.
  */
 public final class StreamHead {
-    /** The result of reading a header section. */
-    public sealed interface Result {
-        /** Returns what could be read of the head. */
-        RequestHead head();
-
-        /** A request; {@code length} is its Content-Length, or -1. */
-        record Valid(RequestHead head, long length) implements Result {}
-
-        /** A valid request that the server does not accept. */
-        record Rejected(RequestHead head, int status, String reason) implements Result {}
-
-        /** Not a valid request: the stream is reset. The head has what could be read. */
-        record Malformed(RequestHead head) implements Result {}
-    }
 
     private static final ThreadLocal<@Nullable Field[]> RECENT =
             ThreadLocal.withInitial(() -> new Field[FieldLineCache.SLOTS]);
@@ -41,65 +27,11 @@ public final class StreamHead {
     private @Nullable String scheme;
     private @Nullable String authority;
     private @Nullable String path;
+    private boolean pseudoSeen;
     private boolean regularSeen;
     private boolean malformed;
 
-    private StreamHead() {}
-
-    public static Result read(
-            Iterable<Map.Entry<CharSequence, CharSequence>> section,
-            HttpVersion httpVersion,
-            boolean secure,
-            ServerLimits limits) {
-        StreamHead head = new StreamHead();
-        head.readAll(section);
-        if (head.malformed || head.method == null || head.scheme == null || head.path == null) {
-            return new Result.Malformed(head.asReceived());
-        }
-        RequestCheck.Received received =
-                new RequestCheck.Received(
-                        httpVersion,
-                        secure ? "https" : "http",
-                        head.method,
-                        head.path,
-                        head.authority == null ? "" : head.authority,
-                        head.fields.build());
-        return switch (RequestCheck.check(received, limits.toRequestLimits())) {
-            case RequestCheck.Rejected(int status, String reason) ->
-                    status == 400
-                            ? new Result.Malformed(head.asReceived())
-                            : new Result.Rejected(head.asReceived(), status, reason);
-            case RequestCheck.Accepted accepted -> accepted(accepted);
-        };
-    }
-
-    private RequestHead asReceived() {
-        return new RequestHead(
-                Objects.requireNonNullElse(method, ""),
-                Objects.requireNonNullElse(scheme, ""),
-                Objects.requireNonNullElse(authority, ""),
-                Objects.requireNonNullElse(path, ""),
-                fields.build());
-    }
-
-    private static Result accepted(RequestCheck.Accepted accepted) {
-        String expected = accepted.head().fields().combined("expect");
-        if (expected != null && !expected.equalsIgnoreCase("100-continue")) {
-            return new Result.Rejected(accepted.head(), 417, "the expectation is not supported");
-        }
-        return new Result.Valid(accepted.head(), accepted.contentLength());
-    }
-
-    /** Returns the fields of a trailer section, or null if it has pseudo-header fields. */
-    public static @Nullable Fields trailers(
-            Iterable<Map.Entry<CharSequence, CharSequence>> section) {
-        StreamHead head = new StreamHead();
-        head.regularSeen = true;
-        head.readAll(section);
-        return head.malformed ? null : head.fields.build();
-    }
-
-    private void readAll(Iterable<Map.Entry<CharSequence, CharSequence>> section) {
+    public StreamHead(Iterable<Map.Entry<CharSequence, CharSequence>> section) {
         for (Map.Entry<CharSequence, CharSequence> field : section) {
             String name = field.getKey().toString();
             String value = field.getValue().toString();
@@ -113,6 +45,33 @@ public final class StreamHead {
         if (cookies != null) {
             fields.add("cookie", cookies.toString());
         }
+    }
+
+    /** Checks the section as a request. Status 400 means that its stream must be reset. */
+    public RequestCheck.Result check(HttpVersion version, boolean secure, ServerLimits limits) {
+        if (malformed || method == null || scheme == null || path == null) {
+            return new RequestCheck.Rejected(400, "the request is malformed");
+        }
+        String named = Objects.requireNonNullElse(authority, "");
+        return RequestCheck.check(
+                new RequestCheck.Received(
+                        version, secure ? "https" : "http", method, path, named, fields.build()),
+                limits.toRequestLimits());
+    }
+
+    /** Returns what could be read of a request that is rejected. */
+    public RequestHead asReceived() {
+        return new RequestHead(
+                Objects.requireNonNullElse(method, ""),
+                Objects.requireNonNullElse(scheme, ""),
+                Objects.requireNonNullElse(authority, ""),
+                Objects.requireNonNullElse(path, ""),
+                fields.build());
+    }
+
+    /** Returns the section as trailers, or null if it has pseudo-header fields. */
+    public @Nullable Fields trailers() {
+        return pseudoSeen ? null : fields.build();
     }
 
     /**
@@ -148,6 +107,7 @@ public final class StreamHead {
     }
 
     private void pseudo(String name, String value) {
+        pseudoSeen = true;
         if (regularSeen) {
             malformed = true;
             return;

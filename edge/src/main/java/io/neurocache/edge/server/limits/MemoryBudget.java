@@ -76,15 +76,11 @@ public final class MemoryBudget {
             var bytes = new Budget(loopBytes(capacityBytes) / count);
             var connections = new Budget(Math.max(1, limits.connections() / count));
             var relays = new Budget(Math.max(1, maxRelays / count));
+            var quic = quicMemory.new Part(count);
+            var evictions = new ArrayDeque<Runnable>();
             loops.put(
                     executor,
-                    new Loop(
-                            executor,
-                            bytes,
-                            connections,
-                            relays,
-                            quicMemory.new Part(count),
-                            counters));
+                    new Loop(executor, bytes, connections, relays, quic, counters, evictions));
         }
     }
 
@@ -179,30 +175,15 @@ public final class MemoryBudget {
     }
 
     /** The part of one event loop, and the shares that have lost and are still to be closed. */
-    private static final class Loop implements Runnable {
-        final EventExecutor executor;
-        final Budget bytes;
-        final Budget connections;
-        final Budget relays;
-        final QuicMemory.Part quic;
-        final ServerCounters counters;
-        final Queue<Runnable> evictions = new ArrayDeque<>();
-
-        Loop(
-                EventExecutor executor,
-                Budget bytes,
-                Budget connections,
-                Budget relays,
-                QuicMemory.Part quic,
-                ServerCounters counters) {
-            this.executor = executor;
-            this.bytes = bytes;
-            this.connections = connections;
-            this.relays = relays;
-            this.quic = quic;
-            this.counters = counters;
-        }
-
+    private record Loop(
+            EventExecutor executor,
+            Budget bytes,
+            Budget connections,
+            Budget relays,
+            QuicMemory.Part quic,
+            ServerCounters counters,
+            Queue<Runnable> evictions)
+            implements Runnable {
         @Override
         public void run() {
             for (Runnable evict = evictions.poll(); evict != null; evict = evictions.poll()) {

@@ -62,13 +62,7 @@ final class HeadParserProperties {
             case MORE -> new Outcome(progress, "");
             case REJECTED -> new Outcome(progress, parser.rejected().toString());
             case COMPLETE ->
-                    new Outcome(
-                            progress,
-                            parser.length()
-                                    + parser.method()
-                                    + parser.target()
-                                    + parser.version11()
-                                    + parser.fields());
+                    new Outcome(progress, parser.length() + parser.received("http").toString());
         };
     }
 
