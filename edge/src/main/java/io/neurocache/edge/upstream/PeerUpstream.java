@@ -3,6 +3,7 @@ package io.neurocache.edge.upstream;
 import io.netty.buffer.ByteBuf;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.RouteKey;
@@ -154,19 +155,13 @@ final class PeerUpstream implements Upstream {
                 isOriginSlow = isTimeout;
                 if (isOriginSlow) {
                     cancel();
-                    listener.failed(
-                            new OriginFailure(
-                                    OriginFailure.Kind.TIMEOUT,
-                                    name(),
-                                    "the origin did not respond to this peer"));
+                    fail(Kind.TIMEOUT, "the origin did not respond to this peer");
                     return;
                 }
             }
-            boolean counts =
-                    info != null
-                            && info.member() == peer.member()
-                            && call.selector.isCurrent(call.request.key(), info, head.fields());
-            if (info == null || !counts) {
+            if (info == null
+                    || info.member() != peer.member()
+                    || !call.selector.isCurrent(call.request.key(), info, head.fields())) {
                 accepted = null;
                 listener.head(head, bodyLength);
                 return;
@@ -178,8 +173,8 @@ final class PeerUpstream implements Upstream {
                     && head.status() != 304
                     && bodyLength >= 0
                     && bodyLength <= MAX_BUFFERED_BYTES
-                    && call.selector.bufferBudget.reserve(bodyLength)) {
-                held = new HeldBody(passed, bodyLength, info);
+                    && call.selector.bufferBudget.tryAcquire((int) bodyLength)) {
+                held = new HeldBody(passed, (int) bodyLength, info);
             } else {
                 passHead(passed, bodyLength, info);
             }
@@ -220,18 +215,18 @@ final class PeerUpstream implements Upstream {
             } else {
                 body.release();
                 call.selector.counters.peerMismatches.increment();
-                listener.failed(
-                        new OriginFailure(
-                                OriginFailure.Kind.MALFORMED,
-                                name(),
-                                "the body does not match its checksum"));
+                fail(Kind.MALFORMED, "the body does not match its checksum");
             }
+        }
+
+        private void fail(Kind kind, String detail) {
+            listener.failed(new OriginFailure(kind, name(), detail));
         }
 
         @Override
         public void failed(OriginFailure failure) {
             drop();
-            mayHaveFetched |= failure.kind() == OriginFailure.Kind.TIMEOUT;
+            mayHaveFetched |= failure.kind() == Kind.TIMEOUT;
             call.selector.counters.peerFailures.increment();
             listener.failed(failure);
         }
@@ -240,14 +235,14 @@ final class PeerUpstream implements Upstream {
     /** A head and a short body that are buffered until they are verified. */
     private static final class HeldBody {
         private final ResponseHead head;
-        private final long length;
+        private final int length;
 
         private final PeerResponseInfo info;
         private final CRC32C crc = new CRC32C();
         private final List<ByteBuf> pieces = new ArrayList<>(2);
         private long bytes;
 
-        HeldBody(ResponseHead head, long length, PeerResponseInfo info) {
+        HeldBody(ResponseHead head, int length, PeerResponseInfo info) {
             this.head = head;
             this.length = length;
 

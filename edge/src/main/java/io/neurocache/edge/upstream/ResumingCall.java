@@ -105,15 +105,16 @@ public final class ResumingCall extends ForwardingCall {
                 ask(source, what);
                 return;
             } catch (IllegalArgumentException rejected) {
-                last =
-                        new OriginFailure(
-                                Kind.MALFORMED,
-                                source.name(),
-                                "cannot send the request: " + rejected.getMessage());
+                last = unsendable(source, rejected);
             }
         }
         drop();
         listener.failed(interruption == null ? last : notContinued(interruption, last));
+    }
+
+    static OriginFailure unsendable(Upstream source, IllegalArgumentException rejected) {
+        String detail = "cannot send the request: " + rejected.getMessage();
+        return new OriginFailure(Kind.MALFORMED, source.name(), detail);
     }
 
     private static OriginFailure notContinued(OriginFailure first, OriginFailure last) {
@@ -126,21 +127,16 @@ public final class ResumingCall extends ForwardingCall {
     }
 
     private long from() {
-        ServedRange known = part;
-        return known == null ? 0 : known.from();
+        return part == null ? 0 : part.from();
     }
 
     private RequestHead rest() {
-        String last = end == ServedRange.UNKNOWN || isToTheEnd() ? "" : Long.toString(end - 1);
+        boolean isToTheEnd = end == ServedRange.UNKNOWN || (part != null && part.length() == end);
+        String last = isToTheEnd ? "" : Long.toString(end - 1);
         Fields.Builder fields = request.fields().toBuilder();
         CONDITIONS.forEach(fields::remove);
         fields.set("Range", "bytes=" + position + '-' + last);
         return request.withFields(fields.build());
-    }
-
-    private boolean isToTheEnd() {
-        ServedRange known = part;
-        return known != null && known.length() == end;
     }
 
     /** Handles an upstream that ended without a complete response. */
@@ -154,8 +150,7 @@ public final class ResumingCall extends ForwardingCall {
             if (interruption == null) {
                 interruption = failure;
             }
-            ServedRange known = part;
-            if (known != null && known.isIdentified()) {
+            if (part != null && part.isIdentified()) {
                 next(failure);
             } else {
                 drop();
@@ -237,14 +232,12 @@ public final class ResumingCall extends ForwardingCall {
             ServedRange known = part;
             ServedRange carried = ServedRange.of(sent, head, bodyLength);
             boolean repeated = position == from();
-            boolean fits =
-                    known != null
-                            && carried != null
-                            && head.status() == (repeated ? status : 206)
-                            && carried.from() == position
-                            && known.isSameObject(carried)
-                            && endsAsBegun(carried);
-            if (known == null || carried == null || !fits) {
+            if (known == null
+                    || carried == null
+                    || head.status() != (repeated ? status : 206)
+                    || carried.from() != position
+                    || !known.isSameObject(carried)
+                    || !endsAsBegun(carried)) {
                 reject(Kind.MALFORMED, "its response does not continue this one");
                 return;
             }
@@ -286,11 +279,8 @@ public final class ResumingCall extends ForwardingCall {
                 return;
             }
             if (end >= 0 && position < end) {
-                sourceFailed(
-                        new OriginFailure(
-                                Kind.TRUNCATED,
-                                source.name(),
-                                "the body is shorter than announced"));
+                String detail = "the body is shorter than announced";
+                sourceFailed(new OriginFailure(Kind.TRUNCATED, source.name(), detail));
             } else {
                 complete(trailers);
             }

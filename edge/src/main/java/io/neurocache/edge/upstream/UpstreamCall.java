@@ -2,6 +2,7 @@ package io.neurocache.edge.upstream;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.coherence.ObjectCatalog.Known;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -95,12 +96,8 @@ public final class UpstreamCall extends ForwardingCall {
             return;
         }
         if (sources.isEmpty()) {
-            over = true;
             listener.failed(
-                    new OriginFailure(
-                            OriginFailure.Kind.ABSENT,
-                            request.key(),
-                            "no peer is known to have it"));
+                    new OriginFailure(Kind.ABSENT, request.key(), "no peer is known to have it"));
             return;
         }
         RequestHead toPeers = request.toPeers();
@@ -108,12 +105,7 @@ public final class UpstreamCall extends ForwardingCall {
         try {
             forwardTo(ResumingCall.start(sources, first, listener));
         } catch (IllegalArgumentException rejected) {
-            over = true;
-            listener.failed(
-                    new OriginFailure(
-                            OriginFailure.Kind.MALFORMED,
-                            sources.getFirst().name(),
-                            "cannot send the request: " + rejected.getMessage()));
+            listener.failed(ResumingCall.unsendable(sources.getFirst(), rejected));
         }
     }
 

@@ -1,7 +1,6 @@
 package io.neurocache.edge.upstream;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.client.BufferBudget;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
@@ -35,6 +34,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,9 +50,10 @@ public final class UpstreamSelector {
     /** For how long after a change of the zone an owner asks the previous one first. */
     private static final Duration HANDOVER = Duration.ofHours(1);
 
-    private static final long MAX_HELD_BYTES = 8L << 20;
+    private static final int MAX_HELD_BYTES = 8 << 20;
 
-    final BufferBudget bufferBudget = new BufferBudget(MAX_HELD_BYTES);
+    /** Has a permit for each byte that responses of peers may still buffer. */
+    final Semaphore bufferBudget = new Semaphore(MAX_HELD_BYTES);
 
     private final UpstreamRequestBuilder requests =
             new UpstreamRequestBuilder(() -> this.pseudonym);

@@ -1,7 +1,9 @@
 package io.neurocache.edge.testing;
 
 import io.neurocache.edge.client.OriginOptions;
+import io.neurocache.edge.client.OriginOptions.Pooling;
 import io.neurocache.edge.client.PeerOptions;
+import java.time.Duration;
 
 /** Copies of the options for origins and peers, with one part replaced. */
 public final class ClientOptions {
@@ -15,15 +17,72 @@ public final class ClientOptions {
         return new OriginOptions(base.pooling(), health, base.authorities());
     }
 
-    public static PeerOptions with(PeerOptions base, PeerOptions.Limits limits) {
-        return new PeerOptions(limits, base.times(), base.backOff());
+    /** The limits on the calls to a peer, and on the number of peers. */
+    public record Limits(int maxStreams, int maxWaiting, int maxPeers) {}
+
+    /** The timeouts for peers. */
+    public record Times(
+            Duration connect,
+            Duration waiting,
+            Duration head,
+            Duration stall,
+            Duration silence,
+            Duration idle) {}
+
+    /** The back-off of peers. */
+    public record BackOff(Duration first, Duration max) {}
+
+    public static PeerOptions with(PeerOptions base, Limits limits) {
+        Pooling old = base.pooling();
+        var pooling =
+                new Pooling(
+                        limits.maxStreams,
+                        old.maxIdle(),
+                        limits.maxWaiting,
+                        old.waitTimeout(),
+                        old.idleTimeout(),
+                        old.maxAge());
+        return new PeerOptions(
+                pooling,
+                limits.maxPeers,
+                base.connect(),
+                base.head(),
+                base.stall(),
+                base.silence(),
+                base.firstBackOff(),
+                base.maxBackOff());
     }
 
-    public static PeerOptions with(PeerOptions base, PeerOptions.Times times) {
-        return new PeerOptions(base.limits(), times, base.backOff());
+    public static PeerOptions with(PeerOptions base, Times times) {
+        Pooling old = base.pooling();
+        var pooling =
+                new Pooling(
+                        old.maxConnections(),
+                        old.maxIdle(),
+                        old.maxWaiting(),
+                        times.waiting,
+                        times.idle,
+                        old.maxAge());
+        return new PeerOptions(
+                pooling,
+                base.maxPeers(),
+                times.connect,
+                times.head,
+                times.stall,
+                times.silence,
+                base.firstBackOff(),
+                base.maxBackOff());
     }
 
-    public static PeerOptions with(PeerOptions base, PeerOptions.BackOff backOff) {
-        return new PeerOptions(base.limits(), base.times(), backOff);
+    public static PeerOptions with(PeerOptions base, BackOff backOff) {
+        return new PeerOptions(
+                base.pooling(),
+                base.maxPeers(),
+                base.connect(),
+                base.head(),
+                base.stall(),
+                base.silence(),
+                backOff.first,
+                backOff.max);
     }
 }

@@ -84,18 +84,18 @@ public final class RequestWriter {
     }
 
     /** Encodes the size line of a chunk, which must not be empty. */
-    static ByteBuf chunkLine(ByteBufAllocator allocator, int sizeBytes) {
+    public static ByteBuf chunkLine(ByteBufAllocator allocator, int sizeBytes) {
         Check.argument(sizeBytes > 0, "an empty chunk would end the body");
         return HeadBuffer.start().text(Integer.toHexString(sizeBytes)).crlf().toBuffer(allocator);
     }
 
     /** Encodes the line end after a chunk. */
-    static ByteBuf chunkEnd(ByteBufAllocator allocator) {
+    public static ByteBuf chunkEnd(ByteBufAllocator allocator) {
         return HeadBuffer.start().crlf().toBuffer(allocator);
     }
 
     /** Encodes the last chunk with trailers that passed {@link #checkFields}. */
-    static ByteBuf lastChunk(ByteBufAllocator allocator, Fields trailers) {
+    public static ByteBuf lastChunk(ByteBufAllocator allocator, Fields trailers) {
         HeadBuffer out = HeadBuffer.start().text("0").crlf();
         addLines(out, trailers, line -> Tokens.isAmong(line.name(), NOT_IN_TRAILERS));
         return out.crlf().toBuffer(allocator);

@@ -38,7 +38,7 @@ abstract class ConnectAttempt {
         this.call = call;
         this.timeoutNanos = timeoutNanos;
         this.address = owner.connector.address();
-        this.deadlineNanos = owner.loop.ticker().nanoTime() + timeoutNanos;
+        this.deadlineNanos = owner.nanoTime() + timeoutNanos;
     }
 
     /**
@@ -48,7 +48,7 @@ abstract class ConnectAttempt {
      */
     abstract ChannelFuture open(InetSocketAddress target, long shareNanos);
 
-    /** Continues with the open socket, up to {@link #succeeded}, {@link #next} or {@link #fail}. */
+    /** Continues with the open socket, up to {@link #finish}, {@link #next} or {@link #fail}. */
     abstract void handshake(Channel opened);
 
     void start() {
@@ -63,7 +63,7 @@ abstract class ConnectAttempt {
 
     /** Finds the IP addresses to try. */
     void resolve(Consumer<HostResolver.Result> callback) {
-        owner.names().resolve(address.host(), owner.loop, callback);
+        owner.pools.names.resolve(address.host(), owner.loop, callback);
     }
 
     private void resolved(HostResolver.Result result) {
@@ -80,7 +80,7 @@ abstract class ConnectAttempt {
     }
 
     private void connect() {
-        long leftNanos = Math.max(0, deadlineNanos - owner.loop.ticker().nanoTime());
+        long leftNanos = Math.max(0, deadlineNanos - owner.nanoTime());
         long shareNanos = Math.max(MIN_SHARE_NANOS, leftNanos / (candidates.size() - tried));
         InetAddress target = candidates.get(tried++);
         ChannelFuture opening = open(new InetSocketAddress(target, address.port()), shareNanos);
@@ -110,10 +110,12 @@ abstract class ConnectAttempt {
         }
     }
 
-    /** Ends the attempt and leaves the socket open. The caller passes it to the pool. */
-    void succeeded() {
-        finish();
-        owner.names().prefer(address.host(), candidates.get(tried - 1));
+    /** Ends the attempt and leaves the socket open, for the pool. */
+    void finish() {
+        over = true;
+        if (timer != null) {
+            timer.cancel(false);
+        }
     }
 
     void fail(Kind kind, String reason) {
@@ -132,13 +134,6 @@ abstract class ConnectAttempt {
     void cancel() {
         finish();
         closeSocket();
-    }
-
-    private void finish() {
-        over = true;
-        if (timer != null) {
-            timer.cancel(false);
-        }
     }
 
     private void closeSocket() {

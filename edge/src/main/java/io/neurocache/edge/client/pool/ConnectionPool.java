@@ -5,8 +5,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.neurocache.base.Budget;
 import io.neurocache.edge.client.OriginFailure.Kind;
-import io.neurocache.edge.client.OriginOptions;
-import io.neurocache.edge.client.PoolCounters;
+import io.neurocache.edge.client.OriginOptions.Pooling;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -66,7 +65,8 @@ final class ConnectionPool {
 
     private record Waiter(Budget.Account place, Future<?> deadline) {}
 
-    private final ConnectionPools pools;
+    final ConnectionPools pools;
+    final Pooling limits;
     final EventLoop loop;
     final Connector connector;
 
@@ -94,37 +94,22 @@ final class ConnectionPool {
 
     ConnectionPool(ConnectionPools pools, EventLoop loop, Connector connector) {
         this.pools = pools;
+        this.limits = pools.pooling;
         this.loop = loop;
         this.connector = connector;
-        this.queuePlaces = new Budget(pools.pooling.maxWaiting());
-    }
-
-    HostResolver names() {
-        return pools.names;
-    }
-
-    PoolCounters counters() {
-        return pools.counters;
+        this.queuePlaces = new Budget(limits.maxWaiting());
     }
 
     boolean keepsConnections() {
-        return pools.pooling.maxIdle() > 0;
+        return limits.maxIdle() > 0;
     }
 
     boolean hasIdle() {
         return !idle.isEmpty();
     }
 
-    long maxAgeNanos() {
-        return pools.pooling.maxAge().toNanos();
-    }
-
-    long usualIdleNanos() {
-        return pools.pooling.idleTimeout().toNanos();
-    }
-
-    long pingNanos() {
-        return pools.pingAfter.toNanos();
+    long nanoTime() {
+        return loop.ticker().nanoTime();
     }
 
     /** Provides a connection for a call, now or later, or fails the call. */
@@ -161,7 +146,7 @@ final class ConnectionPool {
             openings.put(call, attempt);
             attempt.start();
         } else {
-            call.connected(connection.newStream(call));
+            call.connected(connection.newStream());
         }
     }
 
@@ -170,7 +155,7 @@ final class ConnectionPool {
      * its successor is being opened.
      */
     private @Nullable SharedConnection sharedConnection(PooledCall call) {
-        long maxAgeNanos = openings.isEmpty() ? maxAgeNanos() : 2 * maxAgeNanos();
+        long maxAgeNanos = (openings.isEmpty() ? 1 : 2) * limits.maxAge().toNanos();
         for (SharedConnection each : shared) {
             if (each.hasRoom(call, maxAgeNanos)) {
                 return each;
@@ -223,7 +208,7 @@ final class ConnectionPool {
         ConnectAttempt attempt = openings.remove(call);
         if (attempt != null) {
             attempt.cancel();
-            left();
+            requestEnded(false);
             return;
         }
         stopWaiting(call);
@@ -256,30 +241,24 @@ final class ConnectionPool {
         }
         idle.addFirst(connection);
         connection.closeAfterIdle();
-        if (idle.size() > pools.pooling.maxIdle()) {
+        if (idle.size() > limits.maxIdle()) {
             idle.getLast().close();
         }
         serveWaiting();
     }
 
-    /**
-     * Removes a closed connection.
-     *
-     * @param wasStream whether {@link #startStream} was called for it
-     */
-    void closed(OriginConnection connection, boolean wasStream) {
+    void closed(OriginConnection connection) {
         idle.remove(connection);
-        requestEnded(wasStream);
+        requestEnded(connection.isStream);
     }
 
-    /** Removes a closed connection. */
     void closed(SharedConnection connection) {
         shared.remove(connection);
         serveWaiting();
     }
 
     /**
-     * Frees the slot of a call that has ended.
+     * Frees the slot of a call, for the next waiting one.
      *
      * @param wasStream whether {@link #startStream} was called for it
      */
@@ -299,7 +278,7 @@ final class ConnectionPool {
         if (!place.charge(1)) {
             call.revokeLater();
         }
-        left();
+        requestEnded(false);
     }
 
     /** Closes the pool and all idle connections. Connections in use close after their call. */
@@ -309,17 +288,9 @@ final class ConnectionPool {
             ahead.cancel();
             ahead = null;
         }
-        for (OriginConnection connection = idle.peek();
-                connection != null;
-                connection = idle.peek()) {
-            connection.close();
-        }
+        List.copyOf(idle).forEach(OriginConnection::close);
         List.copyOf(shared).forEach(SharedConnection::retire);
-        failWaiting(CLOSED);
-    }
-
-    private void failWaiting(FailedAttempt failure) {
-        failWaiting(failure, _ -> true);
+        failWaiting(CLOSED, _ -> true);
     }
 
     private void failWaiting(FailedAttempt failure, Predicate<PooledCall> isAffected) {
@@ -334,7 +305,7 @@ final class ConnectionPool {
 
     void opened(PooledCall call, OriginConnection connection) {
         openings.remove(call);
-        counters().connects.increment();
+        pools.counters.connects.increment();
         call.connected(connection);
         serveWaiting();
     }
@@ -345,21 +316,22 @@ final class ConnectionPool {
      * @param call null after {@link #connect}
      */
     void opened(@Nullable PooledCall call, SharedConnection connection) {
-        counters().connects.increment();
+        pools.counters.connects.increment();
         shared.addFirst(connection);
         if (call == null) {
             ahead = null;
         } else {
             openings.remove(call);
             connection.serverName = call.serverName();
-            call.connected(connection.newStream(call));
+            call.connected(connection.newStream());
         }
+        long maxAgeNanos = limits.maxAge().toNanos();
         for (PooledCall other : List.copyOf(openings.keySet())) {
             ConnectAttempt attempt =
-                    connection.hasRoom(other, maxAgeNanos()) ? openings.remove(other) : null;
+                    connection.hasRoom(other, maxAgeNanos) ? openings.remove(other) : null;
             if (attempt != null) {
                 attempt.cancel();
-                other.connected(connection.newStream(other));
+                other.connected(connection.newStream());
             }
         }
         if (closed) {
@@ -367,17 +339,17 @@ final class ConnectionPool {
         }
         shared.stream()
                 .filter(each -> each.streams.isEmpty())
-                .skip(pools.pooling.maxIdle() + 1L)
+                .skip(limits.maxIdle() + 1L)
                 .toList()
                 .forEach(SharedConnection::retire);
         serveWaiting();
     }
 
     void openFailed(@Nullable PooledCall call, FailedAttempt failure) {
-        counters().failedConnects.increment();
+        pools.counters.failedConnects.increment();
         if (call == null) {
             ahead = null;
-            failWaiting(failure);
+            failWaiting(failure, _ -> true);
             pools.removeIfUnused(this);
             return;
         }
@@ -386,7 +358,7 @@ final class ConnectionPool {
             // They wait for this connection.
             failWaiting(failure, other -> other.serverName().equals(call.serverName()));
         }
-        left();
+        requestEnded(false);
         call.attemptFailed(failure);
     }
 
@@ -417,7 +389,7 @@ final class ConnectionPool {
      * reached. A shared connection is opened only when no other one is being opened for that name.
      */
     private boolean hasCapacity(PooledCall call) {
-        int max = pools.pooling.maxConnections();
+        int max = limits.maxConnections();
         if (open >= max && !idle.isEmpty()) {
             idle.getLast().close();
         }
@@ -431,9 +403,8 @@ final class ConnectionPool {
     }
 
     private void await(PooledCall call) {
-        OriginOptions.Pooling pooling = pools.pooling;
         Runnable full = () -> reject(call, "all connections are in use and the queue is full");
-        long millis = pooling.waitTimeout().toMillis();
+        long millis = limits.waitTimeout().toMillis();
         Runnable late = () -> reject(call, "no connection became free within " + millis + " ms");
         Budget.Account place = queuePlaces.open(call.client(), full);
         waiting.put(call, new Waiter(place, loop.schedule(late, millis, TimeUnit.MILLISECONDS)));
@@ -445,7 +416,7 @@ final class ConnectionPool {
 
     private void reject(PooledCall call, String detail) {
         stopWaiting(call);
-        call.attemptFailed(FailedAttempt.unconnected(Kind.OVERLOADED, detail));
+        call.reject(Kind.OVERLOADED, detail);
     }
 
     private void stopWaiting(PooledCall call) {
@@ -466,7 +437,7 @@ final class ConnectionPool {
     /** Runs as a task of its own, so that no call is in the middle of a step when it loses. */
     private void makeRoom() {
         isMakingRoom = false;
-        int max = pools.pooling.maxConnections();
+        int max = limits.maxConnections();
         PooledCall next = nextWaiting();
         while (next != null && open >= max && freeSlotFor(next.client(), max)) {
             next = nextWaiting();
@@ -504,12 +475,6 @@ final class ConnectionPool {
                         || (call.hasResponse() && call.hasLasted(MIN_HOLD_NANOS)));
     }
 
-    /** Frees a slot, for the next waiting call if there is one. */
-    private void left() {
-        open--;
-        serveWaiting();
-    }
-
     /** Starts as many waiting calls as can be served now. */
     void serveWaiting() {
         for (PooledCall next = nextWaiting();
@@ -522,7 +487,7 @@ final class ConnectionPool {
             }
         }
         if (!closed && connector.hasOneConnection() && !isServed()) {
-            failWaiting(RETIRED);
+            failWaiting(RETIRED, _ -> true);
         }
         pools.removeIfUnused(this);
     }

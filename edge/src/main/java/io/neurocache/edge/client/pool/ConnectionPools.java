@@ -25,7 +25,7 @@ final class ConnectionPools {
     final OriginOptions.Pooling pooling;
 
     /** How long a shared connection with requests may be silent until it is probed. */
-    final Duration pingAfter;
+    final long pingNanos;
 
     final HostResolver names = new HostResolver();
     final PoolCounters counters = new PoolCounters();
@@ -39,7 +39,7 @@ final class ConnectionPools {
 
         this.pooling = pooling;
 
-        this.pingAfter = pingAfter;
+        this.pingNanos = pingAfter.toNanos();
         for (EventExecutor each : group) {
             if (each instanceof EventLoop loop) {
                 loops.put(loop, new LinkedHashMap<>(16, 0.75f, true));

@@ -15,7 +15,9 @@ sealed interface Connector permits TcpConnector, QuicConnector {
      * Returns whether all calls share one connection, which {@link ConnectionPool#connect} opens.
      * Otherwise a call opens a connection if it finds none.
      */
-    boolean hasOneConnection();
+    default boolean hasOneConnection() {
+        return false;
+    }
 
     /**
      * Creates an attempt to open a connection.

@@ -102,7 +102,7 @@ final class FailoverCall extends PooledCall {
             if (isCounted() && !(max == 0 ? next.start(0) : next.start(this, max))) {
                 String detail = "it already has " + max + " requests (max-requests)";
                 servers.removeIf(other -> other.origin.equals(server.origin));
-                attemptFailed(FailedAttempt.unconnected(Kind.OVERLOADED, detail));
+                reject(Kind.OVERLOADED, detail);
                 return;
             }
             load = next;

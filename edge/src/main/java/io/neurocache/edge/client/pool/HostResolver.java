@@ -4,17 +4,16 @@ import io.netty.channel.EventLoop;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Resolves host names without blocking an event loop, and caches the results briefly. Safe from any
@@ -31,13 +30,17 @@ public final class HostResolver implements AutoCloseable {
     /** The result for a host. */
     public sealed interface Result {}
 
-    /** At least one address, the preferred one first. */
+    /** At least one address. */
     public record Known(List<InetAddress> addresses) implements Result {}
 
     /** No address, with the reason. */
     public record Unknown(String reason) implements Result {}
 
-    private record Cached(Result result, long sinceNanos) {}
+    private record Cached(Result result, long untilNanos) {
+        boolean isFresh() {
+            return System.nanoTime() - untilNanos < 0;
+        }
+    }
 
     private static final int MAX_THREADS = 4;
     private static final int MAX_QUEUED = 256;
@@ -51,19 +54,16 @@ public final class HostResolver implements AutoCloseable {
     private final ConcurrentMap<String, Cached> cache = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, CompletableFuture<Result>> pending =
             new ConcurrentHashMap<>();
-    private final ThreadPoolExecutor threads;
+    private final ThreadPoolExecutor threads =
+            new ThreadPoolExecutor(
+                    MAX_THREADS,
+                    MAX_THREADS,
+                    5,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(MAX_QUEUED),
+                    Thread.ofPlatform().daemon().name("origin-names-", 1).factory());
 
-    /** Creates a resolver with an empty cache. Threads start when there is a name to resolve. */
     public HostResolver() {
-        ThreadFactory factory = Thread.ofPlatform().daemon().name("origin-names-", 1).factory();
-        threads =
-                new ThreadPoolExecutor(
-                        MAX_THREADS,
-                        MAX_THREADS,
-                        5,
-                        TimeUnit.SECONDS,
-                        new ArrayBlockingQueue<>(MAX_QUEUED),
-                        factory);
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -77,32 +77,18 @@ public final class HostResolver implements AutoCloseable {
             return;
         }
         Cached known = cache.get(host);
-        if (known != null && isFresh(known)) {
+        if (known != null && known.isFresh()) {
             callback.accept(known.result);
             return;
         }
-        CompletableFuture<Result> result;
+        Supplier<Result> lookup = () -> resolveBlocking(host);
         try {
-            result = pending.computeIfAbsent(host, this::start);
+            var _ =
+                    pending.computeIfAbsent(
+                                    host, _ -> CompletableFuture.supplyAsync(lookup, threads))
+                            .thenAcceptAsync(callback, loop);
         } catch (RejectedExecutionException full) {
             callback.accept(new Unknown("the DNS queue is full (" + MAX_QUEUED + " names)"));
-            return;
-        }
-        var _ = result.thenAcceptAsync(callback, loop);
-    }
-
-    /** Moves the address that accepted a connection to the front of its host's list. */
-    public void prefer(String host, InetAddress address) {
-        Cached known = cache.get(host);
-        if (known != null
-                && known.result instanceof Known(List<InetAddress> addresses)
-                && !addresses.getFirst().equals(address)
-                && addresses.contains(address)) {
-            List<InetAddress> better = new ArrayList<>(addresses);
-            better.remove(address);
-            better.addFirst(address);
-            Result result = new Known(List.copyOf(better));
-            cache.replace(host, known, new Cached(result, known.sinceNanos));
         }
     }
 
@@ -111,37 +97,26 @@ public final class HostResolver implements AutoCloseable {
         threads.shutdownNow();
     }
 
-    private CompletableFuture<Result> start(String host) {
-        return CompletableFuture.supplyAsync(() -> resolveBlocking(host), threads);
-    }
-
     private Result resolveBlocking(String host) {
         try {
-            Result known = new Known(List.of(InetAddress.getAllByName(host)));
-            store(host, known);
-            return known;
+            return store(host, new Known(List.of(InetAddress.getAllByName(host))));
         } catch (UnknownHostException unknown) {
-            Result none = new Unknown("host " + host + " has no address");
-            store(host, none);
-            return none;
+            return store(host, new Unknown("host " + host + " has no address"));
         } finally {
             pending.remove(host);
         }
     }
 
-    /** Caches a result with the current time. */
-    void store(String host, Result result) {
+    /** Caches a result, and returns it. */
+    Result store(String host, Result result) {
         if (cache.size() >= MAX_REMEMBERED) {
-            cache.values().removeIf(old -> !isFresh(old));
+            cache.values().removeIf(old -> !old.isFresh());
         }
         if (cache.size() >= MAX_REMEMBERED) {
             cache.clear();
         }
-        cache.put(host, new Cached(result, System.nanoTime()));
-    }
-
-    private static boolean isFresh(Cached known) {
-        long limit = known.result instanceof Known ? KNOWN_NANOS : UNKNOWN_NANOS;
-        return System.nanoTime() - known.sinceNanos < limit;
+        long nanos = result instanceof Known ? KNOWN_NANOS : UNKNOWN_NANOS;
+        cache.put(host, new Cached(result, System.nanoTime() + nanos));
+        return result;
     }
 }

@@ -28,9 +28,9 @@ import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
-import io.neurocache.edge.client.BufferBudget;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.http.ResponseCheck;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** An HTTP/2 connection to an origin. */
@@ -68,7 +68,7 @@ final class Http2OriginConnection extends SharedConnection {
     private final Channel channel;
     private final Http2FrameCodec codec;
     private final boolean tls;
-    private final BufferBudget readAhead;
+    private final Semaphore readAhead;
 
     private final Received received = new Received();
 
@@ -79,40 +79,23 @@ final class Http2OriginConnection extends SharedConnection {
 
     private boolean isViolated;
 
-    private Http2OriginConnection(
-            ConnectionPool owner,
-            Channel channel,
-            Http2FrameCodec codec,
-            boolean tls,
-            BufferBudget readAhead) {
+    /**
+     * Adds the handlers of a connection to the end of a pipeline.
+     *
+     * @param readAhead has a permit for each byte by which windows may still grow
+     */
+    Http2OriginConnection(ConnectionPool owner, Channel channel, boolean tls, Semaphore readAhead) {
         super(owner, MAX_RESETS);
         this.channel = channel;
-        this.codec = codec;
         this.tls = tls;
         this.readAhead = readAhead;
-    }
-
-    /** Adds the handlers of a connection to the end of a pipeline. */
-    static Http2OriginConnection addTo(
-            Channel channel, ConnectionPool owner, boolean tls, BufferBudget readAhead) {
-        Http2FrameCodec codec =
-                new CodecBuilder()
-                        .initialSettings(
-                                new Http2Settings()
-                                        .pushEnabled(false)
-                                        .maxHeaderListSize(ResponseCheck.MAX_HEAD_BYTES)
-                                        .initialWindowSize(MIN_WINDOW_BYTES))
-                        .flushPreface(false)
-                        .build();
-        Http2OriginConnection connection =
-                new Http2OriginConnection(owner, channel, codec, tls, readAhead);
-        channel.pipeline()
-                .addLast(
-                        connection.received,
-                        codec,
-                        new Http2MultiplexHandler(new NoPush()),
-                        connection);
-        return connection;
+        var settings =
+                new Http2Settings()
+                        .pushEnabled(false)
+                        .maxHeaderListSize(ResponseCheck.MAX_HEAD_BYTES)
+                        .initialWindowSize(MIN_WINDOW_BYTES);
+        this.codec = new CodecBuilder().initialSettings(settings).flushPreface(false).build();
+        channel.pipeline().addLast(received, codec, new Http2MultiplexHandler(new NoPush()), this);
     }
 
     /** Builds a codec that writes whole frames. */
@@ -144,8 +127,8 @@ final class Http2OriginConnection extends SharedConnection {
     }
 
     @Override
-    SharedStream createStream(PooledCall call) {
-        return new Http2OriginStream(this, call);
+    SharedStream createStream() {
+        return new Http2OriginStream(this);
     }
 
     /** Opens the channel of a stream. */
@@ -175,7 +158,7 @@ final class Http2OriginConnection extends SharedConnection {
     int widen(Http2FrameStream stream, int windowBytes) {
         Http2Connection state = codec.connection();
         Http2Stream open = state.stream(stream.id());
-        if (open == null || windowBytes >= MAX_WINDOW_BYTES || !readAhead.reserve(windowBytes)) {
+        if (open == null || windowBytes >= MAX_WINDOW_BYTES || !readAhead.tryAcquire(windowBytes)) {
             return 0;
         }
         try {

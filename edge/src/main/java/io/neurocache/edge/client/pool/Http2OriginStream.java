@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
 import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
@@ -19,33 +20,31 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
-import io.neurocache.edge.client.message.RequestBodyWriter;
 import io.neurocache.edge.client.message.RequestSection;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** A request on a stream of an HTTP/2 connection to an origin. */
 final class Http2OriginStream extends SharedStream {
-    private final Http2OriginConnection connection;
+    /**
+     * Each write that waits takes about 500 bytes, however small. Netty limits only their bytes.
+     */
+    private static final int MAX_PENDING_WRITES = 64;
 
-    /** Null until the head is written. */
-    private @Nullable RequestBodyWriter body;
+    private final Http2OriginConnection connection;
 
     private int windowBytes = Http2OriginConnection.MIN_WINDOW_BYTES;
 
     /** How much was read since the window last changed, or the call was paused. */
     private int readBytes;
 
-    private boolean writeBroken;
-
     /** Whether the origin has closed the stream, so that it must not be reset. */
     private boolean closedByOrigin;
 
-    Http2OriginStream(Http2OriginConnection connection, PooledCall call) {
-        super(connection, HttpVersion.HTTP_2, call);
+    Http2OriginStream(Http2OriginConnection connection) {
+        super(connection, HttpVersion.HTTP_2);
         this.connection = connection;
     }
 
@@ -55,9 +54,9 @@ final class Http2OriginStream extends SharedStream {
     }
 
     @Override
-    ChannelFuture writeHead(Channel stream, RequestHead head) {
-        long length = call.bodyLength();
-        body = RequestBodyWriter.ofHttp2(stream, length);
+    ChannelFuture writeHead(Channel stream, PooledCall next) {
+        long length = next.bodyLength();
+        RequestHead head = next.addressedHead();
         Http2Headers section =
                 RequestSection.add(
                         new DefaultHttp2Headers(false), head, connection.isTls(), length);
@@ -67,56 +66,49 @@ final class Http2OriginStream extends SharedStream {
     }
 
     @Override
-    boolean isRequestComplete() {
-        return body != null && body.isComplete();
-    }
-
-    @Override
-    boolean waitsForCaller() {
-        return headFlushed && !writeBroken && body != null && body.waitsForCaller();
-    }
-
-    @Override
-    public void setReading(boolean reading) {
+    void setReading(boolean reading) {
         readBytes = 0;
         super.setReading(reading);
     }
 
     @Override
-    public boolean isWritable() {
+    boolean isWritable() {
         return headFlushed
                 && !writeBroken
                 && channel != null
                 && channel.isWritable()
-                && body != null
-                && body.writesLeft() > 0;
+                && pendingWrites < MAX_PENDING_WRITES;
     }
 
     @Override
-    public boolean mayBeRefused() {
+    boolean mayBeRefused() {
         return !responseStarted;
     }
 
     @Override
-    public void sendBody(ByteBuf data) {
-        if (writeBroken || body == null) {
+    void sendBody(ByteBuf data) {
+        if (writeBroken || channel == null) {
             data.release();
         } else {
-            body.write(data).addListener(this::bodyWritten);
+            track(channel.writeAndFlush(new DefaultHttp2DataFrame(data)));
         }
     }
 
     @Override
-    public void endBody(Fields trailers) {
-        if (body != null) {
-            body.end(trailers).addListener(this::bodyWritten);
-        }
+    void endBody(Fields trailers) {
+        bodyEnded = true;
+        Http2Headers section = RequestSection.addTrailers(new DefaultHttp2Headers(false), trailers);
+        Object last =
+                trailers.count() == 0
+                        ? new DefaultHttp2DataFrame(true)
+                        : new DefaultHttp2HeadersFrame(section, true);
+        track(Objects.requireNonNull(channel).writeAndFlush(last));
     }
 
-    private void bodyWritten(Future<? super Void> done) {
-        silence.progressed();
-        writeBroken = writeBroken || !done.isSuccess();
-        if (!over && body != null && body.writesLeft() == 1) {
+    @Override
+    void bodyWritten(Future<? super Void> done) {
+        super.bodyWritten(done);
+        if (call != null && pendingWrites == MAX_PENDING_WRITES - 1) {
             call.writableAgain();
         }
     }
@@ -165,13 +157,6 @@ final class Http2OriginStream extends SharedStream {
     }
 
     @Override
-    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (!over && isWritable()) {
-            call.writableAgain();
-        }
-    }
-
-    @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof Http2Exception) {
             fail(
@@ -183,13 +168,13 @@ final class Http2OriginStream extends SharedStream {
     }
 
     @Override
-    void pass(ByteBuf data) {
+    void pass(PooledCall current, ByteBuf data) {
         readBytes += data.readableBytes();
         if (readBytes >= windowBytes && channel instanceof Http2StreamChannel stream) {
             readBytes = 0;
             windowBytes += connection.widen(stream.stream(), windowBytes);
         }
-        super.pass(data);
+        super.pass(current, data);
     }
 
     @Override
@@ -207,7 +192,7 @@ final class Http2OriginStream extends SharedStream {
     @Override
     void release(Channel stream, boolean reset) {
         connection.release(windowBytes - Http2OriginConnection.MIN_WINDOW_BYTES);
-        if (body == null) {
+        if (channel == null) {
             var _ = stream.close();
         } else if (stream.isActive() && reset && !closedByOrigin) {
             // close() alone sends none if the end of the request waits for flow control.

@@ -11,7 +11,6 @@ import io.netty.handler.codec.http3.Http3ClientConnectionHandler;
 import io.netty.handler.codec.http3.Http3ErrorCode;
 import io.netty.handler.codec.http3.Http3GoAwayFrame;
 import io.netty.handler.codec.http3.Http3Settings;
-import io.netty.handler.codec.http3.Http3SettingsFrame;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
 import io.netty.handler.codec.quic.QuicStreamChannel;
@@ -44,28 +43,19 @@ final class Http3PeerConnection extends SharedConnection {
     private static final String CLOSED_BY_PEER = "the peer closed the connection";
 
     private final QuicChannel channel;
-    private final int maxStreams;
-
-    private Http3PeerConnection(ConnectionPool owner, QuicChannel channel, int maxStreams) {
-        super(owner, MAX_BROKEN_STREAMS);
-        this.channel = channel;
-        this.maxStreams = maxStreams;
-    }
 
     /** Adds the handlers of a connection to a channel that is about to connect. */
-    static void addTo(QuicChannel channel, ConnectionPool owner, int maxStreams) {
-        Http3PeerConnection connection = new Http3PeerConnection(owner, channel, maxStreams);
-        Http3SettingsFrame settings =
-                new DefaultHttp3SettingsFrame(
-                        new Http3Settings()
-                                .maxFieldSectionSize(MAX_FIELD_SECTION_BYTES)
-                                .qpackMaxTableCapacity(0)
-                                .qpackBlockedStreams(0));
-        channel.pipeline()
-                .addLast(
-                        connection,
-                        new Http3ClientConnectionHandler(
-                                connection.new Control(), null, null, settings, true));
+    Http3PeerConnection(ConnectionPool owner, QuicChannel channel) {
+        super(owner, MAX_BROKEN_STREAMS);
+        this.channel = channel;
+        var settings =
+                new Http3Settings()
+                        .maxFieldSectionSize(MAX_FIELD_SECTION_BYTES)
+                        .qpackMaxTableCapacity(0)
+                        .qpackBlockedStreams(0);
+        var frame = new DefaultHttp3SettingsFrame(settings);
+        var codec = new Http3ClientConnectionHandler(new Control(), null, null, frame, true);
+        channel.pipeline().addLast(this, codec);
     }
 
     /** Takes over the socket when the handshake is complete. */
@@ -82,24 +72,24 @@ final class Http3PeerConnection extends SharedConnection {
     @Override
     boolean mayOpenStream() {
         return channel.isActive()
-                && streams.size() < maxStreams
+                && streams.size() < owner.limits.maxConnections()
                 && channel.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL) > 0;
     }
 
     @Override
-    SharedStream createStream(PooledCall call) {
+    SharedStream createStream() {
         if (streams.isEmpty()) {
             // The request is the probe.
             silentPeriods = 1;
         }
-        return new Http3PeerStream(this, channel, call);
+        return new Http3PeerStream(this, channel);
     }
 
     @Override
     void probe(long silentNanos) {
         QuicStreamChannel control = Http3.getLocalControlStream(channel);
         if (silentPeriods > 2) {
-            close("no packet received within " + 2 * owner.pingNanos() / 1_000_000 + " ms");
+            close("no packet received within " + 2 * owner.pools.pingNanos / 1_000_000 + " ms");
         } else if (silentPeriods == 1 && control != null) {
             var _ =
                     control.writeAndFlush(

@@ -37,8 +37,8 @@ final class Http3PeerStream extends SharedStream {
     private final Http3PeerConnection connection;
     private final QuicChannel quic;
 
-    Http3PeerStream(Http3PeerConnection connection, QuicChannel quic, PooledCall call) {
-        super(connection, HttpVersion.HTTP_3, call);
+    Http3PeerStream(Http3PeerConnection connection, QuicChannel quic) {
+        super(connection, HttpVersion.HTTP_3);
         this.connection = connection;
         this.quic = quic;
     }
@@ -56,33 +56,24 @@ final class Http3PeerStream extends SharedStream {
     }
 
     @Override
-    ChannelFuture writeHead(Channel stream, RequestHead head) {
+    ChannelFuture writeHead(Channel stream, PooledCall next) {
+        RequestHead head = next.addressedHead();
         Http3Headers section = RequestSection.add(new DefaultHttp3Headers(false), head, true, 0);
         return stream.writeAndFlush(new DefaultHttp3HeadersFrame(section));
     }
 
     @Override
-    boolean isRequestComplete() {
-        return true;
-    }
-
-    @Override
-    boolean waitsForCaller() {
+    boolean isWritable() {
         return false;
     }
 
     @Override
-    public boolean isWritable() {
-        return false;
-    }
-
-    @Override
-    public void sendBody(ByteBuf data) {
+    void sendBody(ByteBuf data) {
         data.release();
     }
 
     @Override
-    public void endBody(Fields trailers) {}
+    void endBody(Fields trailers) {}
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object frame) {

@@ -8,10 +8,13 @@ import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.http.RequestHead;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +103,15 @@ final class LoadBalancer {
 
     private static int weight(List<Integer> weights, int index) {
         return weights.isEmpty() ? 1 : weights.get(index);
+    }
+
+    /** Sorts a list and returns it. Reads each rank once: one that changes would break sorting. */
+    static <T, R extends Comparable<R>> List<T> sort(List<T> choices, Function<T, R> rank) {
+        if (choices.size() > 1) {
+            Map<T, R> ranks = new HashMap<>();
+            choices.sort(Comparator.comparing(choice -> ranks.computeIfAbsent(choice, rank)));
+        }
+        return choices;
     }
 
     /**

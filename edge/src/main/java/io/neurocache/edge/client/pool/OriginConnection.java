@@ -1,10 +1,10 @@
 package io.neurocache.edge.client.pool;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
@@ -20,10 +20,8 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
-import io.neurocache.edge.client.message.RequestBodyWriter;
 import io.neurocache.edge.client.message.RequestWriter;
 import io.neurocache.edge.client.message.ResponseFraming;
-import io.neurocache.edge.client.transport.SilenceTimer;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
@@ -57,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * that the origin has ignored and will take for the next request. The connection is then reserved
  * for calls with the same {@link PooledCall#reservation}, or closed.
  */
-final class OriginConnection extends ChannelInboundHandlerAdapter implements OriginExchange {
+final class OriginConnection extends OriginExchange {
     private enum Phase {
         IDLE,
         HEAD,
@@ -74,7 +72,6 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
      */
     private static final long SURELY_OPEN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final ConnectionPool owner;
     private final Channel channel;
     private final ResponseDecoder decoder;
     private final boolean tls;
@@ -86,11 +83,6 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     /** Whether the pool counts this connection, as an ordinary one or as a stream. */
     private boolean counted;
 
-    private boolean isStream;
-
-    /** The current call; null in IDLE, ENDED and CLOSED. */
-    private @Nullable PooledCall call;
-
     /** Which calls may use it; null for all. */
     private @Nullable Object reservation;
 
@@ -99,50 +91,33 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     private AtomicBoolean closesEarly = new AtomicBoolean();
     private long idleSinceNanos;
 
-    private RequestBodyWriter body;
-    private ResponseFraming framing = ResponseFraming.NONE;
+    private boolean isChunked;
     private boolean keepAlive;
     private long idleNanos;
     private long surelyOpenNanos;
-    private int interims;
     private boolean skipsInterimEnd;
 
-    private boolean headFlushed;
-    private boolean responseStarted;
     private boolean closeNotified;
     private boolean readBroken;
-    private boolean writeBroken;
 
-    private final SilenceTimer silence;
-
+    /** Adds the handlers of a connection to the end of a pipeline. */
     OriginConnection(ConnectionPool owner, Channel channel, boolean tls) {
-        this.owner = owner;
+        super(owner);
         this.channel = channel;
         this.tls = tls;
         this.decoder = new ResponseDecoder(this);
-        this.body = new RequestBodyWriter(channel, 0);
-        this.madeNanos = channel.eventLoop().ticker().nanoTime();
-        this.silence = new SilenceTimer(channel.eventLoop(), this::silent);
-    }
-
-    ResponseDecoder decoder() {
-        return decoder;
+        this.madeNanos = owner.nanoTime();
+        channel.pipeline().addLast(decoder, this);
     }
 
     @Override
-    public void begin(PooledCall next) {
+    void send(PooledCall next) {
         RequestHead head = next.addressedHead();
         counted = true;
-        call = next;
         phase = Phase.HEAD;
-        headFlushed = false;
-        responseStarted = false;
-        interims = 0;
         idleNanos = 0;
-        framing = ResponseFraming.NONE;
         decoder.expect(head.method());
-        body = new RequestBodyWriter(channel, next.bodyLength());
-        silence.start(next.silenceNanos());
+        isChunked = next.bodyLength() < 0;
         reservation = next.reservation();
         serverName = next.serverName();
         closesEarly = next.closesEarly();
@@ -151,7 +126,19 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         keepAlive =
                 owner.keepsConnections() && next.mayKeepConnection() && (isLogin() || !isSurplus);
         ByteBuf bytes = RequestWriter.head(channel.alloc(), head, next.bodyLength(), keepAlive);
-        channel.writeAndFlush(bytes).addListener(done -> headWritten(next, done));
+        channel.writeAndFlush(bytes)
+                .addListener(done -> {
+                    if (call == next && done.isSuccess()) {
+                        headWritten(next);
+                    } else if (call == next) {
+                        fail(Kind.CLOSED, "the connection closed before the request was sent");
+                    }
+                });
+    }
+
+    @Override
+    boolean isReused() {
+        return used;
     }
 
     /** Returns whether it is reserved for calls with this reservation; null for all calls. */
@@ -174,7 +161,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     }
 
     private long idleForNanos() {
-        return channel.eventLoop().ticker().nanoTime() - idleSinceNanos;
+        return owner.nanoTime() - idleSinceNanos;
     }
 
     /** Returns whether the last response has ended too recently for a usual idle timeout. */
@@ -192,9 +179,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
      */
     boolean isUsable() {
         boolean isOld =
-                !isLogin()
-                        && channel.eventLoop().ticker().nanoTime() - madeNanos
-                                >= owner.maxAgeNanos();
+                !isLogin() && owner.nanoTime() - madeNanos >= owner.limits.maxAge().toNanos();
         return phase == Phase.IDLE && !isOld && channel.isActive();
     }
 
@@ -204,7 +189,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     }
 
     @Override
-    public void close() {
+    void close() {
         silence.stop();
         if (call != null && framing == ResponseFraming.TUNNEL && channel.isOpen()) {
             // A regular close would look as if the client had sent everything.
@@ -215,41 +200,43 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         var _ = channel.close();
         if (counted) {
             counted = false;
-            owner.closed(this, isStream);
+            owner.closed(this);
         }
     }
 
     @Override
-    public void startStream() {
-        if (!isStream && call != null) {
-            isStream = true;
-            owner.startStream(call);
-        }
-    }
-
-    @Override
-    public void setReading(boolean reading) {
+    void setReading(boolean reading) {
         silence.progressed();
         channel.config().setAutoRead(reading);
     }
 
     @Override
-    public boolean isWritable() {
+    boolean isWritable() {
         return headFlushed && !writeBroken && channel.isWritable();
     }
 
     @Override
-    public void sendBody(ByteBuf data) {
+    void sendBody(ByteBuf data) {
         if (writeBroken) {
             data.release();
-            return;
+        } else if (isChunked && data.isReadable()) {
+            var _ = channel.write(RequestWriter.chunkLine(channel.alloc(), data.readableBytes()));
+            var _ = channel.write(data);
+            track(channel.writeAndFlush(RequestWriter.chunkEnd(channel.alloc())));
+        } else {
+            track(channel.writeAndFlush(data));
         }
-        body.write(data).addListener(this::bodyWritten);
     }
 
     @Override
-    public void endBody(Fields trailers) {
-        ChannelFuture ended = body.end(trailers).addListener(this::bodyWritten);
+    void endBody(Fields trailers) {
+        bodyEnded = true;
+        ChannelFuture ended =
+                channel.writeAndFlush(
+                        isChunked
+                                ? RequestWriter.lastChunk(channel.alloc(), trailers)
+                                : Unpooled.EMPTY_BUFFER);
+        track(ended);
         if (framing == ResponseFraming.TUNNEL) {
             ended.addListener(_ -> shutdownOutput());
         }
@@ -266,25 +253,9 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         }
     }
 
-    private void headWritten(PooledCall written, Future<? super Void> done) {
-        if (call != written) {
-            return;
-        }
-        if (!done.isSuccess()) {
-            fail(Kind.CLOSED, "the connection closed before the request was sent");
-            return;
-        }
-        headFlushed = true;
-        silence.progressed();
-        written.sending();
-    }
-
-    /**
-     * Only records a failed write: the origin may have responded before it closed the connection.
-     */
-    private void bodyWritten(Future<? super Void> done) {
-        silence.progressed();
-        writeBroken = writeBroken || !done.isSuccess();
+    @Override
+    void bodyWritten(Future<? super Void> done) {
+        super.bodyWritten(done);
         if (writeBroken && channel instanceof DuplexChannel duplex && duplex.isInputShutdown()) {
             var _ = channel.close();
         }
@@ -362,6 +333,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
                 if (status == 101) {
                     onTunnel(current, head);
                 } else if (status < 200) {
+                    skipsInterimEnd = true;
                     onInterim(current, head);
                 } else {
                     onFinal(current, head, http10);
@@ -370,20 +342,9 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         }
     }
 
-    private void onInterim(PooledCall current, ResponseHead head) {
-        interims++;
-        if (interims > ResponseCheck.MAX_INTERIM) {
-            fail(Kind.MALFORMED, "more than " + ResponseCheck.MAX_INTERIM + " interim responses");
-        } else {
-            skipsInterimEnd = true;
-            silence.progressed();
-            current.interim(head);
-        }
-    }
-
     /** From now on the connection carries the bytes of a tunnel in both directions. */
     private void onTunnel(PooledCall current, ResponseHead head) {
-        if (!body.isComplete()) {
+        if (!isRequestComplete()) {
             fail(Kind.MALFORMED, "101 before the end of the request body");
             return;
         }
@@ -391,7 +352,8 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, !tls);
         skipsInterimEnd = true;
         framing = ResponseFraming.TUNNEL;
-        body = new RequestBodyWriter(channel, Long.MAX_VALUE);
+        isChunked = false;
+        bodyEnded = false;
         phase = Phase.BODY;
         silence.progressed();
         startStream();
@@ -408,16 +370,13 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         }
         // An origin that responds early, redirects or rejects may not have read the body.
         boolean mayHaveUnreadBody =
-                isReservedFor(PooledCall.WITH_BODY) && (!body.isComplete() || head.status() >= 300);
+                isReservedFor(PooledCall.WITH_BODY)
+                        && (!isRequestComplete() || head.status() >= 300);
         keepAlive = keepAlive && !mayHaveUnreadBody && framing.keepsConnection(head, http10);
-        idleNanos = ResponseFraming.idleNanos(head.fields(), owner.usualIdleNanos());
+        idleNanos = ResponseFraming.idleNanos(head.fields(), owner.limits.idleTimeout().toNanos());
         surelyOpenNanos = ResponseFraming.idleNanos(head.fields(), SURELY_OPEN_NANOS);
         phase = Phase.BODY;
-        silence.progressed();
-        if (ResponseFraming.isEventStream(head)) {
-            startStream();
-        }
-        current.responseHead(head, ResponseFraming.bodyLength(current.head().method(), head));
+        passHead(current, head, ResponseFraming.bodyLength(current.head().method(), head));
     }
 
     private void onContent(PooledCall current, HttpContent content) {
@@ -458,7 +417,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
                 keepAlive
                         && !isStream
                         && idleNanos > 0
-                        && body.isComplete()
+                        && isRequestComplete()
                         && !readBroken
                         && !writeBroken
                         && !decoder.hasLeftover();
@@ -492,19 +451,12 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     }
 
     @Override
-    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (call != null && isWritable()) {
-            call.writableAgain();
-        }
-    }
-
-    @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof SslCloseCompletionEvent closed) {
             closeNotified = closed.isSuccess();
             var _ = channel.close();
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
-            if (call == null || body.isComplete() || writeBroken) {
+            if (call == null || isRequestComplete() || writeBroken) {
                 var _ = channel.close();
             } else {
                 call.halfClosed();
@@ -537,10 +489,10 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
                     "the response is not valid HTTP/1.1: " + OriginFailure.reason(cause));
         } else if (cause instanceof NotYetConnectedException) {
             // Netty's form of ENOTCONN is no IOException.
-            fail(phase == Phase.BODY ? Kind.TRUNCATED : Kind.CLOSED, "the connection was lost");
+            broken("the connection was lost");
         } else if (!transport) {
             LOG.error("cannot handle a response from {}", owner.connector.address(), cause);
-            fail(phase == Phase.BODY ? Kind.TRUNCATED : Kind.CLOSED, "internal error");
+            broken("internal error");
         }
         var _ = channel.close();
     }
@@ -554,33 +506,13 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         }
     }
 
-    /** Closes the connection and fails its call, if there is one. */
-    private void fail(Kind kind, String detail) {
-        PooledCall current = call;
-        FailedAttempt failedAttempt =
-                new FailedAttempt(kind, detail, headFlushed, responseStarted, used);
-        close();
-        if (current != null) {
-            current.attemptFailed(failedAttempt);
-        }
-    }
-
-    /** Handles a silence of the origin, or an idle connection. */
-    private void silent(long silentNanos) {
-        PooledCall current = call;
-        if (current == null) {
-            close();
-            return;
-        }
-        boolean isTunnel = framing == ResponseFraming.TUNNEL;
-        boolean waitsForCaller = headFlushed && !writeBroken && body.waitsForCaller();
-        if (current.isPaused() || (waitsForCaller && !isTunnel)) {
+    /** The server is not to blame while it waits for an upload. */
+    @Override
+    void silent(long silentNanos) {
+        if (waitsForCaller() && framing != ResponseFraming.TUNNEL) {
             silence.progressed();
-        } else if (silentNanos >= current.maxSilenceNanos(framing, waitsForCaller)) {
-            String wanted = phase == Phase.HEAD ? "no response within " : "no data within ";
-            fail(Kind.TIMEOUT, wanted + TimeUnit.NANOSECONDS.toMillis(silentNanos) + " ms");
         } else {
-            startStream();
+            super.silent(silentNanos);
         }
     }
 }

@@ -6,7 +6,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.Ticker;
 import io.neurocache.edge.address.OriginAddress;
-import io.neurocache.edge.client.BufferBudget;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
@@ -20,13 +19,12 @@ import io.neurocache.edge.config.OriginSite;
 import io.neurocache.edge.config.TlsSettings;
 import io.neurocache.edge.http.RequestHead;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
@@ -41,7 +39,7 @@ import javax.net.ssl.SSLException;
  */
 public final class OriginPool implements OriginClient, AutoCloseable {
     /** How much origins may send ahead of slow clients over HTTP/2, besides the initial windows. */
-    private static final long MAX_READ_AHEAD_BYTES = 16L << 20;
+    private static final int MAX_READ_AHEAD_BYTES = 16 << 20;
 
     private final Ticker ticker;
     final ConnectionPools connections;
@@ -51,7 +49,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     private final Map<Use, Origin> origins = new ConcurrentHashMap<>();
     private final LoadBalancer balancer = new LoadBalancer();
     final FailureLog failureLog = new FailureLog();
-    final BufferBudget readAhead = new BufferBudget(MAX_READ_AHEAD_BYTES);
+    final Semaphore readAhead = new Semaphore(MAX_READ_AHEAD_BYTES);
     private final Future<?> timer;
 
     /** What identifies an {@link Origin}. Clients have no influence on it. */
@@ -109,7 +107,8 @@ public final class OriginPool implements OriginClient, AutoCloseable {
             origin.used(group, loop);
             servers.addAll(LoadBalancer.order(origin, group.rules(), head, caller));
         }
-        var target = new FailoverCall.Target(this, loop, group, healthyFirst(servers));
+        LoadBalancer.sort(servers, server -> server.rank(nanoTime()));
+        var target = new FailoverCall.Target(this, loop, group, servers);
         return new FailoverCall(target, head, bodyLength, caller, listener).start();
     }
 
@@ -117,17 +116,6 @@ public final class OriginPool implements OriginClient, AutoCloseable {
         return origins.computeIfAbsent(
                 new Use(address, group.site(), group.healthPath()),
                 _ -> new Origin(this, address, group, rules));
-    }
-
-    private List<OriginServer> healthyFirst(List<OriginServer> servers) {
-        if (servers.size() > 1) {
-            // Reads each rank once: ranks that change during sorting would break it.
-            long now = ticker.nanoTime();
-            Map<OriginServer, Long> ranks = new HashMap<>();
-            servers.forEach(server -> ranks.put(server, server.rank(now)));
-            servers.sort(Comparator.comparing(server -> ranks.getOrDefault(server, 0L)));
-        }
-        return servers;
     }
 
     /** Starts a health check, unless the server has one of that kind in progress. */

@@ -5,7 +5,6 @@ import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.PeerAddress;
-import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.client.message.ResponseFraming;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -22,7 +21,6 @@ final class PeerCall extends PooledCall {
 
     private final PeerPool pool;
     private final PeerAddress peer;
-    private final PeerOptions.Times times;
 
     PeerCall(
             PeerPool pool,
@@ -34,14 +32,13 @@ final class PeerCall extends PooledCall {
         super(loop, head, 0, new Caller(client, null), listener);
         this.pool = pool;
         this.peer = peer;
-        this.times = pool.options.times();
     }
 
     @Override
     void acquire(boolean fresh) {
         ConnectionPool connections = pool.connections.at(loop, new QuicConnector(pool, peer));
         if (fresh) {
-            connections.counters().repeats.increment();
+            pool.counters().repeats.increment();
         }
         SharedConnection connection = connections.accepting();
         boolean isServed = connection != null || pool.connect(connections, peer);
@@ -50,7 +47,7 @@ final class PeerCall extends PooledCall {
             String next = millis > 0 ? "next attempt in " + millis + " ms" : "reconnecting";
             reject(Kind.UNREACHABLE, "it failed recently, " + next);
         } else if (!isServed) {
-            int max = pool.options.limits().maxConnections();
+            int max = pool.options.maxPeers();
             reject(Kind.OVERLOADED, "all " + max + " peer connections are in use");
         } else if (connection != null && isBlocked(connection)) {
             reject(Kind.OVERLOADED, "slow clients or long responses block this peer's connection");
@@ -63,15 +60,11 @@ final class PeerCall extends PooledCall {
 
     /** Returns whether many responses are not read, or if no stream is free, will not end soon. */
     private boolean isBlocked(SharedConnection connection) {
-        long nanos = times.waiting().toNanos();
+        long nanos = pool.options.pooling().waitTimeout().toNanos();
         return connection.count(PooledCall::isPaused) >= MAX_PAUSED_STREAMS
                 || (!connection.mayOpenStream()
                         && connection.count(call -> call.waitsForClient() && call.hasLasted(nanos))
                                 > connection.streams.size() / 2);
-    }
-
-    private void reject(Kind kind, String detail) {
-        attemptFailed(FailedAttempt.unconnected(kind, detail));
     }
 
     @Override
@@ -85,17 +78,17 @@ final class PeerCall extends PooledCall {
 
     @Override
     long connectNanos() {
-        return times.connect().toNanos();
+        return pool.options.connect().toNanos();
     }
 
     @Override
     long silenceNanos() {
-        return Math.min(times.head().toNanos(), times.stall().toNanos());
+        return Math.min(pool.options.head().toNanos(), pool.options.stall().toNanos());
     }
 
     @Override
     long maxSilenceNanos(ResponseFraming framing, boolean isOpen) {
-        Duration usual = hasResponse() ? times.stall() : times.head();
+        Duration usual = hasResponse() ? pool.options.stall() : pool.options.head();
         return (waitsForClient() ? MAX_STREAM_SILENCE : usual).toNanos();
     }
 

@@ -9,14 +9,12 @@ import io.neurocache.base.Check;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerClient;
 import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.client.PoolCounters;
 import io.neurocache.edge.client.transport.PeerTls;
 import io.neurocache.edge.http.RequestHead;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
@@ -37,9 +35,6 @@ import org.slf4j.LoggerFactory;
 public final class PeerPool implements PeerClient, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerPool.class);
-
-    /** A connection to a peer is not replaced for its age. */
-    private static final Duration MAX_AGE = Duration.ofDays(36_500);
 
     final ConnectionPools connections;
     final PeerOptions options;
@@ -66,21 +61,12 @@ public final class PeerPool implements PeerClient, AutoCloseable {
             ChannelFactory<? extends DatagramChannel> sockets,
             PeerOptions options,
             InstantSource clock) {
-        PeerOptions.Times times = options.times();
-        OriginOptions.Pooling pooling =
-                new OriginOptions.Pooling(
-                        options.limits().maxStreams(),
-                        1,
-                        options.limits().maxWaiting(),
-                        times.waiting(),
-                        times.idle(),
-                        MAX_AGE);
-        this.connections = new ConnectionPools(group, pooling, times.silence().dividedBy(2));
-
+        this.connections =
+                new ConnectionPools(group, options.pooling(), options.silence().dividedBy(2));
         this.options = options;
         this.sockets = sockets;
         this.trust = Quic.isAvailable() ? new PeerTls(clock) : null;
-        this.tracker = new PeerTracker(options.backOff(), System::nanoTime);
+        this.tracker = new PeerTracker(options, System::nanoTime);
     }
 
     @Override
@@ -134,11 +120,11 @@ public final class PeerPool implements PeerClient, AutoCloseable {
         List<ConnectionPool> all = connections.on(pool.loop);
         int open = all.stream().mapToInt(ConnectionPool::connections).sum();
         if (isBackingOff(peer)
-                || (open >= options.limits().maxConnections()
+                || (open >= options.maxPeers()
                         && all.stream().noneMatch(ConnectionPool::closeIdle))) {
             return false;
         }
-        pool.connect(options.times().connect().toNanos());
+        pool.connect(options.connect().toNanos());
         return true;
     }
 

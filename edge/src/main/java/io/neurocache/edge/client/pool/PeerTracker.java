@@ -4,8 +4,6 @@ import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +27,12 @@ import java.util.function.LongSupplier;
  */
 final class PeerTracker {
     /** The moving average of a peer's time to the first byte, and when it was last updated. */
-    private record Known(long latencyNanos, long lastReceivedNanos) {}
+    private record Known(long latencyNanos, long lastReceivedNanos) {
+        Known with(Known sample) {
+            long average = latencyNanos + (sample.latencyNanos - latencyNanos) / WEIGHT;
+            return new Known(average, sample.lastReceivedNanos);
+        }
+    }
 
     /** The assumed latency of an unknown peer: above the usual latency within a data center. */
     static final long ASSUMED_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -45,28 +48,18 @@ final class PeerTracker {
 
     private final Map<PeerAddress, Known> peers = new ConcurrentHashMap<>();
     private final Map<PeerAddress, Backoff> failing = new ConcurrentHashMap<>();
-    private final PeerOptions.BackOff backOff;
+    private final PeerOptions options;
     private final LongSupplier nanoTime;
 
-    PeerTracker(PeerOptions.BackOff backOff, LongSupplier nanoTime) {
-        this.backOff = backOff;
+    PeerTracker(PeerOptions options, LongSupplier nanoTime) {
+        this.options = options;
         this.nanoTime = nanoTime;
     }
 
     /** Returns the peers in the order to try them: lowest recent latency first. */
     List<PeerAddress> order(Collection<PeerAddress> candidates) {
-        List<PeerAddress> ordered = new ArrayList<>(candidates);
-        if (ordered.size() < 2) {
-            return ordered;
-        }
-        // Reads the clock and each peer once: ranks that change during sorting would break it.
         long now = nanoTime.getAsLong();
-        Map<PeerAddress, Double> ranks = new HashMap<>();
-        for (PeerAddress each : ordered) {
-            ranks.put(each, rank(each, now));
-        }
-        ordered.sort(Comparator.comparingDouble(each -> ranks.getOrDefault(each, 0.0)));
-        return ordered;
+        return LoadBalancer.sort(new ArrayList<>(candidates), peer -> rank(peer, now));
     }
 
     /** Records the time from a request to the first byte of its response. */
@@ -75,14 +68,7 @@ final class PeerTracker {
         if (failing.remove(peer) != null) {
             peers.remove(peer);
         }
-        peers.merge(
-                peer,
-                sample,
-                (old, _) ->
-                        new Known(
-                                old.latencyNanos
-                                        + (sample.latencyNanos - old.latencyNanos) / WEIGHT,
-                                sample.lastReceivedNanos));
+        peers.merge(peer, sample, Known::with);
     }
 
     /**
@@ -94,7 +80,8 @@ final class PeerTracker {
     int failed(PeerAddress peer) {
         peers.put(peer, new Known(FAILED_NANOS, nanoTime.getAsLong()));
         Backoff backoff =
-                failing.computeIfAbsent(peer, _ -> new Backoff(backOff.first(), backOff.max()));
+                failing.computeIfAbsent(
+                        peer, _ -> new Backoff(options.firstBackOff(), options.maxBackOff()));
         backoff.failed(nanoTime.getAsLong());
         return backoff.failures();
     }

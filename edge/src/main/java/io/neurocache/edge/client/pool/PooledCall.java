@@ -300,10 +300,15 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         loop.execute(this::revoke);
     }
 
+    /** Fails an attempt that has no connection. */
+    void reject(Kind kind, String detail) {
+        attemptFailed(FailedAttempt.unconnected(kind, detail));
+    }
+
     /** Requests a connection from a pool. */
     void enter(ConnectionPool pool, boolean fresh) {
         connections = pool;
-        pool.counters().holding.add(isProbe ? 0 : 1);
+        pool.pools.counters.holding.add(isProbe ? 0 : 1);
         pool.acquire(this, fresh);
     }
 
@@ -438,7 +443,7 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         exchange = null;
         if (connections != null) {
             connections.ended(this);
-            connections.counters().holding.add(isProbe ? 0 : -1);
+            connections.pools.counters.holding.add(isProbe ? 0 : -1);
             connections = null;
         }
     }

@@ -61,8 +61,9 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
     }
 
     private QuicClientCodecBuilder codec(PeerTls trust, PeerTls.Handshake begun) {
-        PeerOptions.Times times = pool.options.times();
-        long idleMillis = Math.max(times.idle().toMillis(), times.stall().toMillis());
+        PeerOptions options = pool.options;
+        long idleMillis =
+                Math.max(options.pooling().idleTimeout().toMillis(), options.stall().toMillis());
         return Http3.newQuicClientCodecBuilder()
                 .sslEngineProvider(channel -> trust.begin(channel.alloc(), begun))
                 // Longer than our own timeouts, whose errors are more specific.
@@ -133,8 +134,7 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
                             new ChannelInitializer<QuicChannel>() {
                                 @Override
                                 protected void initChannel(QuicChannel channel) {
-                                    Http3PeerConnection.addTo(
-                                            channel, owner, pool.options.limits().maxStreams());
+                                    var _ = new Http3PeerConnection(owner, channel);
                                 }
                             })
                     // The attempt has its own timeout.
@@ -153,7 +153,7 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
                             ? done.getNow().pipeline().get(Http3PeerConnection.class)
                             : null;
             if (connection != null && !connection.isDraining()) {
-                succeeded();
+                finish();
                 connection.opened(socket, monitor);
                 owner.opened(call, connection);
             } else if (begun.refusal() != null) {

@@ -27,7 +27,7 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
     final ConnectionPool owner;
     final Set<SharedStream> streams = new LinkedHashSet<>();
 
-    /** For how many periods of {@link ConnectionPool#pingNanos} nothing has arrived. */
+    /** For how many periods of {@link ConnectionPools#pingNanos} nothing has arrived. */
     int silentPeriods;
 
     /** The name for TLS of the call for which it was opened. */
@@ -48,14 +48,14 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
     SharedConnection(ConnectionPool owner, int maxResets) {
         this.owner = owner;
         this.resetsLeft = maxResets;
-        this.madeNanos = owner.loop.ticker().nanoTime();
+        this.madeNanos = owner.nanoTime();
         this.silence = new SilenceTimer(owner.loop, this::silent);
     }
 
     /** Returns whether the server and the transport allow another stream now. */
     abstract boolean mayOpenStream();
 
-    abstract SharedStream createStream(PooledCall call);
+    abstract SharedStream createStream();
 
     /** Probes the server or closes the connection, after a period of silence with requests. */
     abstract void probe(long silentNanos);
@@ -82,20 +82,22 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
     boolean hasRoom(PooledCall call, long maxAgeNanos) {
         return !isDraining
                 && serverName.equals(call.serverName())
-                && owner.loop.ticker().nanoTime() - madeNanos < maxAgeNanos
+                && owner.nanoTime() - madeNanos < maxAgeNanos
                 && mayOpenStream();
     }
 
     long count(Predicate<PooledCall> test) {
-        return streams.stream().filter(stream -> test.test(stream.call)).count();
+        return streams.stream()
+                .filter(stream -> stream.call != null && test.test(stream.call))
+                .count();
     }
 
     /** Returns a stream for a call, which begins it. */
-    SharedStream newStream(PooledCall call) {
+    SharedStream newStream() {
         if (streams.isEmpty()) {
-            silence.start(owner.pingNanos());
+            silence.start(owner.pools.pingNanos);
         }
-        SharedStream stream = createStream(call);
+        SharedStream stream = createStream();
         streams.add(stream);
         return stream;
     }
@@ -111,16 +113,11 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
         isDraining |= --resetsLeft <= 0;
     }
 
-    /**
-     * Called when a request has ended.
-     *
-     * @param wasLong whether {@link ConnectionPool#startStream} was called for it
-     */
-    void ended(SharedStream stream, boolean wasLong) {
+    void ended(SharedStream stream) {
         streams.remove(stream);
         isReused = true;
         checkIdle();
-        owner.requestEnded(wasLong);
+        owner.requestEnded(stream.isStream);
     }
 
     /** Without requests, closes the connection or starts its idle time. */
@@ -128,7 +125,7 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
         if (streams.isEmpty() && isDraining) {
             close("it accepts no more requests");
         } else if (streams.isEmpty()) {
-            silence.start(owner.keepsConnections() ? owner.usualIdleNanos() : 0);
+            silence.start(owner.keepsConnections() ? owner.limits.idleTimeout().toNanos() : 0);
         }
     }
 

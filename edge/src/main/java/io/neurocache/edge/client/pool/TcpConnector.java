@@ -58,11 +58,6 @@ record TcpConnector(
     }
 
     @Override
-    public boolean hasOneConnection() {
-        return false;
-    }
-
-    @Override
     public ConnectAttempt attempt(
             ConnectionPool owner, @Nullable PooledCall call, long timeoutNanos) {
         return new Attempt(owner, (FailoverCall) Objects.requireNonNull(call), timeoutNanos);
@@ -70,7 +65,6 @@ record TcpConnector(
 
     private final class Attempt extends ConnectAttempt {
         private final FailoverCall first;
-        private Pipeline current = new Pipeline();
 
         Attempt(ConnectionPool owner, FailoverCall call, long timeoutNanos) {
             super(owner, call, timeoutNanos);
@@ -90,7 +84,19 @@ record TcpConnector(
 
         @Override
         ChannelFuture open(InetSocketAddress target, long shareNanos) {
-            current = new Pipeline();
+            var setUp =
+                    new ChannelInitializer<Channel>() {
+                        @Override
+                        protected void initChannel(Channel made) throws SSLException {
+                            if (origin.tls()) {
+                                var server = new HostPort(first.serverName(), origin.port());
+                                SslHandler tls =
+                                        pool.tls.handler(made.alloc(), server, settings, http2);
+                                tls.setHandshakeTimeout(timeoutNanos, TimeUnit.NANOSECONDS);
+                                made.pipeline().addLast(tls, new Negotiation(tls));
+                            }
+                        }
+                    };
             Bootstrap bootstrap =
                     new Bootstrap()
                             .group(owner.loop)
@@ -100,7 +106,7 @@ record TcpConnector(
                             .option(
                                     ChannelOption.CONNECT_TIMEOUT_MILLIS,
                                     (int) Math.min(Integer.MAX_VALUE, shareNanos / 1_000_000))
-                            .handler(current);
+                            .handler(setUp);
             if (!origin.isSocket()) {
                 return bootstrap
                         .channelFactory(pool.sockets)
@@ -118,12 +124,12 @@ record TcpConnector(
 
         @Override
         void handshake(Channel opened) {
-            if (current.tls == null) {
-                succeed(current);
+            SslHandler tls = opened.pipeline().get(SslHandler.class);
+            if (!origin.tls()) {
+                succeed(opened, http2);
                 return;
             }
-            current.tls
-                    .handshakeFuture()
+            tls.handshakeFuture()
                     .addListener(shaken -> {
                         if (!shaken.isSuccess()) {
                             // Final: the other IP addresses of the host have the same certificate.
@@ -132,55 +138,27 @@ record TcpConnector(
                     });
         }
 
-        private void succeed(Pipeline pipeline) {
-            succeeded();
+        private void succeed(Channel opened, boolean isHttp2) {
+            finish();
             if (http2) {
-                pool.load(origin).setSpeaksHttp2(pipeline.http2Connection != null);
+                pool.load(origin).setSpeaksHttp2(isHttp2);
             }
-            if (pipeline.http2Connection != null) {
-                owner.opened(call, pipeline.http2Connection);
-            } else if (pipeline.originConnection != null) {
-                owner.opened(first, pipeline.originConnection);
-            }
-        }
-
-        /** Sets up the pipeline of a channel, as its first handler. */
-        private final class Pipeline extends ChannelInitializer<Channel> {
-            private @Nullable OriginConnection originConnection;
-            private @Nullable Http2OriginConnection http2Connection;
-            private @Nullable SslHandler tls;
-
-            @Override
-            protected void initChannel(Channel made) throws SSLException {
-                if (origin.tls()) {
-                    var server = new HostPort(first.serverName(), origin.port());
-                    tls = pool.tls.handler(made.alloc(), server, settings, http2);
-                    tls.setHandshakeTimeout(timeoutNanos, TimeUnit.NANOSECONDS);
-                    made.pipeline().addLast(tls, new Negotiation(this));
-                } else {
-                    addTo(made, http2);
-                }
-            }
-
-            void addTo(Channel connected, boolean isHttp2) {
-                if (isHttp2) {
-                    http2Connection =
-                            Http2OriginConnection.addTo(
-                                    connected, owner, origin.tls(), pool.readAhead);
-                } else {
-                    originConnection = new OriginConnection(owner, connected, origin.tls());
-                    connected.pipeline().addLast(originConnection.decoder(), originConnection);
-                }
+            if (isHttp2) {
+                owner.opened(
+                        call,
+                        new Http2OriginConnection(owner, opened, origin.tls(), pool.readAhead));
+            } else {
+                owner.opened(first, new OriginConnection(owner, opened, origin.tls()));
             }
         }
 
         /** Continues with the protocol that the origin has selected, by default HTTP/1.1. */
         private final class Negotiation extends ApplicationProtocolNegotiationHandler {
-            private final Pipeline pipeline;
+            private final SslHandler tls;
 
-            Negotiation(Pipeline pipeline) {
+            Negotiation(SslHandler tls) {
                 super(ApplicationProtocolNames.HTTP_1_1);
-                this.pipeline = pipeline;
+                this.tls = tls;
             }
 
             @Override
@@ -189,14 +167,13 @@ record TcpConnector(
                     return;
                 }
                 try {
-                    SSLSession session = Objects.requireNonNull(pipeline.tls).engine().getSession();
+                    SSLSession session = tls.engine().getSession();
                     pool.tls.verify(session, origin, first.site(), first.serverName());
                 } catch (SSLException | CertificateParsingException e) {
                     fail(Kind.UNREACHABLE, TLS_ERROR + reason(e));
                     return;
                 }
-                pipeline.addTo(ctx.channel(), protocol.equals(ApplicationProtocolNames.HTTP_2));
-                succeed(pipeline);
+                succeed(ctx.channel(), protocol.equals(ApplicationProtocolNames.HTTP_2));
             }
 
             /** Does nothing: the future of the handshake fails, too. */

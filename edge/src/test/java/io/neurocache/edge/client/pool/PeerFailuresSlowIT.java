@@ -92,7 +92,7 @@ class PeerFailuresSlowIT {
         PeerOptions options =
                 ClientOptions.with(
                         PeerRig.patient(),
-                        new PeerOptions.BackOff(Duration.ofMillis(50), Duration.ofMillis(50)));
+                        new ClientOptions.BackOff(Duration.ofMillis(50), Duration.ofMillis(50)));
         try (PeerRig rig = PeerRig.with(options)) {
             rig.fetch(at(port)).get("/bytes/1").await().failure();
             try (TestPeer back = new TestPeer(port, options1 -> options1)) {
@@ -182,11 +182,11 @@ class PeerFailuresSlowIT {
 
     @Test
     void aCallFailsAtOnceWhileLongResponsesHoldAllStreams() {
-        PeerOptions.Times times = new PeerOptions.Times(LONG, SHORT, LONG, LONG, LONG, LONG);
+        ClientOptions.Times times = new ClientOptions.Times(LONG, SHORT, LONG, LONG, LONG, LONG);
         PeerOptions narrow =
                 ClientOptions.with(
                         ClientOptions.with(PeerRig.patient(), times),
-                        new PeerOptions.Limits(1, 1, 1));
+                        new ClientOptions.Limits(1, 1, 1));
         try (TestPeer peer = new TestPeer();
                 PeerRig rig = PeerRig.with(narrow)) {
             PeerRig.await(
@@ -315,7 +315,7 @@ class PeerFailuresSlowIT {
                         PeerRig.with(
                                 ClientOptions.with(
                                         PeerRig.patient(),
-                                        new PeerOptions.Times(
+                                        new ClientOptions.Times(
                                                 LONG, LONG, LONG, LONG, LONG, SHORT)))) {
             assertEquals(200, rig.fetch(peer.address()).get("/bytes/1").await().status());
             PeerRig.await("the close", () -> peer.server.counters().connectionsOpen.sum() == 0);
@@ -327,7 +327,7 @@ class PeerFailuresSlowIT {
     @Test
     void closesAnIdleConnectionForAnotherPeer() {
         PeerOptions one =
-                ClientOptions.with(PeerRig.patient(), new PeerOptions.Limits(100, 100, 1));
+                ClientOptions.with(PeerRig.patient(), new ClientOptions.Limits(100, 100, 1));
         try (TestPeer first = new TestPeer();
                 TestPeer second = new TestPeer();
                 PeerRig rig = PeerRig.with(one)) {
@@ -344,7 +344,7 @@ class PeerFailuresSlowIT {
     @Test
     void makesNoCallsAfterACancelWhileWaiting() {
         PeerOptions narrow =
-                ClientOptions.with(PeerRig.patient(), new PeerOptions.Limits(1, 10, 1));
+                ClientOptions.with(PeerRig.patient(), new ClientOptions.Limits(1, 10, 1));
         try (TestPeer peer = new TestPeer();
                 PeerRig rig = PeerRig.with(narrow)) {
             PeerFetch connecting = rig.fetch(peer.address());
@@ -367,7 +367,7 @@ class PeerFailuresSlowIT {
     @Test
     void oneClientDoesNotKeepAllStreams() {
         PeerOptions narrow =
-                ClientOptions.with(PeerRig.patient(), new PeerOptions.Limits(2, 10, 1));
+                ClientOptions.with(PeerRig.patient(), new ClientOptions.Limits(2, 10, 1));
         try (TestPeer peer = new TestPeer();
                 PeerRig rig = PeerRig.with(narrow)) {
             List<PeerFetch> held =
@@ -384,7 +384,8 @@ class PeerFailuresSlowIT {
 
     @Test
     void rejectsCallsAboveTheQueueLimit() {
-        PeerOptions narrow = ClientOptions.with(PeerRig.patient(), new PeerOptions.Limits(1, 1, 1));
+        PeerOptions narrow =
+                ClientOptions.with(PeerRig.patient(), new ClientOptions.Limits(1, 1, 1));
         try (TestPeer peer = new TestPeer();
                 PeerRig rig = PeerRig.with(narrow)) {
             PeerFetch held = rig.fetch(peer.address()).get("/held");
@@ -400,17 +401,17 @@ class PeerFailuresSlowIT {
 
     private static PeerOptions connectingWithin(Duration connect) {
         return ClientOptions.with(
-                PeerRig.patient(), new PeerOptions.Times(connect, LONG, LONG, LONG, LONG, LONG));
+                PeerRig.patient(), new ClientOptions.Times(connect, LONG, LONG, LONG, LONG, LONG));
     }
 
     private static PeerOptions withSilenceTimeout(Duration silence) {
         return ClientOptions.with(
-                PeerRig.patient(), new PeerOptions.Times(LONG, LONG, LONG, LONG, silence, LONG));
+                PeerRig.patient(), new ClientOptions.Times(LONG, LONG, LONG, LONG, silence, LONG));
     }
 
     private static PeerOptions waiting(Duration head, Duration stall) {
         return ClientOptions.with(
-                PeerRig.patient(), new PeerOptions.Times(LONG, LONG, head, stall, LONG, LONG));
+                PeerRig.patient(), new ClientOptions.Times(LONG, LONG, head, stall, LONG, LONG));
     }
 
     private static PeerAddress at(int port) {

@@ -48,7 +48,7 @@ public final class PeerRig implements AutoCloseable {
         Duration silence = Duration.ofSeconds(5);
         return ClientOptions.with(
                 PeerOptions.defaults(),
-                new PeerOptions.Times(wait, wait, wait, wait, silence, wait));
+                new ClientOptions.Times(wait, wait, wait, wait, silence, wait));
     }
 
     public static RequestHead get(String target, String... fields) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
+import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.tls.KeyFingerprint;
 import java.time.Duration;
 import java.util.List;
@@ -17,8 +18,10 @@ class PeerTrackerTest {
     private static final PeerAddress B = peer("b.example");
     private static final PeerAddress C = peer("c.example");
 
-    private final PeerOptions.BackOff backOff =
-            new PeerOptions.BackOff(Duration.ofSeconds(1), Duration.ofSeconds(4));
+    private final PeerOptions backOff =
+            ClientOptions.with(
+                    PeerOptions.defaults(),
+                    new ClientOptions.BackOff(Duration.ofSeconds(1), Duration.ofSeconds(4)));
 
     /** Not 0, and close to the overflow of a nanosecond clock. */
     private long now = Long.MAX_VALUE - 5;
