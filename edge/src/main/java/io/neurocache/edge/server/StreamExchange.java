@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -140,7 +141,7 @@ final class StreamExchange extends BaseExchange {
 
     @Override
     void sendHead(ResponseHead head, ByteBuf storedFields, BodyKind kind) {
-        hasTrailers = head.fields().contains("Trailer");
+        hasTrailers = head.fields().contains("Trailer") && acceptsTrailers();
         Fields fields = head.fields();
         String altSvc =
                 protocol() == HttpVersion.HTTP_2 && secure()
@@ -214,13 +215,20 @@ final class StreamExchange extends BaseExchange {
         if (!endSent) {
             endSent = true;
             var _ =
-                    trailers.count() == 0
+                    trailers.count() == 0 || !acceptsTrailers()
                             ? output.data(Unpooled.EMPTY_BUFFER, true)
                             : output.trailers(
                                     FieldSectionEncoder.ofThisLoop()
                                             .section(trailers, Unpooled.EMPTY_BUFFER));
             output.flushLater();
         }
+    }
+
+    /** Chromium often fails a response with trailers over HTTP/3. Peers rely on them. */
+    private boolean acceptsTrailers() {
+        return protocol() != HttpVersion.HTTP_3
+                || source() == Outcome.TO_PEER
+                || HopByHop.acceptsTrailers(request().fields());
     }
 
     @Override

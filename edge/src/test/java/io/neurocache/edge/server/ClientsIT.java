@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Heads and bodies over every HTTP version, tested with independent clients. */
@@ -129,13 +130,30 @@ final class ClientsIT {
         }
     }
 
-    /** gRPC has its status there. */
-    @Test
-    void sendsTrailersOverHttp3() throws Exception {
+    /** gRPC has its status there, and asks for them. Chromium does not, and often fails on them. */
+    @ParameterizedTest
+    @CsvSource({"te, trailers, 2", "neurocache-peer, a, 2", "accept, a, 1"})
+    void sendsTrailersOverHttp3OnlyToClientsThatAcceptThem(String name, String value, int count)
+            throws Exception {
         URI uri = Transport.HTTP_3.uri("/");
+        String[] request = {
+            ":method",
+            "GET",
+            ":scheme",
+            "https",
+            ":authority",
+            "localhost",
+            ":path",
+            "/open/3",
+            name,
+            value
+        };
+        List<List<String>> sections = new ArrayList<>();
         try (Http3RawClient client = Http3RawClient.connect(uri, "X25519")) {
-            assertTrue(client.get("/open/3").endsWith("\nx-trailer: end"));
+            assertEquals(3, client.send(request, "", new String[0], sections::add).length());
         }
+        assertEquals(count, sections.size());
+        assertEquals(count == 2, sections.contains(List.of("x-trailer: end")));
     }
 
     private static String upload(HttpClient client, Transport transport, byte[] body)

@@ -247,8 +247,14 @@ class PassThroughIT {
                 passed.lines().stream().filter(line -> !free.contains(name(line))).toList();
         assertEquals(lowerNames(expected), lowerNames(actual), where);
         assertEquals(direct.body(), passed.body(), where);
+        boolean losesTrailers =
+                side.equals("response")
+                        && protocol == Protocol.HTTP_3
+                        && !current.get().request().lines().contains("TE: trailers");
         assertEquals(
-                direct.trailers().stream().filter(line -> !line.equals(FORGED_TRAILER)).toList(),
+                direct.trailers().stream()
+                        .filter(line -> !losesTrailers && !line.equals(FORGED_TRAILER))
+                        .toList(),
                 passed.trailers(),
                 where);
         if (!expected.equals(actual)) {

@@ -60,7 +60,7 @@ class PeerFetchSlowIT {
 
     @Test
     void aBodyWithoutALengthEndsWithTheStream() {
-        PeerFetch fetch = rig.fetch(peer.address()).get("/open/300000").await();
+        PeerFetch fetch = rig.fetch(peer.address()).get("/open/300000", "TE", "trailers").await();
         assertEquals(-1, fetch.bodyLength());
         assertEquals(Pattern.sum(Pattern.of(300_000)), fetch.sum(), fetch::toString);
         assertEquals("end", fetch.trailers().first("X-Trailer"));
