@@ -22,7 +22,6 @@ public record OriginOptions(Pooling pooling, Health health, List<Path> authoriti
         return new OriginOptions(Pooling.defaults(), Health.defaults(), List.of());
     }
 
-    /** Returns a copy with other files of authorities. */
     public OriginOptions withAuthorities(List<Path> others) {
         return new OriginOptions(pooling, health, others);
     }

@@ -593,7 +593,6 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
         return variant.get();
     }
 
-    /** The channel became writable. */
     final void writable() {
         if (phase == Phase.STREAMING && listener != null) {
             listener.writable();

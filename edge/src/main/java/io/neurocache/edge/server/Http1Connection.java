@@ -209,7 +209,6 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         context().channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     }
 
-    /** Called by the exchange when its response has ended. */
     void responseEnded(boolean complete) {
         if (state != State.BUSY) {
             return;
@@ -246,7 +245,6 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         }
     }
 
-    /** Called when the demand for the request body has changed. */
     void demandChanged() {
         if (wantsBody()) {
             resumeDecoder();

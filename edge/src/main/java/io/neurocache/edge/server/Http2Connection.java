@@ -52,7 +52,6 @@ final class Http2Connection extends Http2ConnectionHandler {
     private static final int DEFAULT_WINDOW_BYTES = 65_535;
     private static final int MAX_EMPTY_DATA_FRAMES = 10;
     private static final int MAX_QUEUED_CONTROL_FRAMES = 1_000;
-    private static final int MAX_SMALL_CONTINUATIONS = 16;
 
     /** Disables Netty's timeout: the default of 0 would close open streams right after GOAWAY. */
     private static final int NO_SHUTDOWN_TIMEOUT = -1;
@@ -117,11 +116,6 @@ final class Http2Connection extends Http2ConnectionHandler {
         hasSentData = true;
     }
 
-    /** Counts and records a request that the codec rejects before a handler learns of it. */
-    private static void countRejection(ClientConnection client, int status) {
-        client.count(RejectReason.of(status));
-        client.recordRejection(ClientConnection.UNKNOWN_REQUEST, HttpVersion.HTTP_2, status, 0);
-    }
 
     /**
      * Builds a codec that schedules streams by whole frames. Netty's default follows the priorities
@@ -157,24 +151,15 @@ final class Http2Connection extends Http2ConnectionHandler {
         }
 
         /**
-         * Inserts {@link Http2StreamOrder} between the frame reader and a decoder of our own.
-         * Netty's would count every RST_STREAM; see {@link StreamInput#cancelled}.
+         * Puts {@link Http2StreamOrder} below a decoder of our own.
+ * Netty's would count every RST_STREAM; see {@link RequestStream#cancelled}.
          */
         @Override
         protected Http2Connection build(
                 Http2ConnectionDecoder unused,
                 Http2ConnectionEncoder encoder,
                 Http2Settings settings) {
-            Http2FrameReader reader =
-                    new DefaultHttp2FrameReader(
-                            new DefaultHttp2HeadersDecoder(
-                                    true, Objects.requireNonNull(settings.maxHeaderListSize())),
-                            MAX_SMALL_CONTINUATIONS);
-            Consumer<StreamException> rejections =
-                    error ->
-                            countRejection(
-                                    client, error instanceof HeaderListSizeException ? 431 : 400);
-            var frames = new Http2StreamOrder(reader, encoder.connection(), rejections);
+            var frames = new Http2StreamOrder(client, encoder.connection());
             var decoder =
                     new DefaultHttp2ConnectionDecoder(
                             encoder.connection(),
@@ -237,7 +222,7 @@ final class Http2Connection extends Http2ConnectionHandler {
 
         @Override
         public void onStreamClosed(Http2Stream stream) {
-            request(stream).closed();
+            request(stream).closeLater();
         }
 
         @Override
@@ -327,7 +312,7 @@ final class Http2Connection extends Http2ConnectionHandler {
         if (error == null) {
             LOG.debug("closed an HTTP/2 connection after an error", cause);
         } else if (!outbound) {
-            countRejection(client, 400);
+            client.countUnreadable(400);
         }
         super.onConnectionError(ctx, outbound, cause, error);
     }

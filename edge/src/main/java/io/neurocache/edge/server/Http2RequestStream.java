@@ -15,7 +15,7 @@ import io.netty.util.AsciiString;
 import java.nio.channels.ClosedChannelException;
 
 /** Receives and writes the frames of one HTTP/2 stream. */
-final class Http2RequestStream implements StreamOutput {
+final class Http2RequestStream extends RequestStream {
     /** Enough for 160 Mbit/s or more from 100 ms away. */
     private static final int MAX_WINDOW_BYTES = 4 << 20;
 
@@ -27,43 +27,42 @@ final class Http2RequestStream implements StreamOutput {
     private final Http2Stream stream;
     private final ChannelHandlerContext ctx;
     private final Http2Connection connection;
-    private final StreamInput input;
     private int windowBytes = Http2Connection.STREAM_WINDOW_BYTES;
     private long consumedBytes;
     private long queuedBytes;
     private boolean isFull;
 
     Http2RequestStream(Http2Stream stream, Http2Connection connection) {
-        this.stream = stream;
+        super(connection.client, connection.waste);
+this.stream = stream;
         this.connection = connection;
         this.ctx = connection.context();
-        this.input = new StreamInput(connection.client, connection.waste, this);
-        input.opened();
+        opened();
     }
 
     @Override
-    public boolean isWritable() {
+     boolean isWritable() {
         return !isFull && !isClosed();
     }
 
     @Override
-    public void queued(int bytes) {
+     void queued(int bytes) {
         queuedBytes += bytes + Integer.signum(bytes) * Http2CodecUtil.FRAME_HEADER_LENGTH;
         if (queuedBytes > HIGH_WATER_BYTES) {
             isFull = true;
         } else if (isFull && queuedBytes < LOW_WATER_BYTES && !isClosed()) {
             isFull = false;
-            contain(input::writable);
+            contain(this::writable);
         }
     }
 
     @Override
-    public boolean isClosed() {
+     boolean isClosed() {
         return stream.state() == Http2Stream.State.CLOSED || !ctx.channel().isActive();
     }
 
     @Override
-    public ChannelFuture head(AsciiString status, AsciiString[] section, boolean end) {
+     ChannelFuture head(AsciiString status, AsciiString[] section, boolean end) {
         return write(ReadOnlyHttp2Headers.serverHeaders(false, status, section), end);
     }
 
@@ -76,24 +75,24 @@ final class Http2RequestStream implements StreamOutput {
     }
 
     @Override
-    public ChannelFuture data(ByteBuf data, boolean end) {
+     ChannelFuture data(ByteBuf data, boolean end) {
         connection.sentData();
         return connection.encoder().writeData(ctx, stream.id(), data, 0, end, ctx.newPromise());
     }
 
     @Override
-    public ChannelFuture trailers(AsciiString[] section) {
+     ChannelFuture trailers(AsciiString[] section) {
         return write(ReadOnlyHttp2Headers.trailers(false, section), true);
     }
 
     @Override
-    public void flushLater() {
+     void flushLater() {
         connection.flush.schedule();
     }
 
     /** Also doubles the window whenever all of it has been used, while memory is plentiful. */
     @Override
-    public void consumed(int bytes) {
+     void consumed(int bytes) {
         if (isClosed()) {
             return;
         }
@@ -103,7 +102,7 @@ final class Http2RequestStream implements StreamOutput {
             consumedBytes += bytes;
             if (consumedBytes >= windowBytes
                     && windowBytes < MAX_WINDOW_BYTES
-                    && connection.client.share().isPlentiful()) {
+                    && client.share().isPlentiful()) {
                 windows.incrementWindowSize(stream, windowBytes);
                 consumedBytes = 0;
                 windowBytes *= 2;
@@ -115,7 +114,7 @@ final class Http2RequestStream implements StreamOutput {
     }
 
     @Override
-    public void reset(End why) {
+     void reset(End why) {
         if (why == End.UNWANTED) {
             // RST_STREAM would overtake the response.
             ctx.channel().flush();
@@ -146,17 +145,17 @@ final class Http2RequestStream implements StreamOutput {
     }
 
     @Override
-    public void close() {
+     void close() {
         reset(Http2Error.CANCEL);
     }
 
     void headersRead(Http2Headers headers, boolean end) {
         contain(() -> {
-            input.headers(headers);
+            headers(headers);
             if (end) {
-                input.ended();
+                ended();
             } else {
-                input.headRead(false);
+                headRead(false);
             }
         });
     }
@@ -164,26 +163,26 @@ final class Http2RequestStream implements StreamOutput {
     /** Takes ownership. */
     void dataRead(ByteBuf data, boolean end) {
         contain(() -> {
-            input.data(data);
+            bodyRead(data);
             if (end) {
-                input.ended();
+                ended();
             }
         });
     }
 
     void resetRead() {
-        contain(input::cancelled);
+        contain(this::cancelled);
     }
 
     /** The decoder has found an error. */
     void rejected(Http2Error error) {
-        contain(input::rejected);
+        contain(this::rejected);
         reset(error);
     }
 
     /** Ends the exchange in a task, because its handler may be the one that closes the stream. */
-    void closed() {
-        ctx.executor().execute(input::closed);
+    void closeLater() {
+        ctx.executor().execute(this::closed);
     }
 
     /** An exception of the handler ends this stream, not the connection. */
@@ -191,7 +190,7 @@ final class Http2RequestStream implements StreamOutput {
         try {
             event.run();
         } catch (Throwable e) {
-            input.failed(e);
+            failed(e);
         }
     }
 }

@@ -3,9 +3,12 @@ package io.neurocache.edge.server;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Exception.HeaderListSizeException;
 import io.netty.handler.codec.http2.Http2Exception.StreamException;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
@@ -26,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  * frame for an error, and end the connection at 200. So the last {@link #MAX_REMEMBERED} streams
  * that their client has not ended are remembered.
  */
-final class Http2StreamOrder implements Http2FrameReader {
+final class Http2StreamOrder extends DefaultHttp2FrameReader {
+private static final int MAX_SMALL_CONTINUATIONS = 16;
+
     /**
      * Well above the number of concurrent streams, so that a reset stream is remembered for a
      * while.
@@ -36,9 +41,8 @@ final class Http2StreamOrder implements Http2FrameReader {
     /** An entry of the set of remembered streams. */
     private static final int REMEMBERED_BYTES = 64;
 
-    private final Http2FrameReader reader;
+    private final ClientConnection client;
     private final Http2Connection connection;
-    private final Consumer<StreamException> rejections;
     private final Set<Integer> unfinished = new LinkedHashSet<>();
     private int newestStream;
 
@@ -50,20 +54,11 @@ final class Http2StreamOrder implements Http2FrameReader {
 
     private @Nullable Tracker tracker;
 
-    /**
-     * Creates a reader.
-     *
-     * @param rejections gets the errors of header sections that are malformed or too large. Netty
-     *     responds to them, and no handler learns of the request
-     */
-    Http2StreamOrder(
-            Http2FrameReader reader,
-            Http2Connection connection,
-            Consumer<StreamException> rejections) {
-        this.reader = reader;
-        this.connection = connection;
-        this.rejections = rejections;
-    }
+Http2StreamOrder(ClientConnection client, Http2Connection connection) {
+super(new DefaultHttp2HeadersDecoder(true, client.server().limits.headerBytes()), MAX_SMALL_CONTINUATIONS);
+this.client = client;
+this.connection = connection;
+}
 
     @Override
     public void readFrame(ChannelHandlerContext ctx, ByteBuf frames, Http2FrameListener listener)
@@ -76,10 +71,11 @@ final class Http2StreamOrder implements Http2FrameReader {
         input = frames;
         countedIndex = input.readerIndex();
         try {
-            reader.readFrame(ctx, input, current);
+            super.readFrame(ctx, input, current);
         } catch (StreamException e) {
             if (connection.stream(e.streamId()) == null) {
-                rejections.accept(e);
+                // Netty responds to a header section that is malformed or too large.
+client.countUnreadable(e instanceof HeaderListSizeException ? 431 : 400);
             }
             throw e;
         } finally {
@@ -95,15 +91,7 @@ final class Http2StreamOrder implements Http2FrameReader {
                 + (long) REMEMBERED_BYTES * unfinished.size();
     }
 
-    @Override
-    public Configuration configuration() {
-        return reader.configuration();
-    }
 
-    @Override
-    public void close() {
-        reader.close();
-    }
 
     /** Returns false for trailers after our reset. */
     private boolean checkHeaders(int stream, boolean end) throws Http2Exception {

@@ -55,7 +55,12 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private boolean hasSentGoAway;
     private boolean draining;
 
-    private Http3Connection(ServerContext serverContext, QuicChannel channel, Object charged) {
+    /**
+ * Sets up a new connection.
+ *
+ * @param charged who is charged until the handshake is complete
+ */
+Http3Connection(ServerContext serverContext, QuicChannel channel, Object charged) {
         this.serverContext = serverContext;
         this.channel = channel;
         this.credit = new QuicStreamCredit(channel);
@@ -66,38 +71,24 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         this.client = new ClientConnection(serverContext, channel, address, true, share);
         this.buffers =
                 new QuicBuffers(channel, share, serverContext.memory.quic(channel.eventLoop()));
-    }
+}
 
-    /**
-     * Sets up a new connection.
-     *
-     * @param charged who is charged until the handshake is complete
-     */
-    static void addTo(QuicChannel channel, ServerContext serverContext, Object charged) {
-        Http3Connection connection = new Http3Connection(serverContext, channel, charged);
-        channel.pipeline()
-                .addLast(
-                        connection,
-                        new Http3ServerConnectionHandler(
-                                new ChannelInitializer<QuicStreamChannel>() {
-                                    @Override
-                                    protected void initChannel(QuicStreamChannel stream) {
-                                        connection.opened(stream);
-                                    }
-                                },
-                                connection.new ControlFrames(),
-                                null,
-                                settings(serverContext),
-                                true));
-    }
+/** Adds this handler and the codec to the channel. */
+void start() {
+var requests = new ChannelInitializer<QuicStreamChannel>() {
+@Override
+protected void initChannel(QuicStreamChannel stream) {
+opened(stream);
+}
+};
+var settings = new Http3Settings().maxFieldSectionSize(serverContext.limits.headerBytes()).qpackMaxTableCapacity(0).qpackBlockedStreams(0);
+var frame = new DefaultHttp3SettingsFrame(settings);
+var codec = new Http3ServerConnectionHandler(requests, new ControlFrames(), null, frame, true);
+channel.pipeline().addLast(this, codec);
+}
 
-    private static Http3SettingsFrame settings(ServerContext serverContext) {
-        return new DefaultHttp3SettingsFrame(
-                new Http3Settings()
-                        .maxFieldSectionSize(serverContext.limits.headerBytes())
-                        .qpackMaxTableCapacity(0)
-                        .qpackBlockedStreams(0));
-    }
+
+
 
     private void opened(QuicStreamChannel stream) {
         activeStreams++;
@@ -107,7 +98,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                     activeStreams--;
                     credit.closed(stream.streamId());
                 });
-        stream.pipeline().addLast(new Http3RequestStream(client, waste, stream, buffers));
+        new Http3RequestStream(client, waste, stream, buffers).start();
         if (serverContext.drainAnnounced()) {
             announceDrain();
         }

@@ -35,15 +35,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Whether a request has a body is known only after its head, because the end of the stream is a
  * separate event. The handler is called when the read that delivered the head is complete.
  */
-final class Http3RequestStream extends Http3RequestStreamInboundHandler implements StreamOutput {
+final class Http3RequestStream extends RequestStream {
     /** The size of the hash table that Netty keeps beside the field list. It is not used here. */
     private static final int BUCKETS = 2;
 
     private final QuicStreamChannel channel;
     private final FlushConsolidator flush;
     private final QuicBuffers buffers;
-    private final FrequencyLimit waste;
-    private final StreamInput input;
     private boolean hadEmptyFrame;
 
     /**
@@ -58,30 +56,29 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
             FrequencyLimit waste,
             QuicStreamChannel channel,
             QuicBuffers buffers) {
-        this.channel = channel;
+        super(client, waste);
+this.channel = channel;
         this.buffers = buffers;
         this.flush = new FlushConsolidator(channel, client.share());
-        this.waste = waste;
-        this.input = new StreamInput(client, waste, this);
     }
 
     @Override
-    public Channel channel() {
+    Channel channel() {
         return channel;
     }
 
     @Override
-    public boolean isWritable() {
+    boolean isWritable() {
         return channel.isWritable() && buffers.mayWrite(channel);
     }
 
     @Override
-    public boolean isClosed() {
+    boolean isClosed() {
         return !channel.parent().isActive();
     }
 
     @Override
-    public ChannelFuture head(AsciiString status, AsciiString[] section, boolean end) {
+    ChannelFuture head(AsciiString status, AsciiString[] section, boolean end) {
         return write(frame(new DefaultHttp3Headers(false, BUCKETS).status(status), section), end);
     }
 
@@ -107,29 +104,29 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
      * when converted to NIO buffers, as QUIC does.
      */
     @Override
-    public ChannelFuture data(ByteBuf data, boolean end) {
+    ChannelFuture data(ByteBuf data, boolean end) {
         return write(new DefaultHttp3DataFrame(data.slice()), end);
     }
 
     @Override
-    public ChannelFuture trailers(AsciiString[] section) {
+    ChannelFuture trailers(AsciiString[] section) {
         return write(frame(new DefaultHttp3Headers(false, BUCKETS), section), true);
     }
 
     @Override
-    public void flushLater() {
+    void flushLater() {
         flush.schedule();
     }
 
     @Override
-    public void readBody(boolean isWanted) {
+    void readBody(boolean isWanted) {
         if (channel.config().isAutoRead() != isWanted) {
             channel.config().setAutoRead(isWanted);
         }
     }
 
     @Override
-    public void reset(End why) {
+    void reset(End why) {
         Http3ErrorCode error =
                 switch (why) {
                     case UNWANTED -> Http3ErrorCode.H3_NO_ERROR;
@@ -145,17 +142,17 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
     }
 
     @Override
-    public void close() {
+    void close() {
         var _ = channel.close();
     }
 
-    @Override
-    public void handlerAdded(ChannelHandlerContext ctx) {
-        input.opened();
-        var raw = new RawBytes();
-        ctx.pipeline().get(ByteToMessageDecoder.class).setCumulator(raw.meter);
-        ctx.pipeline().addFirst(raw);
-    }
+/** Starts to serve the channel, which has its codec. */
+void start() {
+opened();
+var raw = new RawBytes();
+channel.pipeline().get(ByteToMessageDecoder.class).setCumulator(raw.meter);
+channel.pipeline().addFirst(raw).addLast(new Frames());
+}
 
     /** Sees the bytes of the stream as they leave and enter the QUIC library. */
     private final class RawBytes extends ChannelDuplexHandler {
@@ -167,7 +164,7 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
             buffers.read(message instanceof ByteBuf bytes ? bytes.readableBytes() : 0);
             ctx.fireChannelRead(message);
             meter.settle();
-            input.share.measured(meter.bytes());
+            share.measured(meter.bytes());
         }
 
         /** Copies views of the slab, for the same reason as {@link TlsRecords}. */
@@ -196,9 +193,11 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
         }
     }
 
-    @Override
-    protected void channelRead(ChannelHandlerContext ctx, Http3HeadersFrame frame) {
-        input.headers(frame.headers());
+    /** Gets the frames from the codec. */
+private final class Frames extends Http3RequestStreamInboundHandler {
+@Override
+protected void channelRead(ChannelHandlerContext ctx, Http3HeadersFrame frame) {
+        headers(frame.headers());
     }
 
     @Override
@@ -206,7 +205,7 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
         if (!frame.content().isReadable()) {
             countEmptyFrame();
         }
-        input.data(frame.content());
+        bodyRead(frame.content());
     }
 
     @Override
@@ -225,41 +224,41 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        input.headRead(channel.isInputShutdown());
+        headRead(channel.isInputShutdown());
         ctx.fireChannelReadComplete();
     }
 
     @Override
     protected void channelInputClosed(ChannelHandlerContext ctx) {
-        input.ended();
+        ended();
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (channel.isWritable()) {
-            input.writable();
+            writable();
         }
         ctx.fireChannelWritabilityChanged();
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        if (!input.isInputEnded()) {
+        if (!isInputEnded()) {
             buffers.streamAbandoned();
         }
-        input.cancelled();
+        cancelled();
         ctx.fireChannelInactive();
     }
 
     @Override
     protected void handleQuicException(ChannelHandlerContext ctx, QuicException exception) {
-        input.cancelled();
+        cancelled();
         var _ = ctx.close();
     }
 
     @Override
     protected void handleHttp3Exception(ChannelHandlerContext ctx, Http3Exception exception) {
-        input.malformed();
+        malformed();
     }
 
     @Override
@@ -267,12 +266,13 @@ final class Http3RequestStream extends Http3RequestStreamInboundHandler implemen
         if (cause instanceof QuicException || cause instanceof Http3Exception) {
             super.exceptionCaught(ctx, cause);
         } else if (cause instanceof Http3HeadersValidationException) {
-            input.malformed();
+            malformed();
         } else if (cause instanceof IOException) {
-            input.cancelled();
+            cancelled();
             var _ = ctx.close();
         } else {
-            input.failed(cause);
+            failed(cause);
         }
     }
+}
 }

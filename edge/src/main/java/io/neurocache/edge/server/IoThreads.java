@@ -77,7 +77,6 @@ public final class IoThreads implements AutoCloseable {
         return group;
     }
 
-    /** Returns whether the event loops use epoll. */
     public boolean epoll() {
         return epoll;
     }

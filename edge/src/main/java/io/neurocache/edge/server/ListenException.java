@@ -19,7 +19,6 @@ public final class ListenException extends IOException {
         this.address = address;
     }
 
-    /** Returns the address that cannot be bound. */
     public InetSocketAddress address() {
         return address;
     }

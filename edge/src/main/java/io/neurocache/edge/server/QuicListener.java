@@ -154,7 +154,7 @@ final class QuicListener {
             var _ = channel.close();
             return;
         }
-        Http3Connection.addTo(channel, serverContext, client);
+        new Http3Connection(serverContext, channel, client).start();
     }
 
     /** Counts what arrives, before the library gets it. */

@@ -39,7 +39,6 @@ final class RequestBodyReader {
         /** Charges memory; see {@link io.neurocache.edge.exchange.Exchange#hold}. */
         boolean hold(long bytes);
 
-        /** Releases memory that was charged. */
         void release(long bytes);
 
         /** Called when bytes of the body have been passed on or discarded. */

@@ -48,12 +48,10 @@ final class SocketOwner {
             return false;
         }
         Attribute<Boolean> known = connection.attr(IS_OWN);
-        Boolean isOwn = known.get();
-        if (isOwn == null) {
-            isOwn = isOwnUser(TABLES, remote.getPort(), isUdp);
-            known.set(isOwn);
-        }
-        return isOwn;
+if (known.get() == null) {
+known.set(isOwnUser(TABLES, remote.getPort(), isUdp));
+}
+return known.get();
     }
 
     /**

@@ -34,7 +34,7 @@ final class StreamExchange extends BaseExchange {
     /** The type of an HTTP/3 frame without a meaning (RFC 9114 §7.2.8). */
     private static final long RESERVED_TYPE = 0x1f + 0x21;
 
-    private final StreamOutput output;
+    private final RequestStream stream;
 
     /** That of an HTTP/3 stream. */
     private final @Nullable Channel channel;
@@ -49,25 +49,23 @@ final class StreamExchange extends BaseExchange {
     private long progressNanos = System.nanoTime();
 
     StreamExchange(
-            ClientConnection client,
-            StreamOutput output,
-            Share share,
+            RequestStream stream,
             RequestHead request,
             long bodyLength) {
-        super(client, share, output.protocol(), request, bodyLength);
-        this.output = output;
-        this.channel = output.channel();
+        super(stream.client, stream.share, stream.protocol(), request, bodyLength);
+        this.stream = stream;
+        this.channel = stream.channel();
         demandChanged();
     }
 
     @Override
     public boolean isWritable() {
-        return !ended() && share.isOpen() && output.isWritable();
+        return !ended() && share.isOpen() && stream.isWritable();
     }
 
     @Override
     public void consumed(int bytes) {
-        output.consumed(bytes);
+        stream.consumed(bytes);
     }
 
     /**
@@ -130,13 +128,13 @@ final class StreamExchange extends BaseExchange {
 
     @Override
     void demandChanged() {
-        output.readBody(body.wanted() || body.inputEnded());
+        stream.readBody(body.wanted() || body.inputEnded());
     }
 
     @Override
     void sendInterim(ResponseHead head) {
-        output.head(head.status(), head.fields(), Unpooled.EMPTY_BUFFER, false);
-        output.flushLater();
+        stream.head(head.status(), head.fields(), Unpooled.EMPTY_BUFFER, false);
+        stream.flushLater();
     }
 
     @Override
@@ -154,9 +152,9 @@ final class StreamExchange extends BaseExchange {
             fields = fields.toBuilder().add("content-length", "0").build();
         }
         endSent = kind == BodyKind.EMPTY || kind == BodyKind.NONE || hasEmptyBody();
-        output.head(head.status(), fields, storedFields, endSent);
+        stream.head(head.status(), fields, storedFields, endSent);
         storedFields.release();
-        output.flushLater();
+        stream.flushLater();
     }
 
     @Override
@@ -166,7 +164,7 @@ final class StreamExchange extends BaseExchange {
         }
         endSent = last && !hasTrailers;
         write(data, endSent);
-        output.flushLater();
+        stream.flushLater();
     }
 
     private void write(ByteBuf data, boolean last) {
@@ -175,13 +173,13 @@ final class StreamExchange extends BaseExchange {
             progressNanos = System.nanoTime();
         }
         pendingBytes += bytes;
-        output.queued(bytes);
+        stream.queued(bytes);
         // QUIC queues a copy.
         hasUnchargedView = protocol() != HttpVersion.HTTP_3 && MemoryBudget.viewOf(data) != null;
         int memory = FRAME_BYTES + (hasUnchargedView ? 0 : bytes);
         // A stream that loses is reset soon. Until then it must not have gaps.
         share.charge(memory);
-        ChannelFuture future = output.data(data, last);
+        ChannelFuture future = stream.data(data, last);
         var _ = future.addListener(new WriteCompletion(bytes, memory));
     }
 
@@ -202,11 +200,11 @@ final class StreamExchange extends BaseExchange {
             progressNanos = System.nanoTime();
             if (!future.isSuccess() && !ended()) {
                 // The client has closed this stream: nothing more will arrive.
-                output.close();
+                stream.close();
             } else if (isBodyUnwanted() && !body.inputEnded()) {
-                output.reset(StreamOutput.End.UNWANTED);
+                stream.reset(RequestStream.End.UNWANTED);
             }
-            output.queued(-bytes);
+            stream.queued(-bytes);
         }
     }
 
@@ -216,11 +214,11 @@ final class StreamExchange extends BaseExchange {
             endSent = true;
             var _ =
                     trailers.count() == 0 || !acceptsTrailers()
-                            ? output.data(Unpooled.EMPTY_BUFFER, true)
-                            : output.trailers(
+                            ? stream.data(Unpooled.EMPTY_BUFFER, true)
+                            : stream.trailers(
                                     FieldSectionEncoder.ofThisLoop()
                                             .section(trailers, Unpooled.EMPTY_BUFFER));
-            output.flushLater();
+            stream.flushLater();
         }
     }
 
@@ -233,7 +231,7 @@ final class StreamExchange extends BaseExchange {
 
     @Override
     void sendAbort() {
-        output.reset(StreamOutput.End.ABORTED);
+        stream.reset(RequestStream.End.ABORTED);
     }
 
     @Override

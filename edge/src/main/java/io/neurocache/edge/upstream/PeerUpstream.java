@@ -32,8 +32,7 @@ final class PeerUpstream implements Upstream {
     private static final long MAX_BUFFERED_BYTES = 256 * 1024;
 
     private final UpstreamCall call;
-    private final Peer peer;
-    private final FetchPath.Hop hop;
+    private final FetchPath.Step step;
     private final RequestHead peerRequest;
     private final boolean mayFetch;
 
@@ -55,25 +54,24 @@ final class PeerUpstream implements Upstream {
             UpstreamCall call, FetchPath.Step step, RequestHead peerRequest, boolean mayFetch) {
         this.mayFetch = mayFetch;
         this.call = call;
-        this.peer = step.peer();
-        this.hop = step.hop();
+        this.step = step;
         this.peerRequest = peerRequest;
     }
 
     @Override
     public String name() {
-        return peer.address().hostAndPort();
+        return step.peer().address().hostAndPort();
     }
 
     @Override
     public OriginCall start(RequestHead request, OriginListener listener) {
-        call.request.path().asking(hop);
+        call.request.path().asking(step.hop());
         call.selector.counters.peerCalls.increment();
         RequestHead part = UpstreamRequestBuilder.withRange(peerRequest, request.fields());
         Attempt attempt = new Attempt(listener);
         Object client = call.request.caller().client();
         attempt.forwardTo(
-                call.selector.peers.fetch(call.loop, peer.address(), part, client, attempt));
+                call.selector.peers.fetch(call.loop, step.peer().address(), part, client, attempt));
         OriginGroup origins = call.request.origins();
         if (mayFetch
                 && origins != null
@@ -124,7 +122,7 @@ final class PeerUpstream implements Upstream {
         private void drop() {
             HeldBody body = take();
             if (body != null) {
-                body.release();
+                body.pieces.forEach(ByteBuf::release);
             }
         }
 
@@ -160,7 +158,7 @@ final class PeerUpstream implements Upstream {
                 }
             }
             if (info == null
-                    || info.member() != peer.member()
+                    || info.member() != step.peer().member()
                     || !call.selector.isCurrent(call.request.key(), info, head.fields())) {
                 accepted = null;
                 listener.head(head, bodyLength);
@@ -174,8 +172,8 @@ final class PeerUpstream implements Upstream {
                     && bodyLength >= 0
                     && bodyLength <= MAX_BUFFERED_BYTES
                     && call.selector.bufferBudget.tryAcquire((int) bodyLength)) {
-                held = new HeldBody(passed, (int) bodyLength, info);
-            } else {
+                held = new HeldBody(passed, (int) bodyLength, info, new ArrayList<>(2));
+} else {
                 passHead(passed, bodyLength, info);
             }
         }
@@ -191,12 +189,12 @@ final class PeerUpstream implements Upstream {
 
         @Override
         public void data(ByteBuf data) {
-            HeldBody body = held;
-            if (body == null) {
-                listener.data(data);
-            } else {
-                body.add(data);
-            }
+            if (held == null) {
+listener.data(data);
+} else {
+// The stream fails before it exceeds the announced length.
+held.pieces.add(data);
+}
         }
 
         @Override
@@ -213,7 +211,7 @@ final class PeerUpstream implements Upstream {
                 body.pieces.forEach(listener::data);
                 listener.end(trailers);
             } else {
-                body.release();
+                body.pieces.forEach(ByteBuf::release);
                 call.selector.counters.peerMismatches.increment();
                 fail(Kind.MALFORMED, "the body does not match its checksum");
             }
@@ -232,43 +230,18 @@ final class PeerUpstream implements Upstream {
         }
     }
 
-    /** A head and a short body that are buffered until they are verified. */
-    private static final class HeldBody {
-        private final ResponseHead head;
-        private final int length;
-
-        private final PeerResponseInfo info;
-        private final CRC32C crc = new CRC32C();
-        private final List<ByteBuf> pieces = new ArrayList<>(2);
-        private long bytes;
-
-        HeldBody(ResponseHead head, int length, PeerResponseInfo info) {
-            this.head = head;
-            this.length = length;
-
-            this.info = info;
-        }
-
-        /** Adds data; takes ownership. */
-        void add(ByteBuf data) {
-            bytes += data.readableBytes();
-            if (bytes > length) {
-                // Longer than announced, so verification will fail and the data is not needed.
-                data.release();
-                return;
-            }
-            for (ByteBuffer each : data.nioBuffers()) {
-                crc.update(each);
-            }
-            pieces.add(data);
-        }
-
-        boolean isVerified() {
-            return bytes == length && (int) crc.getValue() == info.checksum().getAsInt();
-        }
-
-        void release() {
-            pieces.forEach(ByteBuf::release);
-        }
-    }
+/** A head and a short body that are buffered until they are verified. Owns the pieces. */
+private record HeldBody(ResponseHead head, int length, PeerResponseInfo info, List<ByteBuf> pieces) {
+boolean isVerified() {
+CRC32C crc = new CRC32C();
+long bytes = 0;
+for (ByteBuf piece : pieces) {
+bytes += piece.readableBytes();
+for (ByteBuffer each : piece.nioBuffers()) {
+crc.update(each);
+}
+}
+return bytes == length && (int) crc.getValue() == info.checksum().getAsInt();
+}
+}
 }

@@ -90,7 +90,6 @@ public final class UpstreamCall extends ForwardingCall {
         }
     }
 
-    /** Starts the request to the upstreams. */
     void start(List<Upstream> sources) {
         if (over) {
             return;

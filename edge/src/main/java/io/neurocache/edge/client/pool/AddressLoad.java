@@ -36,23 +36,15 @@ final class AddressLoad {
     /** When the last call with a maximum started; the minimum for never. */
     private volatile long limitedNanos = Long.MIN_VALUE;
 
-    private final OriginStats stats = new OriginStats();
     private final AtomicInteger credit = new AtomicInteger(MAX_CREDIT);
 
-    private volatile boolean speaksHttp2;
+    final OriginStats stats = new OriginStats();
 
-    OriginStats stats() {
-        return stats;
-    }
+/** Whether the last connection on which HTTP/2 was offered uses it. */
+volatile boolean speaksHttp2;
 
-    /** Returns whether the last connection on which HTTP/2 was offered uses it. */
-    boolean speaksHttp2() {
-        return speaksHttp2;
-    }
 
-    void setSpeaksHttp2(boolean now) {
-        speaksHttp2 = now;
-    }
+
 
     int active() {
         return active.get();

@@ -315,7 +315,7 @@ final class FailoverCall extends PooledCall {
     }
 
     private OriginStats stats() {
-        return (load == null ? pool.load(address) : load).stats();
+        return (load == null ? pool.load(address) : load).stats;
     }
 
     /**

@@ -41,7 +41,6 @@ final class FailureLog {
         this(System::nanoTime, LOG::warn);
     }
 
-    /** Creates a log with a clock and an output for its lines. */
     FailureLog(LongSupplier nanoTime, Consumer<String> lines) {
         this.nanoTime = nanoTime;
         this.lines = lines;

@@ -27,7 +27,6 @@ import java.util.function.Supplier;
  * concurrent results either is correct.
  */
 public final class HostResolver implements AutoCloseable {
-    /** The result for a host. */
     public sealed interface Result {}
 
     /** At least one address. */

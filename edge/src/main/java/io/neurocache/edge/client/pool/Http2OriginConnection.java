@@ -67,8 +67,8 @@ final class Http2OriginConnection extends SharedConnection {
 
     private final Channel channel;
     private final Http2FrameCodec codec;
-    private final boolean tls;
-    private final Semaphore readAhead;
+    final boolean tls;
+final Semaphore readAhead;
 
     private final Received received = new Received();
 
@@ -116,9 +116,6 @@ final class Http2OriginConnection extends SharedConnection {
         return isViolated;
     }
 
-    boolean isTls() {
-        return tls;
-    }
 
     @Override
     boolean mayOpenStream() {
@@ -131,7 +128,6 @@ final class Http2OriginConnection extends SharedConnection {
         return new Http2OriginStream(this);
     }
 
-    /** Opens the channel of a stream. */
     Future<Http2StreamChannel> open(Http2OriginStream stream) {
         return new Http2StreamChannelBootstrap(channel).handler(stream).open();
     }
@@ -205,10 +201,6 @@ final class Http2OriginConnection extends SharedConnection {
         }
     }
 
-    /** Releases what {@link #widen} has reserved. */
-    void release(int bytes) {
-        readAhead.release(bytes);
-    }
 
     /** Called when a frame of a response has arrived. */
     void progressed() {

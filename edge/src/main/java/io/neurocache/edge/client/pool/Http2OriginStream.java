@@ -59,7 +59,7 @@ final class Http2OriginStream extends SharedStream {
         RequestHead head = next.addressedHead();
         Http2Headers section =
                 RequestSection.add(
-                        new DefaultHttp2Headers(false), head, connection.isTls(), length);
+                        new DefaultHttp2Headers(false), head, connection.tls, length);
         ChannelFuture written = stream.write(new DefaultHttp2HeadersFrame(section, length == 0));
         connection.flushLater();
         return written;
@@ -191,7 +191,7 @@ final class Http2OriginStream extends SharedStream {
 
     @Override
     void release(Channel stream, boolean reset) {
-        connection.release(windowBytes - Http2OriginConnection.MIN_WINDOW_BYTES);
+        connection.readAhead.release(windowBytes - Http2OriginConnection.MIN_WINDOW_BYTES);
         if (channel == null) {
             var _ = stream.close();
         } else if (stream.isActive() && reset && !closedByOrigin) {

@@ -33,7 +33,6 @@ final class LoadBalancer {
      */
     private record Candidate<T>(T choice, double load, double draw) {}
 
-    /** Returns the load of an address. */
     AddressLoad load(OriginAddress address) {
         if (loads.size() >= MAX_ADDRESSES) {
             // Left over from earlier configurations. Calls in progress keep theirs.

@@ -145,7 +145,6 @@ public final class OriginPool implements OriginClient, AutoCloseable {
         return ticker.nanoTime();
     }
 
-    /** Returns the resolver of this pool. */
     HostResolver names() {
         return connections.names;
     }
@@ -176,9 +175,8 @@ public final class OriginPool implements OriginClient, AutoCloseable {
                 .anyMatch(server -> server.backoff.takeRetry(ticker.nanoTime()));
     }
 
-    /** Returns the calls to an address. */
     public OriginStats stats(OriginAddress address) {
-        return load(address).stats();
+        return load(address).stats;
     }
 
     AddressLoad load(OriginAddress address) {

@@ -97,7 +97,6 @@ final class PeerTracker {
         return backoff == null ? 0 : backoff.leftNanos(nanoTime.getAsLong());
     }
 
-    /** Removes all other peers. */
     void retain(Set<PeerAddress> members) {
         failing.keySet().retainAll(members);
         peers.keySet().retainAll(members);

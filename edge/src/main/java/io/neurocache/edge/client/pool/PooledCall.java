@@ -170,7 +170,6 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
     /** Records how the last attempt ended, unless {@link #failOver} has. */
     void attemptEnded(OriginStats.Result result) {}
 
-    /** Logs why the call has failed. */
     void log(OriginFailure failure) {}
 
     /** Returns whether a request that the server is working on may be canceled. */
@@ -312,7 +311,6 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         pool.acquire(this, fresh);
     }
 
-    /** Sends the request on this exchange. */
     void connected(OriginExchange found) {
         exchange = found;
         connectedNanos = nanoTime();

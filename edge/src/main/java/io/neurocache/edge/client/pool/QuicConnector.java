@@ -80,9 +80,10 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
     }
 
     private final class Attempt extends ConnectAttempt {
-        // Those of the current IP address.
-        private PeerTls.Handshake handshake = new PeerTls.Handshake(peer.accepted());
-        private PeerSocketMonitor monitor = new PeerSocketMonitor();
+        private final PeerTls.Handshake handshake = new PeerTls.Handshake(peer.accepted());
+
+/** That of the current IP address. */
+private PeerSocketMonitor monitor = new PeerSocketMonitor();
 
         Attempt(ConnectionPool owner, @Nullable PooledCall call, long timeoutNanos) {
             super(owner, call, timeoutNanos);
@@ -96,35 +97,21 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
             super.start();
         }
 
-        @Override
-        ChannelFuture open(InetSocketAddress target, long shareNanos) {
-            PeerTls trust = Objects.requireNonNull(pool.trust);
-            PeerTls.Handshake begun = new PeerTls.Handshake(peer.accepted());
-            PeerSocketMonitor datagrams = new PeerSocketMonitor();
-            handshake = begun;
-            monitor = datagrams;
-            return new Bootstrap()
-                    .group(owner.loop)
-                    .channelFactory(pool.sockets)
-                    .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
-                    .handler(
-                            new ChannelInitializer<Channel>() {
-                                @Override
-                                protected void initChannel(Channel socket) {
-                                    socket.pipeline()
-                                            .addLast(
-                                                    datagrams,
-                                                    codec(trust, begun).build(),
-                                                    datagrams.failures());
-                                    socket.closeFuture().addListener(_ -> trust.over(begun));
-                                }
-                            })
-                    .connect(target);
-        }
+@Override
+ChannelFuture open(InetSocketAddress target, long shareNanos) {
+monitor = new PeerSocketMonitor();
+QuicClientCodecBuilder quic = codec(Objects.requireNonNull(pool.trust), handshake);
+var setUp = new ChannelInitializer<Channel>() {
+@Override
+protected void initChannel(Channel socket) {
+socket.pipeline().addLast(monitor, quic.build(), monitor.failures());
+}
+};
+return new Bootstrap().group(owner.loop).channelFactory(pool.sockets).option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES).handler(setUp).connect(target);
+}
 
         @Override
         void handshake(Channel socket) {
-            PeerTls.Handshake begun = handshake;
             monitor.onRefused(() -> next(socket, "connection refused"));
             if (!isCurrent(socket)) {
                 return;
@@ -140,11 +127,10 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
                     // The attempt has its own timeout.
                     .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
                     .connect()
-                    .addListener((Future<QuicChannel> done) -> shaken(socket, begun, done));
+                    .addListener((Future<QuicChannel> done) -> shaken(socket, done));
         }
 
-        private void shaken(Channel socket, PeerTls.Handshake begun, Future<QuicChannel> done) {
-            Objects.requireNonNull(pool.trust).over(begun);
+        private void shaken(Channel socket, Future<QuicChannel> done) {
             if (!isCurrent(socket)) {
                 return;
             }
@@ -156,9 +142,9 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
                 finish();
                 connection.opened(socket, monitor);
                 owner.opened(call, connection);
-            } else if (begun.refusal() != null) {
+            } else if (handshake.refusal() != null) {
                 // Final: the other IP addresses of the host belong to the same peer.
-                fail(Kind.UNTRUSTED, "TLS: " + begun.refusal());
+                fail(Kind.UNTRUSTED, "TLS: " + handshake.refusal());
             } else {
                 next(socket, "the QUIC handshake failed: " + reason(done.cause()));
             }

@@ -54,7 +54,7 @@ record TcpConnector(
 
     @Override
     public boolean isMultiplexed() {
-        return http2 && pool.load(origin).speaksHttp2();
+        return http2 && pool.load(origin).speaksHttp2;
     }
 
     @Override
@@ -141,7 +141,7 @@ record TcpConnector(
         private void succeed(Channel opened, boolean isHttp2) {
             finish();
             if (http2) {
-                pool.load(origin).setSpeaksHttp2(isHttp2);
+                pool.load(origin).speaksHttp2 = isHttp2;
             }
             if (isHttp2) {
                 owner.opened(

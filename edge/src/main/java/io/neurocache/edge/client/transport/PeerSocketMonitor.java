@@ -19,14 +19,12 @@ import org.slf4j.LoggerFactory;
 public final class PeerSocketMonitor extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSocketMonitor.class);
 
-    private final ChannelFutureListener written =
-            done -> {
-                Throwable cause = done.cause();
-                if (cause != null) {
-                    failed(cause);
-                }
-            };
-    private @Nullable Runnable onRefused;
+    private final ChannelFutureListener written = done -> {
+if (done.cause() != null) {
+failed(done.cause());
+}
+};
+private Runnable onRefused = () -> {};
     private Runnable onReceived = () -> {};
     private boolean refused;
 
@@ -71,15 +69,10 @@ public final class PeerSocketMonitor extends ChannelDuplexHandler {
     private void failed(Throwable cause) {
         if (!isRefusal(cause)) {
             LOG.debug("cannot send or receive a datagram of a peer connection", cause);
-            return;
-        }
-        if (!refused) {
-            refused = true;
-            Runnable then = onRefused;
-            if (then != null) {
-                then.run();
-            }
-        }
+            } else if (!refused) {
+refused = true;
+onRefused.run();
+}
     }
 
     private static boolean isRefusal(Throwable cause) {

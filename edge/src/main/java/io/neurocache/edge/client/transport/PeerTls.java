@@ -13,8 +13,10 @@ import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +30,10 @@ import org.jspecify.annotations.Nullable;
  * resumed session would skip the check of a key that has since been revoked.
  */
 public final class PeerTls {
-    /** The accepted keys of one handshake, and why it was rejected. Safe from any thread. */
+    /** The accepted keys of a peer, and why it was rejected. */
     public static final class Handshake {
         private final Set<KeyFingerprint> accepted;
         private volatile @Nullable String refusal;
-        private volatile @Nullable SSLEngine engine;
 
         public Handshake(Set<KeyFingerprint> accepted) {
             this.accepted = accepted;
@@ -44,7 +45,9 @@ public final class PeerTls {
         }
     }
 
-    private final Map<SSLEngine, Handshake> handshakes = new ConcurrentHashMap<>();
+    /** An entry goes with its engine. */
+private final Map<SSLEngine, Handshake> handshakes = Collections.synchronizedMap(new WeakHashMap<>());
+
     private final InstantSource clock;
     private final QuicSslContext context;
 
@@ -58,26 +61,17 @@ public final class PeerTls {
                         .build();
     }
 
-    /** Starts a handshake; {@link #over} must follow. */
     public QuicSslEngine begin(ByteBufAllocator allocator, Handshake handshake) {
         QuicSslEngine engine = context.newEngine(allocator);
-        handshake.engine = engine;
         handshakes.put(engine, handshake);
         return engine;
     }
 
-    /** Removes a handshake that has ended, successfully or not. */
-    public void over(Handshake handshake) {
-        SSLEngine engine = handshake.engine;
-        if (engine != null) {
-            handshakes.remove(engine);
-        }
-    }
 
     private void check(X509Certificate[] chain, @Nullable Handshake handshake)
             throws CertificateException {
         if (handshake == null) {
-            throw new CertificateException("the handshake has already ended");
+            throw new CertificateException("the handshake is unknown");
         }
         try {
             if (chain.length == 0) {

@@ -113,7 +113,6 @@ public final class MemoryBudget {
         return budgetBytes / 4 * 3;
     }
 
-    /** Returns the size of the budget in bytes. */
     public long capacityBytes() {
         return capacityBytes;
     }

@@ -2,12 +2,16 @@ package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.util.AsciiString;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
+import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestCheck;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
+import io.neurocache.edge.server.codec.FieldSectionEncoder;
 import io.neurocache.edge.server.codec.StreamHead;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
@@ -18,9 +22,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns the frames of one HTTP/2 or HTTP/3 stream into an exchange and its request body. */
-final class StreamInput extends DeadlineCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(StreamInput.class);
+/**
+ * One HTTP/2 or HTTP/3 stream. Turns its frames into an exchange and its request body. A subclass
+ * receives and writes the frames, without flushing.
+ */
+abstract class RequestStream extends DeadlineCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(RequestStream.class);
 
     /** No client expects a response sooner. */
     private static final long MIN_WAIT_NANOS = 50_000_000;
@@ -28,10 +35,24 @@ final class StreamInput extends DeadlineCheck {
     /** The objects of a stream. */
     private static final int STREAM_BYTES = 2 << 10;
 
+    /** Why a stream is reset. */
+    enum End {
+        /** The response is complete, and the rest of the request is not needed. */
+        UNWANTED,
+        /** The request is malformed. */
+        MALFORMED,
+        /** The response was aborted. */
+        ABORTED,
+        /** The client is too slow, or holds too much. */
+        CANCELLED
+    }
+
     final Share share;
-    private final ClientConnection client;
-    private final FrequencyLimit waste;
-    private final StreamOutput output;
+    final ClientConnection client;
+
+/** Limits requests that are cancelled at once, and frames without a request. */
+final FrequencyLimit waste;
+
     private final long startNanos = System.nanoTime();
 
     private @Nullable StreamExchange exchange;
@@ -44,17 +65,66 @@ final class StreamInput extends DeadlineCheck {
     private boolean inputEnded;
     private boolean done;
 
-    /**
-     * Creates the input of a new stream.
-     *
-     * @param waste limits the requests of the connection that are cancelled at once
-     */
-    StreamInput(ClientConnection client, FrequencyLimit waste, StreamOutput output) {
-        this.client = client;
-        this.waste = waste;
-        this.output = output;
-        this.share = client.share().openStream(this::evict);
+RequestStream(ClientConnection client, FrequencyLimit waste) {
+this.client = client;
+this.waste = waste;
+this.share = client.share().openStream(this::evict);
+}
+
+
+
+    /** Returns whether the stream takes more now. If not, {@link #writable} follows. */
+    abstract boolean isWritable();
+
+    /** Counts bytes of the body that wait to be sent; negative ones have left. */
+    void queued(int bytes) {}
+
+    /** Returns the channel of an HTTP/3 stream. HTTP/2 has none. */
+    @Nullable Channel channel() {
+        return null;
     }
+
+    /**
+     * Writes a head.
+     *
+     * @param section names and values, alternating; see {@link FieldSectionEncoder}
+     * @param end whether the response ends here
+     */
+    abstract ChannelFuture head(AsciiString status, AsciiString[] section, boolean end);
+
+    /** Encodes and writes a head. The caller keeps ownership of the block of stored lines. */
+    void head(int status, Fields fields, ByteBuf block, boolean end) {
+        AsciiString[] section = FieldSectionEncoder.ofThisLoop().section(fields, block);
+        var _ = head(FieldSectionEncoder.status(status), section, end);
+    }
+
+    /** Writes part of the body; takes ownership. */
+    abstract ChannelFuture data(ByteBuf data, boolean end);
+
+    /** Ends the body with trailers. */
+    abstract ChannelFuture trailers(AsciiString[] section);
+
+    /** Returns whether the stream is closed, even if its channel still has unread frames. */
+    abstract boolean isClosed();
+
+    /** Flushes pending writes at the end of this event loop iteration. */
+    abstract void flushLater();
+
+    /** Stops or resumes reading the request body. HTTP/2 has its window for back-pressure. */
+    void readBody(boolean isWanted) {}
+
+    /** Lets the client send as many more bytes as were passed on. QUIC does that by itself. */
+    void consumed(int bytes) {}
+
+    /** Resets the stream in both directions. */
+    abstract void reset(End why);
+
+    /** Ends a stream on which nothing more can be sent. */
+    abstract void close();
+
+HttpVersion protocol() {
+return channel() == null ? HttpVersion.HTTP_2 : HttpVersion.HTTP_3;
+}
 
     void opened() {
         client.server().sweeper(client.channel().eventLoop()).add(this);
@@ -67,19 +137,19 @@ final class StreamInput extends DeadlineCheck {
             return;
         }
         if (headSeen) {
-            trailers(section);
+            trailersRead(section);
             return;
         }
         headSeen = true;
         var read = new StreamHead(section);
         RequestCheck.Result result =
-                read.check(output.protocol(), client.isSecure(), client.server().limits);
+                read.check(protocol(), client.isSecure(), client.server().limits);
         RequestHead head =
                 result instanceof RequestCheck.Accepted valid ? valid.head() : read.asReceived();
         share.charge(MemoryBudget.bytesOf(head));
         // A few bytes can become a large head, so one read can make many shares lose.
         share.evictLosers();
-        if (done || output.isClosed()) {
+        if (done || isClosed()) {
             return;
         }
         switch (result) {
@@ -130,7 +200,7 @@ final class StreamInput extends DeadlineCheck {
             return;
         }
         long length = bodyless ? 0 : valid.contentLength();
-        var started = new StreamExchange(client, output, share, valid.head(), length);
+        var started = new StreamExchange(this, valid.head(), length);
         exchange = started;
         if (!started.visitor().address().equals(client.address().getAddress())) {
             // The connections of a proxy or peer serve many visitors, and do not add up.
@@ -140,7 +210,7 @@ final class StreamInput extends DeadlineCheck {
     }
 
     /** Handles part of the body; takes ownership. */
-    void data(ByteBuf data) {
+    void bodyRead(ByteBuf data) {
         if (!data.isReadable()) {
             data.release();
             return;
@@ -157,7 +227,7 @@ final class StreamInput extends DeadlineCheck {
             malformed();
         } else if (current.isBodyUnwanted()) {
             done = true;
-            output.reset(StreamOutput.End.UNWANTED);
+            reset(End.UNWANTED);
         }
     }
 
@@ -189,7 +259,6 @@ final class StreamInput extends DeadlineCheck {
         }
     }
 
-    /** The stream was closed. */
     void closed() {
         done = true;
         waiting = null;
@@ -225,8 +294,8 @@ final class StreamInput extends DeadlineCheck {
     }
 
     private void evict() {
-        if (!output.isClosed()) {
-            end(StreamOutput.End.CANCELLED, 503, "the server is short of memory");
+        if (!isClosed()) {
+            end(End.CANCELLED, 503, "the server is short of memory");
         }
         closed();
     }
@@ -244,19 +313,19 @@ final class StreamInput extends DeadlineCheck {
         if (exchange != null && !exchange.headSent()) {
             reject(500, "internal server error");
         } else {
-            output.reset(StreamOutput.End.ABORTED);
+            reset(End.ABORTED);
         }
     }
 
     /** Resets the stream of a malformed request (RFC 9113 §8.1.1). */
     void malformed() {
         client.count(RejectReason.MALFORMED);
-        end(StreamOutput.End.MALFORMED, 400, "the request is malformed");
+        end(End.MALFORMED, 400, "the request is malformed");
     }
 
-    private void end(StreamOutput.End why, int status, String reason) {
+    private void end(End why, int status, String reason) {
         done = true;
-        output.reset(why);
+        reset(why);
         closeExchange(status, reason);
     }
 
@@ -266,12 +335,12 @@ final class StreamInput extends DeadlineCheck {
             exchange.rejected(status, reason);
         } else {
             client.recordRejection(
-                    received, output.protocol(), status, System.nanoTime() - startNanos);
+                    received, protocol(), status, System.nanoTime() - startNanos);
             received = ClientConnection.UNKNOWN_REQUEST;
         }
     }
 
-    private void trailers(Iterable<Map.Entry<CharSequence, CharSequence>> section) {
+    private void trailersRead(Iterable<Map.Entry<CharSequence, CharSequence>> section) {
         dispatch(false);
         Fields fields = new StreamHead(section).trailers();
         if (fields == null) {
@@ -286,7 +355,7 @@ final class StreamInput extends DeadlineCheck {
         if (current.ended()) {
             client.count(RejectReason.of(status));
             done = true;
-            output.reset(StreamOutput.End.UNWANTED);
+            reset(End.UNWANTED);
         } else if (!current.headSent()) {
             reject(status, reason);
         }
@@ -304,27 +373,27 @@ final class StreamInput extends DeadlineCheck {
                         "date", HttpDate.format(System.currentTimeMillis()),
                         "content-type", "text/plain",
                         "content-length", Integer.toString(text.length));
-        output.head(status, fields, Unpooled.EMPTY_BUFFER, false);
-        ChannelFuture written = output.data(Unpooled.wrappedBuffer(text), true);
-        output.flushLater();
+        head(status, fields, Unpooled.EMPTY_BUFFER, false);
+        ChannelFuture written = data(Unpooled.wrappedBuffer(text), true);
+        flushLater();
         closeExchange(status, reason);
         if (!inputEnded) {
-            var _ = written.addListener(_ -> output.reset(StreamOutput.End.UNWANTED));
+            var _ = written.addListener(_ -> reset(End.UNWANTED));
         }
     }
 
     @Override
     void check(long nowNanos) {
         StreamExchange current = exchange;
-        if (output.isClosed()) {
+        if (isClosed()) {
             // Netty does not close a channel with unread frames when its stream is closed.
-            output.close();
+            close();
         } else if (current == null) {
             if (nowNanos - startNanos > client.server().timeouts.header().toNanos()) {
                 cancel(408, "the request head took too long");
             }
         } else if (current.isCanceled(nowNanos)) {
-            output.reset(StreamOutput.End.CANCELLED);
+            reset(End.CANCELLED);
         } else if (current.stalled(nowNanos)) {
             cancel(408, "the client stopped reading");
         } else if (current.body.tooSlow(nowNanos)) {
@@ -347,6 +416,6 @@ final class StreamInput extends DeadlineCheck {
 
     private void cancel(int status, String reason) {
         client.count(RejectReason.TOO_SLOW);
-        end(StreamOutput.End.CANCELLED, status, reason);
+        end(End.CANCELLED, status, reason);
     }
 }
