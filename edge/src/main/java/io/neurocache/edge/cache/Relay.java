@@ -472,8 +472,13 @@ final class Relay implements OriginListener {
                 hold(sentBytes);
             }
             origin.sendBody(data);
-            // After an early response the call stays full, so the rest of the body is not read.
-            if (!ended && !origin.isWritable()) {
+            if (origin.isWritable()) {
+                return;
+            }
+            if (ended) {
+                // The client must be able to send the rest, and nothing would limit its queue.
+                giveUp.run();
+            } else {
                 hold(CALL_BUFFER_BYTES);
                 exchange.pauseBody();
             }

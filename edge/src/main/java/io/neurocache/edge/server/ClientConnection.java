@@ -35,11 +35,11 @@ record ClientConnection(
         server.counters.countRejection(reason);
     }
 
-/** Counts and records a request that the HTTP/2 codec rejects before it has a stream. */
-void countUnreadable(int status) {
-count(RejectReason.of(status));
-recordRejection(UNKNOWN_REQUEST, HttpVersion.HTTP_2, status, 0);
-}
+    /** Counts and records a request that the HTTP/2 codec rejects before it has a stream. */
+    void countUnreadable(int status) {
+        count(RejectReason.of(status));
+        recordRejection(UNKNOWN_REQUEST, HttpVersion.HTTP_2, status, 0);
+    }
 
     /**
      * Passes a request that does not reach the handler to the response listener.

@@ -7,8 +7,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
-import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
-import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Connection.PropertyKey;
 import io.netty.handler.codec.http2.Http2ConnectionDecoder;
@@ -17,17 +15,12 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2EventAdapter;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.netty.handler.codec.http2.Http2Exception.HeaderListSizeException;
 import io.netty.handler.codec.http2.Http2Exception.StreamException;
-import io.netty.handler.codec.http2.Http2FrameReader;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
-import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.server.limits.RejectReason;
-import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,7 +109,6 @@ final class Http2Connection extends Http2ConnectionHandler {
         hasSentData = true;
     }
 
-
     /**
      * Builds a codec that schedules streams by whole frames. Netty's default follows the priorities
      * of RFC 7540, which RFC 9113 §5.3 deprecates, and writes 1 KiB at a time. That makes sixteen
@@ -151,8 +143,8 @@ final class Http2Connection extends Http2ConnectionHandler {
         }
 
         /**
-         * Puts {@link Http2StreamOrder} below a decoder of our own.
- * Netty's would count every RST_STREAM; see {@link RequestStream#cancelled}.
+         * Puts {@link Http2StreamOrder} below a decoder of our own. Netty's would count every
+         * RST_STREAM; see {@link RequestStream#cancelled}.
          */
         @Override
         protected Http2Connection build(

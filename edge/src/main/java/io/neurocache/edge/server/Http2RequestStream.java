@@ -34,19 +34,19 @@ final class Http2RequestStream extends RequestStream {
 
     Http2RequestStream(Http2Stream stream, Http2Connection connection) {
         super(connection.client, connection.waste);
-this.stream = stream;
+        this.stream = stream;
         this.connection = connection;
         this.ctx = connection.context();
         opened();
     }
 
     @Override
-     boolean isWritable() {
+    boolean isWritable() {
         return !isFull && !isClosed();
     }
 
     @Override
-     void queued(int bytes) {
+    void queued(int bytes) {
         queuedBytes += bytes + Integer.signum(bytes) * Http2CodecUtil.FRAME_HEADER_LENGTH;
         if (queuedBytes > HIGH_WATER_BYTES) {
             isFull = true;
@@ -57,12 +57,12 @@ this.stream = stream;
     }
 
     @Override
-     boolean isClosed() {
+    boolean isClosed() {
         return stream.state() == Http2Stream.State.CLOSED || !ctx.channel().isActive();
     }
 
     @Override
-     ChannelFuture head(AsciiString status, AsciiString[] section, boolean end) {
+    ChannelFuture head(AsciiString status, AsciiString[] section, boolean end) {
         return write(ReadOnlyHttp2Headers.serverHeaders(false, status, section), end);
     }
 
@@ -75,24 +75,24 @@ this.stream = stream;
     }
 
     @Override
-     ChannelFuture data(ByteBuf data, boolean end) {
+    ChannelFuture data(ByteBuf data, boolean end) {
         connection.sentData();
         return connection.encoder().writeData(ctx, stream.id(), data, 0, end, ctx.newPromise());
     }
 
     @Override
-     ChannelFuture trailers(AsciiString[] section) {
+    ChannelFuture trailers(AsciiString[] section) {
         return write(ReadOnlyHttp2Headers.trailers(false, section), true);
     }
 
     @Override
-     void flushLater() {
+    void flushLater() {
         connection.flush.schedule();
     }
 
     /** Also doubles the window whenever all of it has been used, while memory is plentiful. */
     @Override
-     void consumed(int bytes) {
+    void consumed(int bytes) {
         if (isClosed()) {
             return;
         }
@@ -114,7 +114,7 @@ this.stream = stream;
     }
 
     @Override
-     void reset(End why) {
+    void reset(End why) {
         if (why == End.UNWANTED) {
             // RST_STREAM would overtake the response.
             ctx.channel().flush();
@@ -145,7 +145,7 @@ this.stream = stream;
     }
 
     @Override
-     void close() {
+    void close() {
         reset(Http2Error.CANCEL);
     }
 

@@ -12,12 +12,10 @@ import io.netty.handler.codec.http2.Http2Exception.HeaderListSizeException;
 import io.netty.handler.codec.http2.Http2Exception.StreamException;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
-import io.netty.handler.codec.http2.Http2FrameReader;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * that their client has not ended are remembered.
  */
 final class Http2StreamOrder extends DefaultHttp2FrameReader {
-private static final int MAX_SMALL_CONTINUATIONS = 16;
+    private static final int MAX_SMALL_CONTINUATIONS = 16;
 
     /**
      * Well above the number of concurrent streams, so that a reset stream is remembered for a
@@ -54,11 +52,13 @@ private static final int MAX_SMALL_CONTINUATIONS = 16;
 
     private @Nullable Tracker tracker;
 
-Http2StreamOrder(ClientConnection client, Http2Connection connection) {
-super(new DefaultHttp2HeadersDecoder(true, client.server().limits.headerBytes()), MAX_SMALL_CONTINUATIONS);
-this.client = client;
-this.connection = connection;
-}
+    Http2StreamOrder(ClientConnection client, Http2Connection connection) {
+        super(
+                new DefaultHttp2HeadersDecoder(true, client.server().limits.headerBytes()),
+                MAX_SMALL_CONTINUATIONS);
+        this.client = client;
+        this.connection = connection;
+    }
 
     @Override
     public void readFrame(ChannelHandlerContext ctx, ByteBuf frames, Http2FrameListener listener)
@@ -75,7 +75,7 @@ this.connection = connection;
         } catch (StreamException e) {
             if (connection.stream(e.streamId()) == null) {
                 // Netty responds to a header section that is malformed or too large.
-client.countUnreadable(e instanceof HeaderListSizeException ? 431 : 400);
+                client.countUnreadable(e instanceof HeaderListSizeException ? 431 : 400);
             }
             throw e;
         } finally {
@@ -90,8 +90,6 @@ client.countUnreadable(e instanceof HeaderListSizeException ? 431 : 400);
         return 2 * Math.min(undeliveredBytes, maxBlockBytes)
                 + (long) REMEMBERED_BYTES * unfinished.size();
     }
-
-
 
     /** Returns false for trailers after our reset. */
     private boolean checkHeaders(int stream, boolean end) throws Http2Exception {

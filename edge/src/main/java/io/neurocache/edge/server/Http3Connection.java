@@ -10,7 +10,6 @@ import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.http3.Http3ErrorCode;
 import io.netty.handler.codec.http3.Http3ServerConnectionHandler;
 import io.netty.handler.codec.http3.Http3Settings;
-import io.netty.handler.codec.http3.Http3SettingsFrame;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
@@ -56,11 +55,11 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private boolean draining;
 
     /**
- * Sets up a new connection.
- *
- * @param charged who is charged until the handshake is complete
- */
-Http3Connection(ServerContext serverContext, QuicChannel channel, Object charged) {
+     * Sets up a new connection.
+     *
+     * @param charged who is charged until the handshake is complete
+     */
+    Http3Connection(ServerContext serverContext, QuicChannel channel, Object charged) {
         this.serverContext = serverContext;
         this.channel = channel;
         this.credit = new QuicStreamCredit(channel);
@@ -71,24 +70,27 @@ Http3Connection(ServerContext serverContext, QuicChannel channel, Object charged
         this.client = new ClientConnection(serverContext, channel, address, true, share);
         this.buffers =
                 new QuicBuffers(channel, share, serverContext.memory.quic(channel.eventLoop()));
-}
+    }
 
-/** Adds this handler and the codec to the channel. */
-void start() {
-var requests = new ChannelInitializer<QuicStreamChannel>() {
-@Override
-protected void initChannel(QuicStreamChannel stream) {
-opened(stream);
-}
-};
-var settings = new Http3Settings().maxFieldSectionSize(serverContext.limits.headerBytes()).qpackMaxTableCapacity(0).qpackBlockedStreams(0);
-var frame = new DefaultHttp3SettingsFrame(settings);
-var codec = new Http3ServerConnectionHandler(requests, new ControlFrames(), null, frame, true);
-channel.pipeline().addLast(this, codec);
-}
-
-
-
+    /** Adds this handler and the codec to the channel. */
+    void start() {
+        var requests =
+                new ChannelInitializer<QuicStreamChannel>() {
+                    @Override
+                    protected void initChannel(QuicStreamChannel stream) {
+                        opened(stream);
+                    }
+                };
+        var settings =
+                new Http3Settings()
+                        .maxFieldSectionSize(serverContext.limits.headerBytes())
+                        .qpackMaxTableCapacity(0)
+                        .qpackBlockedStreams(0);
+        var frame = new DefaultHttp3SettingsFrame(settings);
+        var codec =
+                new Http3ServerConnectionHandler(requests, new ControlFrames(), null, frame, true);
+        channel.pipeline().addLast(this, codec);
+    }
 
     private void opened(QuicStreamChannel stream) {
         activeStreams++;

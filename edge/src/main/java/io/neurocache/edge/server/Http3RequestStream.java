@@ -57,7 +57,7 @@ final class Http3RequestStream extends RequestStream {
             QuicStreamChannel channel,
             QuicBuffers buffers) {
         super(client, waste);
-this.channel = channel;
+        this.channel = channel;
         this.buffers = buffers;
         this.flush = new FlushConsolidator(channel, client.share());
     }
@@ -146,13 +146,13 @@ this.channel = channel;
         var _ = channel.close();
     }
 
-/** Starts to serve the channel, which has its codec. */
-void start() {
-opened();
-var raw = new RawBytes();
-channel.pipeline().get(ByteToMessageDecoder.class).setCumulator(raw.meter);
-channel.pipeline().addFirst(raw).addLast(new Frames());
-}
+    /** Starts to serve the channel, which has its codec. */
+    void start() {
+        opened();
+        var raw = new RawBytes();
+        channel.pipeline().get(ByteToMessageDecoder.class).setCumulator(raw.meter);
+        channel.pipeline().addFirst(raw).addLast(new Frames());
+    }
 
     /** Sees the bytes of the stream as they leave and enter the QUIC library. */
     private final class RawBytes extends ChannelDuplexHandler {
@@ -194,85 +194,85 @@ channel.pipeline().addFirst(raw).addLast(new Frames());
     }
 
     /** Gets the frames from the codec. */
-private final class Frames extends Http3RequestStreamInboundHandler {
-@Override
-protected void channelRead(ChannelHandlerContext ctx, Http3HeadersFrame frame) {
-        headers(frame.headers());
-    }
+    private final class Frames extends Http3RequestStreamInboundHandler {
+        @Override
+        protected void channelRead(ChannelHandlerContext ctx, Http3HeadersFrame frame) {
+            headers(frame.headers());
+        }
 
-    @Override
-    protected void channelRead(ChannelHandlerContext ctx, Http3DataFrame frame) {
-        if (!frame.content().isReadable()) {
+        @Override
+        protected void channelRead(ChannelHandlerContext ctx, Http3DataFrame frame) {
+            if (!frame.content().isReadable()) {
+                countEmptyFrame();
+            }
+            bodyRead(frame.content());
+        }
+
+        @Override
+        protected void channelRead(ChannelHandlerContext ctx, Http3UnknownFrame frame) {
+            frame.release();
             countEmptyFrame();
         }
-        bodyRead(frame.content());
-    }
 
-    @Override
-    protected void channelRead(ChannelHandlerContext ctx, Http3UnknownFrame frame) {
-        frame.release();
-        countEmptyFrame();
-    }
-
-    /** The first one is free: clients end a request with an empty DATA frame, or grease it. */
-    private void countEmptyFrame() {
-        if (hadEmptyFrame) {
-            waste.count(System.nanoTime());
+        /** The first one is free: clients end a request with an empty DATA frame, or grease it. */
+        private void countEmptyFrame() {
+            if (hadEmptyFrame) {
+                waste.count(System.nanoTime());
+            }
+            hadEmptyFrame = true;
         }
-        hadEmptyFrame = true;
-    }
 
-    @Override
-    public void channelReadComplete(ChannelHandlerContext ctx) {
-        headRead(channel.isInputShutdown());
-        ctx.fireChannelReadComplete();
-    }
-
-    @Override
-    protected void channelInputClosed(ChannelHandlerContext ctx) {
-        ended();
-    }
-
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (channel.isWritable()) {
-            writable();
+        @Override
+        public void channelReadComplete(ChannelHandlerContext ctx) {
+            headRead(channel.isInputShutdown());
+            ctx.fireChannelReadComplete();
         }
-        ctx.fireChannelWritabilityChanged();
-    }
 
-    @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
-        if (!isInputEnded()) {
-            buffers.streamAbandoned();
+        @Override
+        protected void channelInputClosed(ChannelHandlerContext ctx) {
+            ended();
         }
-        cancelled();
-        ctx.fireChannelInactive();
-    }
 
-    @Override
-    protected void handleQuicException(ChannelHandlerContext ctx, QuicException exception) {
-        cancelled();
-        var _ = ctx.close();
-    }
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+            if (channel.isWritable()) {
+                writable();
+            }
+            ctx.fireChannelWritabilityChanged();
+        }
 
-    @Override
-    protected void handleHttp3Exception(ChannelHandlerContext ctx, Http3Exception exception) {
-        malformed();
-    }
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            if (!isInputEnded()) {
+                buffers.streamAbandoned();
+            }
+            cancelled();
+            ctx.fireChannelInactive();
+        }
 
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof QuicException || cause instanceof Http3Exception) {
-            super.exceptionCaught(ctx, cause);
-        } else if (cause instanceof Http3HeadersValidationException) {
-            malformed();
-        } else if (cause instanceof IOException) {
+        @Override
+        protected void handleQuicException(ChannelHandlerContext ctx, QuicException exception) {
             cancelled();
             var _ = ctx.close();
-        } else {
-            failed(cause);
+        }
+
+        @Override
+        protected void handleHttp3Exception(ChannelHandlerContext ctx, Http3Exception exception) {
+            malformed();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            if (cause instanceof QuicException || cause instanceof Http3Exception) {
+                super.exceptionCaught(ctx, cause);
+            } else if (cause instanceof Http3HeadersValidationException) {
+                malformed();
+            } else if (cause instanceof IOException) {
+                cancelled();
+                var _ = ctx.close();
+            } else {
+                failed(cause);
+            }
         }
     }
-}
 }

@@ -50,8 +50,8 @@ abstract class RequestStream extends DeadlineCheck {
     final Share share;
     final ClientConnection client;
 
-/** Limits requests that are cancelled at once, and frames without a request. */
-final FrequencyLimit waste;
+    /** Limits requests that are cancelled at once, and frames without a request. */
+    final FrequencyLimit waste;
 
     private final long startNanos = System.nanoTime();
 
@@ -65,13 +65,11 @@ final FrequencyLimit waste;
     private boolean inputEnded;
     private boolean done;
 
-RequestStream(ClientConnection client, FrequencyLimit waste) {
-this.client = client;
-this.waste = waste;
-this.share = client.share().openStream(this::evict);
-}
-
-
+    RequestStream(ClientConnection client, FrequencyLimit waste) {
+        this.client = client;
+        this.waste = waste;
+        this.share = client.share().openStream(this::evict);
+    }
 
     /** Returns whether the stream takes more now. If not, {@link #writable} follows. */
     abstract boolean isWritable();
@@ -122,9 +120,9 @@ this.share = client.share().openStream(this::evict);
     /** Ends a stream on which nothing more can be sent. */
     abstract void close();
 
-HttpVersion protocol() {
-return channel() == null ? HttpVersion.HTTP_2 : HttpVersion.HTTP_3;
-}
+    HttpVersion protocol() {
+        return channel() == null ? HttpVersion.HTTP_2 : HttpVersion.HTTP_3;
+    }
 
     void opened() {
         client.server().sweeper(client.channel().eventLoop()).add(this);
@@ -334,8 +332,7 @@ return channel() == null ? HttpVersion.HTTP_2 : HttpVersion.HTTP_3;
         if (exchange != null) {
             exchange.rejected(status, reason);
         } else {
-            client.recordRejection(
-                    received, protocol(), status, System.nanoTime() - startNanos);
+            client.recordRejection(received, protocol(), status, System.nanoTime() - startNanos);
             received = ClientConnection.UNKNOWN_REQUEST;
         }
     }

@@ -48,10 +48,10 @@ final class SocketOwner {
             return false;
         }
         Attribute<Boolean> known = connection.attr(IS_OWN);
-if (known.get() == null) {
-known.set(isOwnUser(TABLES, remote.getPort(), isUdp));
-}
-return known.get();
+        if (known.get() == null) {
+            known.set(isOwnUser(TABLES, remote.getPort(), isUdp));
+        }
+        return known.get();
     }
 
     /**

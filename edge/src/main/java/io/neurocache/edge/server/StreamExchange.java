@@ -14,7 +14,6 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.server.codec.FieldSectionEncoder;
 import io.neurocache.edge.server.limits.MemoryBudget;
-import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import org.jspecify.annotations.Nullable;
 
 /** An exchange on a stream of an HTTP/2 or HTTP/3 connection. */
@@ -48,10 +47,7 @@ final class StreamExchange extends BaseExchange {
     private long pendingBytes;
     private long progressNanos = System.nanoTime();
 
-    StreamExchange(
-            RequestStream stream,
-            RequestHead request,
-            long bodyLength) {
+    StreamExchange(RequestStream stream, RequestHead request, long bodyLength) {
         super(stream.client, stream.share, stream.protocol(), request, bodyLength);
         this.stream = stream;
         this.channel = stream.channel();

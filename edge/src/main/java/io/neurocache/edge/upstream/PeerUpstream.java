@@ -13,7 +13,6 @@ import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.CacheStatus;
-import io.neurocache.edge.upstream.PeerSet.Peer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,7 +172,7 @@ final class PeerUpstream implements Upstream {
                     && bodyLength <= MAX_BUFFERED_BYTES
                     && call.selector.bufferBudget.tryAcquire((int) bodyLength)) {
                 held = new HeldBody(passed, (int) bodyLength, info, new ArrayList<>(2));
-} else {
+            } else {
                 passHead(passed, bodyLength, info);
             }
         }
@@ -190,11 +189,11 @@ final class PeerUpstream implements Upstream {
         @Override
         public void data(ByteBuf data) {
             if (held == null) {
-listener.data(data);
-} else {
-// The stream fails before it exceeds the announced length.
-held.pieces.add(data);
-}
+                listener.data(data);
+            } else {
+                // The stream fails before it exceeds the announced length.
+                held.pieces.add(data);
+            }
         }
 
         @Override
@@ -230,18 +229,19 @@ held.pieces.add(data);
         }
     }
 
-/** A head and a short body that are buffered until they are verified. Owns the pieces. */
-private record HeldBody(ResponseHead head, int length, PeerResponseInfo info, List<ByteBuf> pieces) {
-boolean isVerified() {
-CRC32C crc = new CRC32C();
-long bytes = 0;
-for (ByteBuf piece : pieces) {
-bytes += piece.readableBytes();
-for (ByteBuffer each : piece.nioBuffers()) {
-crc.update(each);
-}
-}
-return bytes == length && (int) crc.getValue() == info.checksum().getAsInt();
-}
-}
+    /** A head and a short body that are buffered until they are verified. Owns the pieces. */
+    private record HeldBody(
+            ResponseHead head, int length, PeerResponseInfo info, List<ByteBuf> pieces) {
+        boolean isVerified() {
+            CRC32C crc = new CRC32C();
+            long bytes = 0;
+            for (ByteBuf piece : pieces) {
+                bytes += piece.readableBytes();
+                for (ByteBuffer each : piece.nioBuffers()) {
+                    crc.update(each);
+                }
+            }
+            return bytes == length && (int) crc.getValue() == info.checksum().getAsInt();
+        }
+    }
 }

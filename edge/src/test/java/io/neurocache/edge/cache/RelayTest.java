@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.client.OriginStats;
+import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
@@ -15,6 +17,7 @@ import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.ByteArrayInputStream;
@@ -126,6 +129,32 @@ class RelayTest {
             boolean isSent = call.isSent();
             call.disconnect();
             assertTrue(isSent);
+        }
+    }
+
+    /** The client is no longer paused or charged, so the call would queue all that it sends. */
+    @Test
+    void anUploadIsNotQueuedForAnOriginThatHasRespondedAndReadsNothing() throws IOException {
+        FakeOrigin.Script neverEnds =
+                with -> {
+                    Http2Frames edge = Http2Frames.accept(with.socket());
+                    edge.send(Http2Frames.SETTINGS, 0, 0, new byte[0]);
+                    int stream = edge.await(Http2Frames.HEADERS).stream();
+                    with.pause(Duration.ofSeconds(1));
+                    edge.headers(stream, false, ":status", "204");
+                    with.awaitEnd();
+                };
+        try (FakeOrigin stalling = FakeOrigin.inMemory(neverEnds)) {
+            Rule all = Rules.of(Glob.of("**"), List.of(stalling.address()));
+            rig.edge()
+                    .activate(new Routes(List.of(all.with(RouteKey.HTTP2, OriginRules.Http2.ON))));
+            Call call = rig.begin("POST", "/upload", "x".repeat(4 << 20));
+            call.stopReading();
+
+            rig.pass(Duration.ofSeconds(2));
+            long endedCalls = rig.originStats(stalling.address()).calls(OriginStats.Result.SUCCESS);
+            call.disconnect();
+            assertEquals(1, endedCalls);
         }
     }
 

@@ -40,11 +40,8 @@ final class AddressLoad {
 
     final OriginStats stats = new OriginStats();
 
-/** Whether the last connection on which HTTP/2 was offered uses it. */
-volatile boolean speaksHttp2;
-
-
-
+    /** Whether the last connection on which HTTP/2 was offered uses it. */
+    volatile boolean speaksHttp2;
 
     int active() {
         return active.get();

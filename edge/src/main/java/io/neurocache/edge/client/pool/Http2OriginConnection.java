@@ -68,7 +68,7 @@ final class Http2OriginConnection extends SharedConnection {
     private final Channel channel;
     private final Http2FrameCodec codec;
     final boolean tls;
-final Semaphore readAhead;
+    final Semaphore readAhead;
 
     private final Received received = new Received();
 
@@ -115,7 +115,6 @@ final Semaphore readAhead;
     boolean isViolated() {
         return isViolated;
     }
-
 
     @Override
     boolean mayOpenStream() {
@@ -200,7 +199,6 @@ final Semaphore readAhead;
             close("the origin sent more than " + MAX_CONTROL_FRAMES + " frames for no request");
         }
     }
-
 
     /** Called when a frame of a response has arrived. */
     void progressed() {

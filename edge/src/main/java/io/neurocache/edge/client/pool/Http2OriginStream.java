@@ -58,8 +58,7 @@ final class Http2OriginStream extends SharedStream {
         long length = next.bodyLength();
         RequestHead head = next.addressedHead();
         Http2Headers section =
-                RequestSection.add(
-                        new DefaultHttp2Headers(false), head, connection.tls, length);
+                RequestSection.add(new DefaultHttp2Headers(false), head, connection.tls, length);
         ChannelFuture written = stream.write(new DefaultHttp2HeadersFrame(section, length == 0));
         connection.flushLater();
         return written;

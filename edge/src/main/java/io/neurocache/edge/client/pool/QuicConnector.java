@@ -82,8 +82,8 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
     private final class Attempt extends ConnectAttempt {
         private final PeerTls.Handshake handshake = new PeerTls.Handshake(peer.accepted());
 
-/** That of the current IP address. */
-private PeerSocketMonitor monitor = new PeerSocketMonitor();
+        /** That of the current IP address. */
+        private PeerSocketMonitor monitor = new PeerSocketMonitor();
 
         Attempt(ConnectionPool owner, @Nullable PooledCall call, long timeoutNanos) {
             super(owner, call, timeoutNanos);
@@ -97,18 +97,24 @@ private PeerSocketMonitor monitor = new PeerSocketMonitor();
             super.start();
         }
 
-@Override
-ChannelFuture open(InetSocketAddress target, long shareNanos) {
-monitor = new PeerSocketMonitor();
-QuicClientCodecBuilder quic = codec(Objects.requireNonNull(pool.trust), handshake);
-var setUp = new ChannelInitializer<Channel>() {
-@Override
-protected void initChannel(Channel socket) {
-socket.pipeline().addLast(monitor, quic.build(), monitor.failures());
-}
-};
-return new Bootstrap().group(owner.loop).channelFactory(pool.sockets).option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES).handler(setUp).connect(target);
-}
+        @Override
+        ChannelFuture open(InetSocketAddress target, long shareNanos) {
+            monitor = new PeerSocketMonitor();
+            QuicClientCodecBuilder quic = codec(Objects.requireNonNull(pool.trust), handshake);
+            var setUp =
+                    new ChannelInitializer<Channel>() {
+                        @Override
+                        protected void initChannel(Channel socket) {
+                            socket.pipeline().addLast(monitor, quic.build(), monitor.failures());
+                        }
+                    };
+            return new Bootstrap()
+                    .group(owner.loop)
+                    .channelFactory(pool.sockets)
+                    .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
+                    .handler(setUp)
+                    .connect(target);
+        }
 
         @Override
         void handshake(Channel socket) {

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.unix.Errors;
 import io.netty.channel.unix.Errors.NativeIoException;
 import java.net.PortUnreachableException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,12 +18,13 @@ import org.slf4j.LoggerFactory;
 public final class PeerSocketMonitor extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSocketMonitor.class);
 
-    private final ChannelFutureListener written = done -> {
-if (done.cause() != null) {
-failed(done.cause());
-}
-};
-private Runnable onRefused = () -> {};
+    private final ChannelFutureListener written =
+            done -> {
+                if (done.cause() != null) {
+                    failed(done.cause());
+                }
+            };
+    private Runnable onRefused = () -> {};
     private Runnable onReceived = () -> {};
     private boolean refused;
 
@@ -69,10 +69,10 @@ private Runnable onRefused = () -> {};
     private void failed(Throwable cause) {
         if (!isRefusal(cause)) {
             LOG.debug("cannot send or receive a datagram of a peer connection", cause);
-            } else if (!refused) {
-refused = true;
-onRefused.run();
-}
+        } else if (!refused) {
+            refused = true;
+            onRefused.run();
+        }
     }
 
     private static boolean isRefusal(Throwable cause) {

@@ -17,7 +17,6 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +45,8 @@ public final class PeerTls {
     }
 
     /** An entry goes with its engine. */
-private final Map<SSLEngine, Handshake> handshakes = Collections.synchronizedMap(new WeakHashMap<>());
+    private final Map<SSLEngine, Handshake> handshakes =
+            Collections.synchronizedMap(new WeakHashMap<>());
 
     private final InstantSource clock;
     private final QuicSslContext context;
@@ -66,7 +66,6 @@ private final Map<SSLEngine, Handshake> handshakes = Collections.synchronizedMap
         handshakes.put(engine, handshake);
         return engine;
     }
-
 
     private void check(X509Certificate[] chain, @Nullable Handshake handshake)
             throws CertificateException {
