@@ -48,13 +48,6 @@ public final class HeadBuffer {
         return allocator.ioBuffer(length).writeBytes(bytes, 0, length);
     }
 
-    public HeadBuffer add(byte[] more) {
-        reserve(more.length);
-        System.arraycopy(more, 0, bytes, length, more.length);
-        length += more.length;
-        return this;
-    }
-
     public HeadBuffer add(ByteBuf more) {
         int size = more.readableBytes();
         reserve(size);
