@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,11 +163,19 @@ final class DiskAccess {
         }
     }
 
+    /** Does the same for work that returns a handle or a slot; 0 if it met a lost page. */
+    long guardedOrNone(LongSupplier work) {
+        long[] result = {0};
+        return guard(() -> (result[0] = work.getAsLong()) != 0) ? result[0] : 0;
+    }
+
     /** Compiled code continues after a SIGBUS, and throws at its next call into the JVM. */
     static boolean raisingFaults(BooleanSupplier work) {
-        boolean result = work.getAsBoolean();
-        var _ = Thread.holdsLock(work);
-        return result;
+        try {
+            return work.getAsBoolean();
+        } finally {
+            var _ = Thread.holdsLock(work);
+        }
     }
 
     void fail(Throwable cause) {

@@ -132,8 +132,9 @@ final class EvictingAllocator {
         return PageAllocator.NONE;
     }
 
-    /** A victim may be on any disk, so its lost page must not reach the guard of this one. */
+    /** A victim may be on any disk, so each lost page must reach only the guard of its own. */
     private boolean reclaim(long bytes) {
+        var _ = DiskAccess.raisingFaults(() -> true);
         try {
             return DiskAccess.raisingFaults(() -> reclaimer.reclaim(slab, bytes));
         } catch (InternalError _) {

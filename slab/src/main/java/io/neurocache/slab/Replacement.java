@@ -27,6 +27,10 @@ final class Replacement {
 
     /** See {@link Slab#replaceMeta}, or {@link Slab#rename} if there is a new key. */
     long replace(long old, byte @Nullable [] newKey, byte[] meta, long millis) {
+        return store.disk.guardedOrNone(() -> replaceIfLive(old, newKey, meta, millis));
+    }
+
+    private long replaceIfLive(long old, byte @Nullable [] newKey, byte[] meta, long millis) {
         Descriptors descriptors = store.descriptors;
         long from = descriptors.offset(old);
         if (meta.length > Slab.MAX_META_BYTES

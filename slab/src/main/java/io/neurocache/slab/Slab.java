@@ -540,14 +540,14 @@ public final class Slab implements AutoCloseable {
     /** Removes the current object of a key; returns false if it is absent. */
     public boolean remove(byte[] key) {
         Volume volume = volumeFor(key);
-        return !volume.disk.isFailed() && volume.store.remove(key);
+        return !volume.disk.isFailed() && volume.guard(() -> volume.store.remove(key));
     }
 
     /**
      * Removes an object if it is still the current one of its key. Keeps the caller's reference.
      */
     public boolean remove(long handle) {
-        return !isLost(handle) && store(handle).remove(handle);
+        return !isLost(handle) && volumeOf(handle).guard(() -> store(handle).remove(handle));
     }
 
     /** Removes the object with this id; returns false if it is not in the index. */

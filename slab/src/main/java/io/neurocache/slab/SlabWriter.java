@@ -58,18 +58,18 @@ public final class SlabWriter {
         this.exactMeta = exactMeta == null ? null : exactMeta.clone();
         this.expected = expected;
         this.millis = millis;
-        this.handle = space.allocateDescriptor();
+        this.handle = store.disk.guardedOrNone(space::allocateDescriptor);
         this.body = new Body(store, space, handle, expected);
         if (exactMeta != null && handle != Slab.NONE && expected <= store.geometry.maxBodyBytes()) {
             long bytes = (long) key.length + exactMeta.length + expected;
             if (isInline(bytes)) {
-                openInline(exactMeta.length, bytes);
+                var _ = store.disk.guard(() -> openInline(exactMeta.length, bytes));
             }
         }
     }
 
-    /** Allocates the final slot immediately, because it fits the whole object. */
-    private void openInline(int metaLength, long bytes) {
+    /** Allocates the final slot immediately, because it fits the whole object; false if full. */
+    private boolean openInline(int metaLength, long bytes) {
         boolean opened = false;
         try {
             inlineSlot = space.allocate((int) bytes);
@@ -81,14 +81,11 @@ public final class SlabWriter {
             }
         }
         if (inlineSlot != PageAllocator.NONE) {
-            var _ =
-                    store.disk.guard(() -> {
-                        store.headSlots.writeOwner(inlineSlot, Descriptors.id(handle));
-                        return true;
-                    });
+            store.headSlots.writeOwner(inlineSlot, Descriptors.id(handle));
             long start = inlineSlot + SizeClasses.SLOT_HEADER_BYTES + key.length + metaLength;
             body.startInPlace(start, (int) expected);
         }
+        return inlineSlot != PageAllocator.NONE;
     }
 
     private boolean isInline(long headBytes) {
@@ -306,7 +303,11 @@ public final class SlabWriter {
         if (phase != Phase.ENDED) {
             phase = Phase.ENDED;
             if (handle != Slab.NONE && !store.disk.isFailed()) {
-                discard();
+                var _ =
+                        store.disk.guard(() -> {
+                            discard();
+                            return true;
+                        });
             }
         }
     }

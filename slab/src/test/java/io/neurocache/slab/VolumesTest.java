@@ -32,6 +32,8 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Several files, files that change their size or fail, and pages that are not in memory. */
 class VolumesTest {
@@ -235,10 +237,38 @@ class VolumesTest {
         }
     }
 
-    @Test
-    void aVictimOnALostDiskDoesNotFailTheDiskOfTheWriter() throws IOException {
+    /**
+     * A file system that is shut down serves hits from memory, so a change is the first to fail.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"evict", "remove", "start", "abort", "renew", "rename"})
+    void eachChangeThatMeetsALostPageFailsItsVolumeAndReturns(String change) throws IOException {
+        isLoaded = _ -> true;
+        try (Slab slab = open("a")) {
+            assertTrue(TestSlab.put(slab, "k", body(1, 100)));
+            long handle = slab.acquire(bytes("k"));
+            SlabWriter writer = slab.writer(bytes("w"), bytes("meta"), 1000);
+            truncate(directory.resolve("a"));
+            switch (change) {
+                case "evict" -> assertFalse(slab.removeById(slab.id(handle)));
+                case "remove" -> assertFalse(slab.remove(bytes("k")));
+                case "start" -> assertEquals(Slab.NONE, slab.writer(bytes("n"), -1).handle());
+                case "abort" -> writer.abort();
+                case "renew" -> assertEquals(Slab.NONE, slab.replaceMeta(handle, bytes("m")));
+                default -> assertEquals(Slab.NONE, slab.rename(handle, bytes("k"), bytes("m")));
+            }
+            assertEquals("a mapped page is lost (SIGBUS)", slab.volumes().getFirst().failure());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aVictimOnALostDiskDoesNotFailTheDiskOfTheWriter(boolean readsFirst) throws IOException {
         int[] victim = {0};
-        reclaimer = (slab, _) -> slab.removeById(victim[0]);
+        reclaimer =
+                (slab, _) ->
+                        !(readsFirst && slab.isSpared(slab.acquireById(victim[0])))
+                                && slab.removeById(victim[0]);
         try (Slab slab = open("ab")) {
             fill(slab);
             Volume healthy = slab.volumes().getFirst();

@@ -649,11 +649,15 @@ final class Fill implements OriginListener {
         FillResponse current = response;
         OriginListener receiver = relay;
         isComplete = true;
-        if (current != null && !current.isOverflowing()) {
-            // Before the fill is removed: the next request then finds one or the other.
-            current.commit(source().peer(), number, delivery.startNanos(), request.cost());
+        try {
+            if (current != null && !current.isOverflowing()) {
+                // Before the fill is removed: the next request then finds one or the other.
+                current.commit(source().peer(), number, delivery.startNanos(), request.cost());
+            }
+        } finally {
+            // The call has ended, so it would not report an exception as its failure.
+            close(receiver == null ? Fill::deliverNothing : () -> receiver.end(trailers));
         }
-        close(receiver == null ? Fill::deliverNothing : () -> receiver.end(trailers));
     }
 
     // ---- The response is not stored: only the initiator gets it.

@@ -160,8 +160,29 @@ class ColdObjectsTest {
         }
     }
 
+    @Test
+    void aFillEndsIfItsEvictionMeetsALostPage() throws Exception {
+        EvictionPolicy failing =
+                new KeepsNone() {
+                    @Override
+                    public int surplus(long keyHash, long bytes) {
+                        throw new InternalError("the victim's page is lost");
+                    }
+                };
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig =
+                        VirtualEdge.startKeeping(
+                                folder, EdgeRig.routes(origin.origin().address()), _ -> failing)) {
+            for (int i = 0; i < 2; i++) {
+                Call call = rig.begin("/cache/a");
+                assertTrue(call.isDone());
+                assertEquals(200, call.get().statusCode());
+            }
+        }
+    }
+
     /** Names every object as surplus. */
-    private static final class KeepsNone implements EvictionPolicy {
+    private static class KeepsNone implements EvictionPolicy {
         private final List<Integer> ids = new ArrayList<>();
 
         @Override
