@@ -55,7 +55,7 @@ public final class Glob {
 
     private Glob(String pattern, List<List<GlobElement>> alternatives, Spelling spelling) {
         this.pattern = pattern;
-        this.everything = alternatives.contains(List.of(GlobElement.Star.ANY));
+        this.everything = alternatives.contains(List.of(GlobElement.ANY));
         this.automaton = new GlobAutomaton(alternatives, Spelling.EXACT);
         this.alternatives = alternatives;
         this.spelling = spelling;

@@ -2,6 +2,7 @@ package io.neurocache.edge.glob;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Matches text against a {@link Glob}: a non-deterministic finite automaton (NFA) whose active
@@ -53,7 +54,7 @@ final class GlobAutomaton {
     }
 
     private final Spelling spelling;
-    private final boolean isAscii;
+    private final boolean isLatin1;
     private final GlobElement[] elementAt;
     private final int words;
     private final long[] initial;
@@ -65,7 +66,7 @@ final class GlobAutomaton {
 
     GlobAutomaton(List<List<GlobElement>> alternatives, Spelling spelling) {
         this.spelling = spelling;
-        this.isAscii = alternatives.stream().flatMap(List::stream).allMatch(GlobAutomaton::isAscii);
+        this.isLatin1 = alternatives.stream().flatMap(List::stream).allMatch(each -> each.isLatin1);
         int states = alternatives.stream().mapToInt(GlobAutomaton::states).sum();
         if (states > MAX_STATES) {
             throw new IllegalArgumentException(
@@ -84,27 +85,17 @@ final class GlobAutomaton {
         }
         close(initial);
         for (int c = 0; c <= OTHER; c++) {
-            advance[c] = advanceMask(c);
-            stay[c] = stayMask(c);
+            advance[c] = mask(c, false);
+            stay[c] = mask(c, true);
         }
         if (spelling == Spelling.PATH) {
             acceptBeforeSlash();
         }
         for (int at = 1; spelling == Spelling.FOLDER && at < states; at++) {
-            if (new GlobElement.Literal('/').equals(elementAt[at])
-                    && elementAt[at - 1] != GlobElement.Star.ANY) {
+            if (elementAt[at] == GlobElement.SLASH && elementAt[at - 1] != GlobElement.ANY) {
                 set(accepting, at);
             }
         }
-    }
-
-    private static boolean isAscii(GlobElement element) {
-        return switch (element) {
-            case GlobElement.Literal(int character) -> character < TABLE_CHARS;
-            case GlobElement.CharacterClass(List<GlobElement.Range> ranges, _) ->
-                    ranges.stream().allMatch(range -> range.high() < TABLE_CHARS);
-            case GlobElement.Star _, GlobElement.AnySegments _ -> true;
-        };
     }
 
     /** Also accepts in the states from which a slash leads to a match. */
@@ -171,7 +162,7 @@ final class GlobAutomaton {
         }
         // A few characters, such as the Kelvin sign, are a case of an ASCII letter.
         int same = spelling == Spelling.EXACT ? c : lower(c);
-        return isAscii ? advance[Math.min(same, OTHER)] : advanceMask(c);
+        return isLatin1 ? advance[Math.min(same, OTHER)] : mask(c, false);
     }
 
     private long[] back(int c) {
@@ -202,7 +193,7 @@ final class GlobAutomaton {
     private static int states(List<GlobElement> alternative) {
         int states = 1;
         for (GlobElement element : alternative) {
-            states += element == GlobElement.AnySegments.INSTANCE ? SKIP_STATES : 1;
+            states += element == GlobElement.SEGMENTS ? SKIP_STATES : 1;
         }
         return states;
     }
@@ -211,59 +202,49 @@ final class GlobAutomaton {
     private int place(List<GlobElement> alternative, int state) {
         int next = state;
         for (GlobElement element : alternative) {
-            if (element == GlobElement.AnySegments.INSTANCE) {
+            if (element == GlobElement.SEGMENTS) {
                 elementAt[next] = element;
                 set(skips, next++);
-                elementAt[next] = GlobElement.Star.ANY;
+                elementAt[next] = GlobElement.ANY;
                 set(loops, next++);
-                elementAt[next++] = new GlobElement.Literal('/');
+                elementAt[next++] = GlobElement.SLASH;
                 continue;
             }
-            if (element instanceof GlobElement.Star) {
+            if (element.isLoop) {
                 set(loops, next);
             }
             elementAt[next++] = element;
         }
         set(accepting, next);
         // Consumes nothing, so that no character leads into the next alternative.
-        elementAt[next] = GlobElement.AnySegments.INSTANCE;
+        elementAt[next] = GlobElement.SEGMENTS;
         return next + 1;
     }
 
-    private long[] advanceMask(int character) {
+    /** Returns the states whose elements are loops, or are not, and accept a character. */
+    private long[] mask(int character, boolean ofLoops) {
         long[] mask = new long[words];
         for (int state = 0; state < elementAt.length; state++) {
-            GlobElement element = elementAt[state];
-            if (!(element instanceof GlobElement.Star) && accepts(element, character)) {
+            if (elementAt[state].isLoop == ofLoops
+                    && accepts(elementAt[state].accepts, character)) {
                 set(mask, state);
             }
         }
         return mask;
     }
 
-    private boolean accepts(GlobElement element, int character) {
+    private boolean accepts(IntPredicate element, int character) {
         if (spelling == Spelling.NAME && LIKE_UNDERSCORE.indexOf(character) >= 0) {
-            return LIKE_UNDERSCORE.chars().anyMatch(element::accepts);
+            return LIKE_UNDERSCORE.chars().anyMatch(element);
         }
-        return element.accepts(character)
+        return element.test(character)
                 || (spelling != Spelling.EXACT
-                        && (element.accepts(lower(character))
-                                || element.accepts(Character.toUpperCase(character))));
+                        && (element.test(lower(character))
+                                || element.test(Character.toUpperCase(character))));
     }
 
     private static int lower(int character) {
         return Character.toLowerCase(Character.toUpperCase(character));
-    }
-
-    private long[] stayMask(int character) {
-        long[] mask = new long[words];
-        for (int state = 0; state < elementAt.length; state++) {
-            GlobElement element = elementAt[state];
-            if (element instanceof GlobElement.Star && element.accepts(character)) {
-                set(mask, state);
-            }
-        }
-        return mask;
     }
 
     /**

@@ -2,60 +2,43 @@ package io.neurocache.edge.glob;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 
-/**
- * One element of a pattern without braces: consumes one character, or loops.
- *
- * <p>Immutable.
- */
-sealed interface GlobElement {
+/** One element of a pattern without braces. Immutable. */
+final class GlobElement {
+    static final GlobElement SLASH = new GlobElement(c -> c == '/', false, true);
+    static final GlobElement DOT = new GlobElement(c -> c == '.', false, true);
+    static final GlobElement ANY_BUT_SLASH = new GlobElement(c -> c != '/', false, true);
 
-    boolean accepts(int character);
+    /** Any characters within one segment. */
+    static final GlobElement STAR = new GlobElement(c -> c != '/', true, true);
 
-    /** One character. */
-    record Literal(int character) implements GlobElement {
-        @Override
-        public boolean accepts(int candidate) {
-            return candidate == character;
-        }
+    /** Any characters, also across segments. */
+    static final GlobElement ANY = new GlobElement(_ -> true, true, true);
+
+    /** Zero or more whole segments, each with its slash. It consumes nothing itself. */
+    static final GlobElement SEGMENTS = new GlobElement(_ -> false, false, true);
+
+    final IntPredicate accepts;
+
+    /** Whether it consumes any number of characters, or else one. */
+    final boolean isLoop;
+
+    /** Whether it treats all characters above U+00FF alike. */
+    final boolean isLatin1;
+
+    GlobElement(IntPredicate accepts, boolean isLoop, boolean isLatin1) {
+        this.accepts = accepts;
+        this.isLoop = isLoop;
+        this.isLatin1 = isLatin1;
     }
 
-    /** A range of characters, both ends inclusive. */
-    record Range(int low, int high) {}
-
-    /** One character inside or outside these ranges; never a slash. */
-    record CharacterClass(List<Range> ranges, boolean negated) implements GlobElement {
-        static final CharacterClass ANY_BUT_SLASH = new CharacterClass(List.of(), true);
-
-        public CharacterClass {
-            ranges = List.copyOf(ranges);
-        }
-
-        @Override
-        public boolean accepts(int candidate) {
-            if (candidate == '/') {
-                return false;
-            }
-            for (Range range : ranges) {
-                if (candidate >= range.low() && candidate <= range.high()) {
-                    return !negated;
-                }
-            }
-            return negated;
-        }
-    }
-
-    /** Any number of characters. */
-    enum Star implements GlobElement {
-        /** Within one segment. */
-        SEGMENT,
-        /** Across segments. */
-        ANY;
-
-        @Override
-        public boolean accepts(int character) {
-            return this == ANY || character != '/';
-        }
+    static GlobElement literal(int character) {
+        return switch (character) {
+            case '/' -> SLASH;
+            case '.' -> DOT;
+            default -> new GlobElement(c -> c == character, false, character <= 0xff);
+        };
     }
 
     /**
@@ -65,22 +48,22 @@ sealed interface GlobElement {
         List<GlobElement> elements = new ArrayList<>();
         if (isBareExtension(tokens)) {
             // Same as a leading **/ : any number of whole segments.
-            elements.add(AnySegments.INSTANCE);
+            elements.add(SEGMENTS);
         }
-        int index = isAt(tokens, 0, '/') ? 1 : 0;
+        int index = isAt(tokens, 0, SLASH) ? 1 : 0;
         while (index < tokens.size()) {
             int stars = 0;
-            while (index < tokens.size() && tokens.get(index) == Star.SEGMENT) {
+            while (isAt(tokens, index, STAR)) {
                 stars++;
                 index++;
             }
             if (stars == 0) {
                 elements.add(tokens.get(index++));
-            } else if (stars > 1 && startsSegment(elements) && isAt(tokens, index, '/')) {
-                addAnySegments(elements);
+            } else if (stars > 1 && startsSegment(elements) && isAt(tokens, index, SLASH)) {
+                addOnce(elements, SEGMENTS);
                 index++;
             } else {
-                elements.add(stars == 1 ? Star.SEGMENT : Star.ANY);
+                elements.add(stars == 1 ? STAR : ANY);
             }
         }
         return elements;
@@ -90,45 +73,30 @@ sealed interface GlobElement {
     static List<GlobElement> parseText(List<GlobElement> tokens) {
         List<GlobElement> elements = new ArrayList<>();
         for (GlobElement token : tokens) {
-            if (token != Star.SEGMENT) {
+            if (token != STAR) {
                 elements.add(token);
-            } else if (elements.isEmpty() || elements.getLast() != Star.ANY) {
-                elements.add(Star.ANY);
+            } else {
+                addOnce(elements, ANY);
             }
         }
         return elements;
     }
 
-    /** Zero or more whole segments, each with its slash. */
-    enum AnySegments implements GlobElement {
-        INSTANCE;
-
-        @Override
-        public boolean accepts(int character) {
-            return false;
-        }
-    }
-
-    private static void addAnySegments(List<GlobElement> elements) {
-        if (elements.isEmpty() || elements.getLast() != AnySegments.INSTANCE) {
-            elements.add(AnySegments.INSTANCE);
-        }
-    }
-
     private static boolean isBareExtension(List<GlobElement> tokens) {
-        return tokens.size() >= 2
-                && tokens.get(0) == Star.SEGMENT
-                && isAt(tokens, 1, '.')
-                && !tokens.contains(new Literal('/'));
-    }
-
-    private static boolean isAt(List<GlobElement> tokens, int index, char character) {
-        return index < tokens.size() && tokens.get(index).equals(new Literal(character));
+        return isAt(tokens, 0, STAR) && isAt(tokens, 1, DOT) && !tokens.contains(SLASH);
     }
 
     private static boolean startsSegment(List<GlobElement> elements) {
-        return elements.isEmpty()
-                || elements.getLast() == AnySegments.INSTANCE
-                || elements.getLast().equals(new Literal('/'));
+        return elements.isEmpty() || elements.getLast() == SEGMENTS || elements.getLast() == SLASH;
+    }
+
+    private static boolean isAt(List<GlobElement> tokens, int index, GlobElement element) {
+        return index < tokens.size() && tokens.get(index) == element;
+    }
+
+    private static void addOnce(List<GlobElement> elements, GlobElement loop) {
+        if (elements.isEmpty() || elements.getLast() != loop) {
+            elements.add(loop);
+        }
     }
 }

@@ -1,7 +1,6 @@
 package io.neurocache.edge.glob;
 
 import io.neurocache.base.Check;
-import io.neurocache.edge.glob.GlobElement.Star;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,8 +25,8 @@ final class GlobScanner {
 
     /**
      * Returns the elements of each plain pattern that the braces expand to, with one {@link
-     * Star#SEGMENT} for each star. Their meaning is decided afterwards, because it depends on the
-     * alternative next to them.
+     * GlobElement#STAR} for each star. Their meaning is decided afterwards, because it depends on
+     * the alternative next to them.
      */
     List<List<GlobElement>> scan() {
         List<List<GlobElement>> alternatives = sequence(0);
@@ -64,11 +63,9 @@ final class GlobScanner {
 
     private GlobElement element() {
         if (peek() == '*' || peek() == '?') {
-            return pattern.charAt(at++) == '*'
-                    ? Star.SEGMENT
-                    : GlobElement.CharacterClass.ANY_BUT_SLASH;
+            return pattern.charAt(at++) == '*' ? GlobElement.STAR : GlobElement.ANY_BUT_SLASH;
         }
-        return peek() == '[' ? characterClass() : new GlobElement.Literal(character());
+        return peek() == '[' ? characterClass() : GlobElement.literal(character());
     }
 
     private List<List<GlobElement>> group(int depth) {
@@ -95,7 +92,7 @@ final class GlobScanner {
         if (negated) {
             at++;
         }
-        List<GlobElement.Range> ranges = new ArrayList<>();
+        List<Range> ranges = new ArrayList<>();
         while (at < pattern.length() && (peek() != ']' || ranges.isEmpty())) {
             int low = character();
             int high = low;
@@ -106,13 +103,28 @@ final class GlobScanner {
             if (high < low) {
                 throw malformed("the range in [ ] is reversed", start);
             }
-            ranges.add(new GlobElement.Range(low, high));
+            ranges.add(new Range(low, high));
         }
         if (at == pattern.length()) {
             throw malformed("[ is not closed", start);
         }
         at++;
-        return new GlobElement.CharacterClass(ranges, negated);
+        return new GlobElement(
+                c -> c != '/' && Range.anyHas(ranges, c) != negated,
+                false,
+                ranges.stream().allMatch(range -> range.high <= 0xff));
+    }
+
+    /** Both ends are inclusive. */
+    private record Range(int low, int high) {
+        static boolean anyHas(List<Range> ranges, int character) {
+            for (Range range : ranges) {
+                if (character >= range.low && character <= range.high) {
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
     private char peek() {
