@@ -1,8 +1,9 @@
 package io.neurocache.edge.http;
 
+import io.neurocache.base.Check;
+import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.StructuredDictionary.ByteSequenceItem;
 import java.util.Base64;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,13 +17,9 @@ public record ReprDigest(String base64) {
     public static final String NAME = "Repr-Digest";
 
     private static final String ALGORITHM = "sha-256";
-    private static final int HASH_BYTES = 32;
 
     public ReprDigest {
-        byte[] hash = decoded(base64);
-        if (hash == null || !Base64.getEncoder().encodeToString(hash).equals(base64)) {
-            throw new IllegalArgumentException("the digest must be a SHA-256 in Base64");
-        }
+        Check.argument(Sha256.isBase64(base64), "the digest must be a SHA-256 in Base64");
     }
 
     /** Creates a digest from a hash of 32 bytes. */
@@ -35,21 +32,12 @@ public record ReprDigest(String base64) {
      * invalid one (ignored as a whole, RFC 9651 §4.2), or one without a SHA-256.
      */
     public static @Nullable ReprDigest of(Fields fields) {
-        Map<String, StructuredDictionary.Item> members = StructuredDictionary.of(fields, NAME);
-        if (!(members.get(ALGORITHM) instanceof ByteSequenceItem(String sequence))) {
-            return null;
-        }
-        byte[] hash = decoded(sequence);
-        return hash == null ? null : ofSha256(hash);
-    }
-
-    /** Decodes the 32 bytes; returns null if the text is not valid. */
-    private static byte @Nullable [] decoded(String text) {
         try {
-            byte[] bytes = Base64.getDecoder().decode(text);
-            return bytes.length == HASH_BYTES ? bytes : null;
-        } catch (IllegalArgumentException _) {
-            // The JDK has no check that does not throw.
+            return StructuredDictionary.of(fields, NAME).get(ALGORITHM)
+                            instanceof ByteSequenceItem(String sequence)
+                    ? ofSha256(Base64.getDecoder().decode(sequence))
+                    : null;
+        } catch (IllegalArgumentException notSha256) {
             return null;
         }
     }

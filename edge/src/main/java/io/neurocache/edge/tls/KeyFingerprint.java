@@ -1,6 +1,8 @@
 package io.neurocache.edge.tls;
 
+import io.neurocache.base.Check;
 import io.neurocache.base.Sha256;
+import java.security.Key;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
@@ -13,22 +15,13 @@ import java.util.Base64;
  *     --ignore-certificate-errors-spki-list}
  */
 public record KeyFingerprint(String sha256) {
-    private static final int HASH_BYTES = 32;
 
     public KeyFingerprint {
-        byte[] hash = decoded(sha256);
-        if (hash.length != HASH_BYTES || !Base64.getEncoder().encodeToString(hash).equals(sha256)) {
-            throw new IllegalArgumentException("a fingerprint must be a SHA-256 in Base64");
-        }
+        Check.argument(Sha256.isBase64(sha256), "a fingerprint must be a SHA-256 in Base64");
     }
 
     public static KeyFingerprint of(PublicKey key) {
-        byte[] encoded = key.getEncoded();
-        if (encoded == null) {
-            throw new IllegalArgumentException(
-                    "the " + key.getAlgorithm() + " key has no encoding");
-        }
-        return new KeyFingerprint(Base64.getEncoder().encodeToString(Sha256.of(encoded)));
+        return ofBytes(Sha256.of(encoded(key)));
     }
 
     public static KeyFingerprint of(X509Certificate certificate) {
@@ -42,20 +35,18 @@ public record KeyFingerprint(String sha256) {
 
     /** Returns the hash, 32 bytes. */
     public byte[] bytes() {
-        return decoded(sha256);
-    }
-
-    private static byte[] decoded(String text) {
-        try {
-            return Base64.getDecoder().decode(text);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("a fingerprint must be a SHA-256 in Base64", e);
-        }
+        return Base64.getDecoder().decode(sha256);
     }
 
     /** Returns the hash in the form used in configuration files. */
     @Override
     public String toString() {
         return sha256;
+    }
+
+    static byte[] encoded(Key key) {
+        byte[] encoded = key.getEncoded();
+        Check.argument(encoded != null, "the " + key.getAlgorithm() + " key has no encoding");
+        return encoded;
     }
 }

@@ -21,13 +21,8 @@ public record PeerKey(String text) {
 
     /** Derives the secret from the key of a certificate, so that it survives a restart. */
     static PeerKey of(PrivateKey key) {
-        byte[] encoded = key.getEncoded();
-        if (encoded == null) {
-            throw new IllegalArgumentException(
-                    "the " + key.getAlgorithm() + " key has no encoding");
-        }
-        return new PeerKey(
-                Base64.getEncoder().encodeToString(Sha256.newMac(encoded).doFinal(CONTEXT)));
+        byte[] secret = Sha256.newMac(KeyFingerprint.encoded(key)).doFinal(CONTEXT);
+        return new PeerKey(Base64.getEncoder().encodeToString(secret));
     }
 
     /** Returns the hash by which peers recognize the secret. */

@@ -5,11 +5,14 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /** SHA-256, which every Java platform has. Stateless; safe from any thread. */
 public final class Sha256 {
+    private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=");
+
     private Sha256() {}
 
     /** Returns a new digest, for input in several parts. */
@@ -56,5 +59,10 @@ public final class Sha256 {
         } catch (GeneralSecurityException e) {
             throw new AssertionError("every Java platform must have HmacSHA256", e);
         }
+    }
+
+    /** Returns whether a text is a hash in padded Base64, in its one canonical spelling. */
+    public static boolean isBase64(String text) {
+        return BASE64.matcher(text).matches();
     }
 }
