@@ -1,6 +1,5 @@
 package io.neurocache.edge;
 
-import io.neurocache.base.Budget;
 import io.neurocache.edge.access.PasswordCheck;
 import io.neurocache.edge.access.RateLimiter;
 import io.neurocache.edge.cache.CacheRequest;
@@ -24,6 +23,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Applies the rules of a route between the choice of the route and the cache, in this order:
@@ -46,6 +46,9 @@ import java.util.Map;
  * <p>Safe from any event loop; each exchange is handled on its own.
  */
 final class RouteGate implements AutoCloseable {
+    private static final Fields BASIC =
+            Fields.of("WWW-Authenticate", "Basic realm=\"site\", charset=\"UTF-8\"");
+
     private final long startNanos;
     private final EdgeClock clock;
     private final SyntheticResponses responses;
@@ -87,14 +90,12 @@ final class RouteGate implements AutoCloseable {
             RequestValues values = exchange.visitor().values(exchange.request());
             exchange.changeResponse(status -> route.responseFields(status).expand(values));
         }
+        List<ForwardAuth> services = route.access().services();
         Runnable serve =
                 route.origins().isEmpty()
                         ? () -> respond(exchange, cacheRequest.target(), route)
                         : next;
-        admit(
-                exchange,
-                route,
-                () -> askServices(exchange, cacheRequest, route.access().services(), serve));
+        admit(exchange, route, () -> askServices(exchange, cacheRequest.key(), services, serve));
     }
 
     /** Checks whether the client may use the route, and continues if it may. */
@@ -108,11 +109,8 @@ final class RouteGate implements AutoCloseable {
         long wait = waitNanos(access.rateLimits(), client);
         if (wait > 0) {
             long seconds = Duration.ofNanos(wait).plusMillis(999).toSeconds();
-            responses.text(
-                    exchange,
-                    429,
-                    "Too many requests from this address.",
-                    Fields.of("Retry-After", Long.toString(seconds)));
+            Fields retry = Fields.of("Retry-After", Long.toString(seconds));
+            responses.text(exchange, 429, "Too many requests from this address.", retry);
         } else if (!isSigned(exchange, access.signatures())) {
             responses.text(exchange, 403, "This link is not valid, or it has expired.");
         } else if (exchange.requestBodyLength() > route.maxUploadBytes()) {
@@ -121,7 +119,7 @@ final class RouteGate implements AutoCloseable {
             if (exchange.requestBodyLength() < 0) {
                 exchange.limitBody(route.maxUploadBytes(), () -> rejectUpload(exchange, route));
             }
-            checkPassword(exchange, access.users(), client, next);
+            checkPassword(exchange, access.users(), next);
         }
     }
 
@@ -138,82 +136,51 @@ final class RouteGate implements AutoCloseable {
 
     /** Continues if each service approves. */
     private void askServices(
-            Exchange exchange,
-            CacheRequest cacheRequest,
-            List<ForwardAuth> services,
-            Runnable next) {
+            Exchange exchange, String key, List<ForwardAuth> services, Runnable next) {
         if (services.isEmpty()) {
             next.run();
-        } else if (!CacheKey.isPage(cacheRequest.key())) {
+        } else if (!CacheKey.isPage(key)) {
             // Services decide by host and path, and any host leads to an object under /cache/.
             responses.text(exchange, 403, "This object is only served by its own URL.");
         } else {
             List<ForwardAuth> rest = services.subList(1, services.size());
-            new AuthRequest(
-                            exchange,
-                            services.getFirst(),
-                            responses,
-                            () -> askServices(exchange, cacheRequest, rest, next))
-                    .send(upstreams);
+            Runnable approved = () -> askServices(exchange, key, rest, next);
+            new AuthRequest(exchange, services.getFirst(), responses, approved).send(upstreams);
         }
     }
 
     /** Continues if the password is right for each rule that needs one. */
-    private void checkPassword(
-            Exchange exchange, List<Map<String, String>> users, InetAddress client, Runnable next) {
+    private void checkPassword(Exchange exchange, List<Map<String, String>> users, Runnable next) {
         if (users.isEmpty()) {
             next.run();
             return;
         }
-        Login login =
-                new Login(
-                        exchange,
-                        () ->
-                                checkPassword(
-                                        exchange, users.subList(1, users.size()), client, next));
-        exchange.setListener(login);
-        login.drop =
+        Runnable rest = () -> checkPassword(exchange, users.subList(1, users.size()), next);
+        String sent = exchange.request().fields().first("Authorization");
+        var checked = new CompletableFuture<PasswordCheck.Result>();
+        Runnable drop =
                 passwordCheck.check(
-                        users.getFirst(),
-                        exchange.request().fields().first("Authorization"),
-                        Budget.clientOf(client),
-                        login::checked);
-        login.isStarted = true;
+                        users.getFirst(), sent, exchange.visitor().client(), checked::complete);
+        if (checked.isDone()) {
+            proceed(exchange, checked.resultNow(), rest);
+        } else {
+            exchange.setListener(_ -> drop.run());
+            // Never at once: the result may come while the password of another request is being
+            // queued.
+            var _ =
+                    checked.thenAccept(
+                            result -> exchange.execute(() -> proceed(exchange, result, rest)));
+        }
     }
 
-    /** A request whose password is being checked. */
-    private final class Login implements Exchange.Listener {
-        private final Exchange exchange;
-        private final Runnable next;
-        private Runnable drop = () -> {};
-        private boolean isStarted;
-
-        Login(Exchange exchange, Runnable next) {
-            this.exchange = exchange;
-            this.next = next;
-        }
-
-        /** Called on any thread, also while the password of another request is being queued. */
-        void checked(PasswordCheck.Result result) {
-            if (exchange.eventLoop().inEventLoop() && !isStarted) {
-                proceed(result);
-            } else {
-                exchange.execute(() -> proceed(result));
-            }
-        }
-
-        private void proceed(PasswordCheck.Result result) {
-            switch (result) {
-                case PASSED -> next.run();
-                case FAILED -> askForPassword(exchange);
-                case OVERLOADED ->
-                        responses.unavailable(exchange, "Too many passwords are being checked.");
-            }
-        }
-
-        @Override
-        public void closed(boolean complete) {
-            drop.run();
+    private void proceed(Exchange exchange, PasswordCheck.Result result, Runnable next) {
+        switch (result) {
+            case PASSED -> next.run();
+            case FAILED ->
+                    responses.text(
+                            exchange, 401, "This page needs a user name and a password.", BASIC);
+            case OVERLOADED ->
+                    responses.unavailable(exchange, "Too many passwords are being checked.");
         }
     }
 
@@ -224,14 +191,6 @@ final class RouteGate implements AutoCloseable {
             wait = rateLimiter.acquire(limits.get(index), client, clock.nanoTime() - startNanos);
         }
         return wait;
-    }
-
-    private void askForPassword(Exchange exchange) {
-        responses.text(
-                exchange,
-                401,
-                "This page needs a user name and a password.",
-                Fields.of("WWW-Authenticate", "Basic realm=\"site\", charset=\"UTF-8\""));
     }
 
     /**

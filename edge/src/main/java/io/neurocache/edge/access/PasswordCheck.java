@@ -110,11 +110,8 @@ public final class PasswordCheck implements AutoCloseable {
             return () -> {};
         }
         byte[] password = Arrays.copyOfRange(credentials, colon + 1, credentials.length);
-        Runnable drop =
-                enqueue(
-                        client,
-                        () -> verify(password, hash, known == null ? null : fingerprint),
-                        callback);
+        BooleanSupplier isRight = () -> verify(password, hash, known == null ? null : fingerprint);
+        Runnable drop = enqueue(client, isRight, callback);
         if (isScheduled.compareAndSet(false, true)) {
             hashing.execute(this::checkAll);
         }
@@ -188,15 +185,11 @@ public final class PasswordCheck implements AutoCloseable {
         if (!matches(password, hash) || fingerprint == null) {
             return false;
         }
-        remember(fingerprint);
-        return true;
-    }
-
-    private void remember(String fingerprint) {
         if (passed.size() >= MAX_PASSED) {
             passed.clear();
         }
         passed.add(fingerprint);
+        return true;
     }
 
     private static byte[] credentials(@Nullable String authorization) {
