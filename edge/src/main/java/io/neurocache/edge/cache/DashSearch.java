@@ -155,28 +155,16 @@ final class DashSearch {
             return;
         }
         String format = "%s%0" + number(media.group(3), 1) + "d%s";
+        String start = media.group(1);
+        String end = media.group(4);
         LongFunction<String> url =
-                n ->
-                        resolve(
-                                        base,
-                                        String.format(
-                                                Locale.ROOT,
-                                                format,
-                                                media.group(1),
-                                                n,
-                                                media.group(4)))
-                                .toString();
-        String pathEnd = media.group(4).split("\\?", -1)[0];
+                n -> resolve(base, String.format(Locale.ROOT, format, start, n, end)).toString();
+        String pathEnd = end.split("\\?", -1)[0];
         long first = number(values.get("SegmentTemplate@startNumber"), 1);
         LongStream numbers =
                 media.group(2).equals("Time")
                         ? LongStream.of(times)
-                        : LongStream.range(
-                                first,
-                                first
-                                        + (times.length > 0
-                                                ? times.length
-                                                : countByDuration(values)));
+                        : LongStream.range(first, first + segmentCount(values, times));
         next =
                 numbers.takeWhile(_ -> steps-- > 0)
                         .dropWhile(n -> !key.contains(n + pathEnd) || !isCurrent.test(url.apply(n)))
@@ -186,12 +174,12 @@ final class DashSearch {
                         .toList();
     }
 
-    /** Returns 0 for a live stream: its encoder may still be writing the next segments. */
-    private static long countByDuration(Map<String, String> values) {
+    /** Without a timeline a live stream has none: its encoder may still be writing the next. */
+    private static long segmentCount(Map<String, String> values, long[] times) {
         String length =
                 values.getOrDefault("Period@duration", values.get("MPD@mediaPresentationDuration"));
-        if (length == null || "dynamic".equals(values.get("MPD@type"))) {
-            return 0;
+        if (times.length > 0 || length == null || "dynamic".equals(values.get("MPD@type"))) {
+            return times.length;
         }
         long millis = Duration.parse(length.replace("0Y0M", "")).toMillis();
         return Math.ceilDiv(

@@ -153,11 +153,8 @@ public final class Compressor implements AutoCloseable {
             for (Delta delta :
                     dictionaries.deltas(handle, key, head, cluster.activePurges(), maxBytes)) {
                 output.write(delta.bytes());
-                copies.add(
-                        new Copy(
-                                ContentCoding.DICTIONARY,
-                                delta.bytes().length,
-                                delta.dictionary()));
+                int length = delta.bytes().length;
+                copies.add(new Copy(ContentCoding.DICTIONARY, length, delta.dictionary()));
             }
         }
         return copies;

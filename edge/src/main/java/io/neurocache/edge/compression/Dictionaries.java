@@ -1,6 +1,11 @@
 package io.neurocache.edge.compression;
 
+import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
+import com.aayushatharva.brotli4j.encoder.BrotliOutputStream;
+import com.aayushatharva.brotli4j.encoder.Encoder;
+import com.aayushatharva.brotli4j.encoder.PreparedDictionary;
 import io.neurocache.base.LruTable;
+import io.neurocache.base.Sha256;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.http.UrlText;
@@ -10,10 +15,14 @@ import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredKey;
 import io.neurocache.slab.Slab;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -39,6 +48,13 @@ final class Dictionaries {
 
     /** Preparing a dictionary takes several times its size in memory. */
     private static final int MAX_BYTES = 4 << 20;
+
+    /** What precedes the Brotli stream in {@code dcb}, with the dictionary's hash (RFC 9842 §4). */
+    private static final byte[] MAGIC = {(byte) 0xff, 'D', 'C', 'B'};
+
+    private static final int HEADER_BYTES = MAGIC.length + 32;
+    private static final int BUFFER_BYTES = 64 * 1024;
+    private static final int RAW = 0;
 
     private final ResponseStore store;
     private final Slab slab;
@@ -82,11 +98,8 @@ final class Dictionaries {
                     deltas.add(delta);
                 }
             } catch (IOException e) {
-                LOG.warn(
-                        "{} is not sent as a difference to {}",
-                        UrlText.of(key),
-                        UrlText.of(version.key()),
-                        e);
+                String other = UrlText.of(version.key());
+                LOG.warn("{} is not sent as a difference to {}", UrlText.of(key), other, e);
             }
         }
         return deltas;
@@ -143,9 +156,67 @@ final class Dictionaries {
             store.touched(dictionary);
             ByteBuffer bytes = arena.allocate(length).asByteBuffer();
             store.copyBody(dictionary, bytes::put);
-            return DictionaryEncoder.encode(bytes.flip(), to -> store.copyBody(handle, to));
+            return encode(handle, bytes.flip());
         } finally {
             slab.release(dictionary);
+        }
+    }
+
+    /**
+     * Encodes a body and decodes it again, because a browser does not retry when that fails.
+     *
+     * @param dictionary a direct buffer
+     */
+    private Delta encode(long handle, ByteBuffer dictionary) throws IOException {
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(dictionary.duplicate());
+        byte[] hash = digest.digest();
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        output.writeBytes(MAGIC);
+        output.writeBytes(hash);
+        PreparedDictionary prepared = Encoder.prepareDictionary(dictionary.duplicate(), RAW);
+        try (BrotliOutputStream encoder =
+                new BrotliOutputStream(output, Encoders.PARAMETERS, BUFFER_BYTES)) {
+            encoder.attachDictionary(prepared);
+            store.copyBody(handle, encoder::write);
+        } finally {
+            close(prepared);
+        }
+        byte[] bytes = output.toByteArray();
+        verify(bytes, dictionary.duplicate(), handle);
+        return new Delta(DictionaryRules.id(hash), bytes);
+    }
+
+    /** Frees its memory, for which the interface has no method. */
+    private static void close(PreparedDictionary prepared) throws IOException {
+        if (prepared instanceof AutoCloseable closeable) {
+            try {
+                closeable.close();
+            } catch (IOException | RuntimeException e) {
+                throw e;
+            } catch (Exception e) {
+                throw new IOException(e);
+            }
+        }
+    }
+
+    private void verify(byte[] delta, ByteBuffer dictionary, long handle) throws IOException {
+        ByteArrayInputStream input =
+                new ByteArrayInputStream(delta, HEADER_BYTES, delta.length - HEADER_BYTES);
+        try (BrotliInputStream decoder = new BrotliInputStream(input, BUFFER_BYTES)) {
+            decoder.attachDictionary(dictionary);
+            store.copyBody(
+                    handle,
+                    (bytes, offset, length) -> {
+                        byte[] decoded = decoder.readNBytes(length);
+                        if (!Arrays.equals(
+                                decoded, 0, decoded.length, bytes, offset, offset + length)) {
+                            throw new IOException("a response is decoded differently");
+                        }
+                    });
+            if (decoder.read() >= 0) {
+                throw new IOException("a response is decoded to more bytes");
+            }
         }
     }
 }

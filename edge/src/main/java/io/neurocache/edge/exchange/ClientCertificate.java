@@ -1,13 +1,14 @@
 package io.neurocache.edge.exchange;
 
+import io.neurocache.base.x509.Pem;
 import io.neurocache.edge.config.RequestValues;
 import io.neurocache.edge.http.UrlPath;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
+import javax.security.auth.x500.X500Principal;
 
 /**
  * The certificate that a client has shown.
@@ -22,29 +23,23 @@ public record ClientCertificate(String host, Map<String, String> values) {
     public static ClientCertificate of(String host, X509Certificate leaf)
             throws GeneralSecurityException {
         byte[] der = leaf.getEncoded();
-        String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
-        String pem = "-----BEGIN CERTIFICATE-----\n" + lines + "\n-----END CERTIFICATE-----\n";
         String serial =
                 HexFormat.of().withUpperCase().formatHex(leaf.getSerialNumber().toByteArray());
-        Map<String, String> keywords = Map.of("1.2.840.113549.1.9.1", "emailAddress");
+        byte[] sha1 = MessageDigest.getInstance("SHA-1").digest(der);
         return new ClientCertificate(
                 host,
                 Map.of(
-                        "s_dn",
-                                UrlPath.escaped(
-                                        leaf.getSubjectX500Principal().getName("RFC2253", keywords),
-                                        '\\',
-                                        ""),
-                        "i_dn",
-                                UrlPath.escaped(
-                                        leaf.getIssuerX500Principal().getName("RFC2253", keywords),
-                                        '\\',
-                                        ""),
+                        "s_dn", text(leaf.getSubjectX500Principal()),
+                        "i_dn", text(leaf.getIssuerX500Principal()),
                         "serial", serial.replaceFirst("^00(?=.)", ""),
-                        "fingerprint",
-                                HexFormat.of()
-                                        .formatHex(MessageDigest.getInstance("SHA-1").digest(der)),
-                        "escaped_cert", UrlPath.escaped(pem, '%', " +/="),
+                        "fingerprint", HexFormat.of().formatHex(sha1),
+                        "escaped_cert",
+                                UrlPath.escaped(Pem.encode("CERTIFICATE", der), '%', " +/="),
                         "verify", "SUCCESS"));
+    }
+
+    private static String text(X500Principal name) {
+        Map<String, String> keywords = Map.of("1.2.840.113549.1.9.1", "emailAddress");
+        return UrlPath.escaped(name.getName("RFC2253", keywords), '\\', "");
     }
 }

@@ -35,23 +35,19 @@ public final class ResponseCheck {
     public static Result check(HttpVersion httpVersion, int status, Fields fields) {
         return status == SWITCHING_PROTOCOLS
                 ? new Rejected("unexpected 101: the request had no Upgrade")
-                : checked(httpVersion, status, fields);
+                : checkUpgrade(Fields.EMPTY, httpVersion, status, fields);
     }
 
     /** Checks the head of a response to a request with {@code Upgrade} (RFC 9110 §7.8). */
     public static Result checkUpgrade(
             Fields request, HttpVersion httpVersion, int status, Fields fields) {
-        return status == SWITCHING_PROTOCOLS && !Upgrades.isRequested(request, fields)
-                ? new Rejected("101 for a protocol that was not requested")
-                : checked(httpVersion, status, fields);
-    }
-
-    private static Result checked(HttpVersion httpVersion, int status, Fields fields) {
-        String wrong = wrong(httpVersion, status, fields);
-        if (wrong != null) {
-            return new Rejected(wrong);
+        if (status == SWITCHING_PROTOCOLS && !Upgrades.isRequested(request, fields)) {
+            return new Rejected("101 for a protocol that was not requested");
         }
-        return new Accepted(new ResponseHead(status, withOneLength(fields)));
+        String wrong = wrong(httpVersion, status, fields);
+        return wrong == null
+                ? new Accepted(new ResponseHead(status, withOneLength(fields)))
+                : new Rejected(wrong);
     }
 
     private static @Nullable String wrong(HttpVersion httpVersion, int status, Fields fields) {

@@ -62,10 +62,8 @@ public final class UrlText {
      */
     public static String of(String url) {
         String text = withoutUser(url);
-        int start =
-                Math.min(
-                        indexOf(text, '?', 0),
-                        Math.min(indexOf(text, ';', 0), indexOf(text, '#', 0)));
+        int start = Tokens.indexOf(text, '?', 0, text.length());
+        start = Tokens.indexOf(text, '#', 0, Tokens.indexOf(text, ';', 0, start));
         StringBuilder shown = null;
         int copied = 0;
         boolean isInPath = true;
@@ -92,18 +90,14 @@ public final class UrlText {
         return shown == null ? text : shown.append(text, copied, text.length()).toString();
     }
 
-    private static int indexOf(String text, char wanted, int from) {
-        int index = text.indexOf(wanted, from);
-        return index < 0 ? text.length() : index;
-    }
-
     private static String withoutUser(String url) {
         int slash = url.indexOf('/');
         if (slash < 1 || !url.startsWith("://", slash - 1)) {
             return url;
         }
         int host = slash + 2;
-        int at = url.lastIndexOf('@', Math.min(indexOf(url, '/', host), indexOf(url, '?', host)));
+        int path = Tokens.indexOf(url, '/', host, url.length());
+        int at = url.lastIndexOf('@', Tokens.indexOf(url, '?', host, path));
         return at < host ? url : url.substring(0, host) + HIDDEN + url.substring(at);
     }
 

@@ -67,16 +67,7 @@ public final class DevelopmentCertificates {
     private final ClusterAuthority authority;
     private final Clock clock;
 
-    /** The files of a certificate. */
-    private record Location(Path directory, String certificate, String key, String checked) {
-        Path certificateFile() {
-            return directory.resolve(certificate);
-        }
-
-        Path keyFile() {
-            return directory.resolve(key);
-        }
-    }
+    private record Location(Path certificateFile, Path keyFile, Path checkedFile) {}
 
     /** Issues a chain for a key. */
     private interface Issuer {
@@ -102,7 +93,11 @@ public final class DevelopmentCertificates {
     }
 
     ServerCertificate ofEdge(SubjectNames names) throws IOException {
-        Location files = new Location(directory, "cert.pem", "key.pem", "checked");
+        Location files =
+                new Location(
+                        directory.resolve("cert.pem"),
+                        directory.resolve("key.pem"),
+                        directory.resolve("checked"));
         return ensure(files, names, (key, validity) -> authority.edge(key, names, validity));
     }
 
@@ -112,13 +107,12 @@ public final class DevelopmentCertificates {
      * @param host a host name in lower case, or a wildcard such as {@code *.example.com}
      */
     public ServerCertificate ofHost(String host) throws IOException {
-        String name = host.replace('*', '_');
+        Path name = directory.resolve("hosts").resolve(host.replace('*', '_'));
         Location files =
                 new Location(
-                        directory.resolve("hosts"),
-                        name + ".pem",
-                        name + "-key.pem",
-                        name + "-checked");
+                        Path.of(name + ".pem"),
+                        Path.of(name + "-key.pem"),
+                        Path.of(name + "-checked"));
         SubjectNames names = new SubjectNames(List.of(host), List.of());
         return ensure(
                 files, names, (key, validity) -> List.of(authority.site(key, names, validity)));
@@ -126,8 +120,9 @@ public final class DevelopmentCertificates {
 
     private ServerCertificate ensure(Location files, SubjectNames names, Issuer issuer)
             throws IOException {
-        Files.createDirectories(files.directory(), AtomicFiles.mode("rwx------"));
-        Path checked = files.directory().resolve(files.checked());
+        Path checked = files.checkedFile();
+        Files.createDirectories(
+                checked.toAbsolutePath().getParent(), AtomicFiles.mode("rwx------"));
         try {
             if (Arrays.equals(digest(files), readIfThere(checked))) {
                 List<X509Certificate> chain = Certificates.read(files.certificateFile());

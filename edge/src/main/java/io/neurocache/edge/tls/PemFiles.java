@@ -52,13 +52,7 @@ public final class PemFiles {
         return certificate;
     }
 
-    /**
-     * Loads both files like {@link #load}, without warnings.
-     *
-     * @throws InvalidCertificateException when they cannot be used; the message names the file and
-     *     the reason
-     * @throws IOException when a file cannot be read
-     */
+    /** Loads both files and fails like {@link #load}, without warnings. */
     public static ServerCertificate read(Path certificateFile, Path keyFile) throws IOException {
         List<X509Certificate> chain = readChain(certificateFile);
         PublicKey publicKey = chain.getFirst().getPublicKey();
