@@ -39,11 +39,7 @@ final class AuthRequest implements OriginListener {
     private boolean isDenied;
     private long bodyBytes;
 
-    /**
-     * Creates a request.
-     *
-     * @param next serves the client if it may pass
-     */
+    /** Creates a request that runs {@code next} if the client may pass. */
     AuthRequest(
             Exchange exchange, ForwardAuth service, SyntheticResponses responses, Runnable next) {
         this.exchange = exchange;

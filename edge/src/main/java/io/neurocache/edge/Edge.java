@@ -58,15 +58,10 @@ public final class Edge extends EdgeCore {
     private volatile @Nullable ServerCertificates certificates;
 
     /**
-     * Opens the slab and recovers its objects. From then on {@link #apply} accepts purges; {@link
-     * #listen} starts serving.
+     * Opens the slab as the constructor of {@link EdgeCore} does, with real sockets and clocks.
+     * {@link #listen} starts serving.
      *
-     * @param policy creates the eviction policy, given the words that the slab keeps for each
-     *     object
-     * @param cluster coordinates purges with the other edges. The caller passes its purges to
-     *     {@link #apply} and closes it before the edge
-     * @param objectCatalog which edges hold the uploads
-     * @throws IOException when the slab cannot be opened
+     * @param policy see {@link Storage}
      */
     public static Edge open(
             EdgeConfig config,
@@ -288,7 +283,6 @@ public final class Edge extends EdgeCore {
         return server().counters();
     }
 
-    /** Returns the memory budget of the HTTP servers. */
     public MemoryBudget memory() {
         return server().memory();
     }

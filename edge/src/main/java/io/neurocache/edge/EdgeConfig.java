@@ -9,6 +9,5 @@ import io.neurocache.edge.config.Limits;
  *
  * @param listen the address of the TCP and UDP port; port 0 picks any free one
  * @param token authorizes remote clients to write and to use the operator pages
- * @param limits the limits on requests, connections and storage
  */
 public record EdgeConfig(HostPort listen, AccessToken token, Limits limits) {}

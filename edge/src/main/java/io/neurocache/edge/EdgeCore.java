@@ -224,7 +224,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return refresher;
     }
 
-    /** Returns a read-only view of the stored objects. */
     public CacheInspector inspector() {
         return inspector;
     }
@@ -318,16 +317,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return store.slab().failures();
     }
 
-    /** Returns the access control for writes and operations. */
     public AccessControl accessControl() {
         return accessControl;
     }
 
-    /**
-     * Returns a map of the slab's space.
-     *
-     * @param maxCells the maximum number of cells, at least 1
-     */
+    /** Returns a map of the slab's space, with 1 to {@code maxCells} cells. */
     public SlabMap storageMap(int maxCells) {
         return store.slab().map(maxCells);
     }
@@ -337,11 +331,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return store.slab().recovery();
     }
 
-    /**
-     * Replaces the peers that missing objects are fetched from.
-     *
-     * @param peerSet the edges of the cluster
-     */
+    /** Replaces the peers that missing objects are fetched from. */
     public void replacePeers(PeerSet peerSet) {
         upstreams.replacePeers(peerSet);
     }

@@ -58,8 +58,6 @@ final class EdgeHandler implements ExchangeHandler {
     /**
      * Creates a handler.
      *
-     * @param routes returns the active routes
-     * @param gate applies the rules of a route before a request is served
      * @param operations handles the reserved paths other than /cache/ and /purge
      */
     EdgeHandler(
@@ -86,7 +84,6 @@ final class EdgeHandler implements ExchangeHandler {
         return hasToken(known) && isForContent(known) ? known.without("Authorization") : known;
     }
 
-    /** Returns whether a request has a token that this node accepts. */
     boolean hasToken(RequestHead request) {
         return accessControl.hasToken(request);
     }
@@ -274,7 +271,6 @@ final class EdgeHandler implements ExchangeHandler {
                 exchange, accessControl.check(scope, exchange.request(), exchange::isFromOwnUser));
     }
 
-    /** Sends the denial, if there is one. */
     private boolean isDenied(Exchange exchange, AccessControl.@Nullable Denial denial) {
         if (denial != null) {
             responses.text(exchange, denial.status(), denial.message(), denial.fields());

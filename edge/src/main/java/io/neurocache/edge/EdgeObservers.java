@@ -9,8 +9,6 @@ import java.util.function.Consumer;
 /**
  * What an edge notifies.
  *
- * @param cache of stored objects and misses
- * @param evictions of evicted objects
  * @param starts of the start of each response, as {@link ResponseListener#responseStarted}
  * @param responses of the end of each response
  */

@@ -212,7 +212,6 @@ final class RouteGate implements AutoCloseable {
                 exchange, redirect.status(), "Use " + location, Fields.of("Location", location));
     }
 
-    /** Stops checking passwords. */
     @Override
     public void close() {
         passwordCheck.close();

@@ -99,12 +99,7 @@ public final class AccessControl {
         }
     }
 
-    /**
-     * Creates an access control.
-     *
-     * @param trustsLoopback whether the edge listens on loopback only, so that users of this host
-     *     need no token
-     */
+    /** Creates one that trusts loopback if the edge listens on nothing else. */
     public AccessControl(AccessTokens tokens, boolean trustsLoopback, InstantSource clock) {
         this.tokens = tokens;
         this.browserSessions = new BrowserSessions(tokens, clock);
@@ -123,7 +118,6 @@ public final class AccessControl {
         hosts = new DashboardHosts(routes);
     }
 
-    /** Returns the hosts under which browsers are trusted. */
     public DashboardHosts hosts() {
         return hosts;
     }
@@ -311,7 +305,6 @@ public final class AccessControl {
                 : null;
     }
 
-    /** Returns whether an authority names this host by loopback. */
     public static boolean isLoopbackHost(String authority) {
         return LOOPBACK.matcher(authority).matches();
     }

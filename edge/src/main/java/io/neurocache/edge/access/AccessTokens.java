@@ -56,7 +56,6 @@ public final class AccessTokens {
         return GENERATED.matcher(secret).matches();
     }
 
-    /** Returns the hash of the node's own token. */
     String own() {
         return own;
     }

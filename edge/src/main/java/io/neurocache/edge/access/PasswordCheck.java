@@ -51,9 +51,7 @@ public final class PasswordCheck implements AutoCloseable {
     private static final int MAX_CLIENTS = 10_000;
     private static final int MAX_PASSED = 10_000;
 
-    /** What the check found. */
     public enum Result {
-        /** The password is right. */
         PASSED,
         /** The user or the password is wrong, or missing. */
         FAILED,

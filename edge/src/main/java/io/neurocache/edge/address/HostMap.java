@@ -86,7 +86,6 @@ public final class HostMap<T> {
         return new HostMap<>(covered).findNamed(host) != null;
     }
 
-    /** Converts a value, and may fail. */
     public interface Converter<T, R, E extends Exception> {
         R convert(T value) throws E;
     }

@@ -36,7 +36,6 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
         }
     }
 
-    /** Creates an address for TCP. */
     public OriginAddress(boolean tls, String host, int port, String path) {
         this(tls, host, port, path, "");
     }
@@ -115,7 +114,6 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
         return isSocket() ? UNIX + socket : HostPort.bracketed(host) + ":" + port;
     }
 
-    /** Returns the address as a URL. */
     @Override
     public String toString() {
         return isSocket() ? UNIX + socket : (tls ? "https://" : "http://") + authority() + path;

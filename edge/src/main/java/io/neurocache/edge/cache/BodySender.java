@@ -193,7 +193,6 @@ final class BodySender implements Exchange.Listener {
         /** The length of a range that ends with the body. */
         static final long TO_THE_END = Long.MAX_VALUE;
 
-        /** Returns the range of a whole body. */
         static List<BodyPart> whole(long length) {
             return List.of(new BodyPart("", 0, length));
         }

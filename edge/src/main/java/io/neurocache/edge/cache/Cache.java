@@ -153,11 +153,7 @@ public final class Cache {
     /** When the last soft purge was applied; at first the start, as earlier ones are unknown. */
     private volatile long softPurgeMillis;
 
-    /**
-     * Creates a cache. The caller closes the parts that it passes.
-     *
-     * @param routes returns the active routes
-     */
+    /** Creates a cache. The caller closes the parts that it passes. */
     public Cache(
             EdgeContext context,
             StoredObjects objects,

@@ -223,7 +223,6 @@ public record CacheRequest(
         return urls == null ? shared : urls.toVisitor(status, shared, key, target);
     }
 
-    /** Returns the origins to call. */
     OriginGroup group() {
         return Objects.requireNonNull(route, "no route").originGroup();
     }
@@ -233,7 +232,6 @@ public record CacheRequest(
         return new ClientRequest(head, key, target, route, visitor);
     }
 
-    /** Returns what to fetch. */
     FillRequest toFetch(Visitor visitor, Invalidator invalidator) {
         return new FillRequest(
                 client(visitor),

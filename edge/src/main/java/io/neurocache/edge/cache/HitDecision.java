@@ -8,9 +8,7 @@ import io.neurocache.edge.rules.Reuse;
  * purges and the lease. Pure functions.
  */
 enum HitDecision {
-    /** Serve it. */
     SERVE,
-    /** Serve it although it is stale. */
     SERVE_STALE,
     /** Serve it although it is stale, and revalidate it in the background. */
     SERVE_AND_REVALIDATE,
@@ -38,19 +36,11 @@ enum HitDecision {
 
     /** Where a stored response can be renewed. */
     enum Source {
-        /** At its origin. */
         ORIGIN,
-        /** Nowhere. */
         NONE
     }
 
-    /**
-     * Decides.
-     *
-     * @param verdict the result of the active purges
-     * @param reuse the result of HTTP's rules, with a soft-purged response counted as stale
-     * @param onlyIfCached whether the client accepts only a stored response
-     */
+    /** Decides, given a {@code reuse} that counts a soft-purged response as stale. */
     static HitDecision of(
             Verdict verdict,
             Reuse reuse,

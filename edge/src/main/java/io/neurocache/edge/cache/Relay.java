@@ -455,7 +455,6 @@ final class Relay implements OriginListener {
         }
     }
 
-    /** Sends the request body to the origin. */
     private final class Upload implements Exchange.BodyReceiver {
         private final OriginCall origin;
         private int sentBytes;

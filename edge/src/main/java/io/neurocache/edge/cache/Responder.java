@@ -53,11 +53,7 @@ final class Responder {
         this.selected = selected;
     }
 
-    /**
-     * Sends a response. Takes ownership of the selected response.
-     *
-     * @param cacheStatus how the request was handled
-     */
+    /** Sends a response. Takes ownership of the selected response. */
     static void send(
             Cache cache,
             Exchange exchange,

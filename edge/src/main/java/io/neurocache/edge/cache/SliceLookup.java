@@ -53,11 +53,7 @@ final class SliceLookup implements WaitingRequest {
     private boolean isDone;
     private volatile boolean isClosed;
 
-    /**
-     * Creates a lookup that the caller starts.
-     *
-     * @param request for the head
-     */
+    /** Creates a lookup, given the request for the head. */
     SliceLookup(Cache cache, Exchange exchange, CacheRequest request, Slice slice) {
         this.cache = cache;
         this.exchange = exchange;

@@ -85,11 +85,7 @@ final class SlicedBody implements BodyReader {
     private boolean isSeeking;
     private boolean isBroken;
 
-    /**
-     * Creates the body for a head.
-     *
-     * @param stored released by this call
-     */
+    /** Creates the body for a stored head, which it releases. */
     SlicedBody(Cache cache, Exchange exchange, CacheRequest request, SelectedResponse stored) {
         this.cache = cache;
         this.exchange = exchange;

@@ -16,7 +16,6 @@ import java.util.Locale;
 public final class SyntheticResponses {
     private final EdgeClock clock;
 
-    /** Creates responses with dates by a clock. */
     public SyntheticResponses(EdgeClock clock) {
         this.clock = clock;
     }
@@ -79,7 +78,6 @@ public final class SyntheticResponses {
         return Fields.builder().add("Date", HttpDate.format(clock.millis()));
     }
 
-    /** Sends a head without a body. */
     public void empty(Exchange exchange, int status, Fields more) {
         Fields.Builder fields = dated();
         if (status != 204 && status != 304) {
@@ -99,7 +97,6 @@ public final class SyntheticResponses {
         exchange.send(response.status(), fields, response.body().getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Sends 412. */
     public void preconditionFailed(Exchange exchange) {
         text(exchange, 412, "The object does not meet the preconditions of the request.");
     }
@@ -112,7 +109,6 @@ public final class SyntheticResponses {
                         + " purged.");
     }
 
-    /** Sends 504 for {@code only-if-cached}. */
     void onlyIfCached(Exchange exchange) {
         text(exchange, 504, "No fresh response is cached, and the request is only-if-cached.");
     }

@@ -59,7 +59,6 @@ public interface Cluster {
      */
     void findPending(long index, Consumer<Outcome> callback);
 
-    /** The outcome of a purge. */
     sealed interface Outcome {
         /** Returns the outcome for uploads, which no edge serves without a lease. */
         default Outcome ofUploads() {
@@ -109,13 +108,10 @@ public interface Cluster {
 
     /** Why a purge was not confirmed. */
     enum Reason {
-        /** There is no known leader. */
         NO_LEADER,
         /** The cluster is overloaded. The purge was not executed. */
         OVERLOADED,
-        /** There was no reply in time. */
         TIMEOUT,
-        /** The cluster rejected the purge. */
         REJECTED
     }
 }

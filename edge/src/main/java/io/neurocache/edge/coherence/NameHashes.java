@@ -22,7 +22,6 @@ public final class NameHashes {
         return Hashes.mix(fnv(OFFSET, tag, 0));
     }
 
-    /** Returns the hashes of tags, in their order. */
     public static long[] tags(Collection<String> tags) {
         return tags.stream().mapToLong(NameHashes::tag).toArray();
     }

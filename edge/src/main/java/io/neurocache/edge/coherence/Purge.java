@@ -6,7 +6,6 @@ import java.util.List;
 /**
  * A purge: no response that was requested before it may be used anymore.
  *
- * @param target what the names are
  * @param names keys, prefixes of keys, or tags; empty for everything
  * @param isSoft whether covered responses become stale instead of being removed, so that they may
  *     be served after or during validation
@@ -15,15 +14,11 @@ public record Purge(Target target, List<String> names, boolean isSoft) {
     /** The maximum number of names in the log, where a purge has only one prefix. */
     public static final int MAX_NAMES = 1000;
 
-    /** What a purge names. */
     public enum Target {
         /** Keys, including all variants of each. */
         KEYS,
-        /** Prefixes of keys. */
         PREFIX,
-        /** Tags of responses. */
         TAGS,
-        /** Everything. */
         ALL
     }
 

@@ -70,7 +70,6 @@ public final class TagHashes {
                 .array();
     }
 
-    /** Decodes the result of {@link #encode}. */
     public static long[] decode(MemorySegment encoded) {
         return encoded.asSlice(areMany(encoded) ? Long.BYTES : 0).toArray(LONG);
     }

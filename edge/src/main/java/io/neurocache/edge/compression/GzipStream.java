@@ -59,7 +59,6 @@ public final class GzipStream {
         return output;
     }
 
-    /** Returns the end of the stream. */
     public ByteBuf end() {
         return buffer(0)
                 .writeBytes(EMPTY_LAST_BLOCK)

@@ -7,7 +7,6 @@ import java.util.random.RandomGenerator;
  * run on their event loops; all other background work runs on a {@link Worker}.
  */
 public interface EdgeEnvironment {
-    /** Returns the environment of production. */
     static EdgeEnvironment real() {
         return SystemEnvironment.INSTANCE;
     }

@@ -35,7 +35,6 @@ public interface Exchange {
 
     HttpVersion protocol();
 
-    /** Whether the connection is encrypted. */
     boolean secure();
 
     /**
@@ -224,7 +223,6 @@ public interface Exchange {
     /** Replaces the listener. There is one at a time. */
     void setListener(Listener listener);
 
-    /** Receives events of an exchange's response. */
     interface Listener {
         /** The exchange became writable again after {@link Exchange#isWritable} was false. */
         default void writable() {}
@@ -241,7 +239,6 @@ public interface Exchange {
         /** More bytes of the body; ownership passes. */
         void data(ByteBuf data);
 
-        /** The body is complete. */
         void end(Fields trailers);
 
         /** The body was truncated, malformed or too slow. No further calls follow. */

@@ -10,8 +10,6 @@ public enum MissReason {
     FIRST,
     /** Responses are stored under the key, but for other values of the fields in Vary. */
     VARIANT,
-    /** The stored response was purged. */
     PURGED,
-    /** The stored response was evicted. */
     EVICTED
 }

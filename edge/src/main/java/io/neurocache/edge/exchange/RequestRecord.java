@@ -36,7 +36,6 @@ public interface RequestRecord {
     /** Returns what produced the response, whatever its status. Listeners use {@link #outcome}. */
     Outcome source();
 
-    /** Returns how the request was served. */
     default Outcome outcome() {
         return status() >= 500 && source().isOfVisitor() ? Outcome.ERROR : source();
     }

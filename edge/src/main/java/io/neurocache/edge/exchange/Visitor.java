@@ -26,11 +26,9 @@ import org.jspecify.annotations.Nullable;
  * from a trusted proxy. It travels to peers with the request. So access rules, limits, records and
  * origins see the same visitor on every edge. Immutable; safe from any thread.
  *
- * @param address the address of the client
  * @param proxies the trusted proxies between the client and the cluster, the client's first
  * @param scheme that the client used: {@code http} or {@code https}
  * @param version the HTTP version in which the request reached the cluster
- * @param certificate that the client has shown
  * @param id a random number that identifies the request; 0 if no client has sent it
  */
 public record Visitor(

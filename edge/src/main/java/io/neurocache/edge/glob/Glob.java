@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable.
  */
 public final class Glob {
-    /** The longest pattern accepted, in characters. */
     public static final int MAX_PATTERN_CHARS = 1024;
 
     private static final Pattern ENCODED = Pattern.compile("(?:%[0-9A-Fa-f]{2})+");
@@ -121,9 +120,7 @@ public final class Glob {
         return matches(key, 0, key.length());
     }
 
-    /**
-     * Returns whether all of {@code text} from {@code start} to {@code end}, exclusive, matches.
-     */
+    /** Does the same for a part of a text; {@code end} is exclusive. */
     public boolean matches(CharSequence text, int start, int end) {
         if (start < 0 || start > end || end > text.length()) {
             throw new IndexOutOfBoundsException("range outside the text");

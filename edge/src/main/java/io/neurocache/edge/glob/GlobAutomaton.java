@@ -112,7 +112,6 @@ final class GlobAutomaton {
         }
     }
 
-    /** Returns whether the automaton accepts the whole range. */
     boolean matches(CharSequence text, int start, int end) {
         return words == 1 ? matchesInOneWord(text, start, end) : matchesInWords(text, start, end);
     }

@@ -13,7 +13,6 @@ final class GlobScanner {
     /** The maximum number of plain patterns that the braces of one pattern expand to. */
     static final int MAX_ALTERNATIVES = 256;
 
-    /** The maximum nesting depth of braces. */
     static final int MAX_DEPTH = 8;
 
     private final String pattern;

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class FieldCheck {
 
-    /** There is no Content-Length. */
     static final long NO_LENGTH = -1;
 
     /** The Content-Length is not a number, or there are several different ones. */
@@ -84,7 +83,6 @@ final class FieldCheck {
                 && Tokens.digits(line, Long.MAX_VALUE) != Tokens.NOT_A_NUMBER;
     }
 
-    /** Returns whether Transfer-Encoding is exactly "chunked". */
     static boolean isChunked(Fields fields) {
         String coding = fields.first("Transfer-Encoding");
         return coding != null

@@ -126,7 +126,6 @@ public enum FieldKind {
         return name -> Tokens.isAmong(name, list);
     }
 
-    /** Returns whether a name is of this kind. */
     public boolean includes(String name) {
         return (of(name) & bit) != 0;
     }

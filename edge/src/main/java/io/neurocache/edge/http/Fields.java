@@ -68,7 +68,6 @@ public final class Fields {
         return new Builder(lines);
     }
 
-    /** Returns a builder that starts with these lines. */
     public Builder toBuilder() {
         return builder(count + 4).addAll(this);
     }
@@ -90,7 +89,6 @@ public final class Fields {
         return line(index).value();
     }
 
-    /** Returns whether at least one line has this name. */
     public boolean contains(String name) {
         return find(name, 0) < count;
     }
@@ -119,7 +117,6 @@ public final class Fields {
         return count(name) > 1 ? String.join(", ", all(name)) : first(name);
     }
 
-    /** Returns the number of lines with this name. */
     public int count(String name) {
         int found = 0;
         for (int at = find(name, 0); at < count; at = find(name, at + 1)) {
@@ -145,7 +142,6 @@ public final class Fields {
                 : builder(count).addUnless(this, condition).build();
     }
 
-    /** Calls the visitor with the name and value of each line, in order. */
     public void forEach(BiConsumer<String, String> visitor) {
         for (int i = 0; i < count; i++) {
             visitor.accept(lines[i].name(), lines[i].value());
@@ -230,7 +226,6 @@ public final class Fields {
             return this;
         }
 
-        /** Appends all lines of another instance. */
         public Builder addAll(Fields more) {
             for (int i = 0; i < more.count; i++) {
                 add(more.lines[i]);
@@ -238,7 +233,6 @@ public final class Fields {
             return this;
         }
 
-        /** Removes every line with this name. */
         public Builder remove(String name) {
             return mayHave(slots, name) && build().contains(name)
                     ? removeIf(line -> line.isNamed(name))

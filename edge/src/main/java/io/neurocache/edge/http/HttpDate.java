@@ -20,7 +20,6 @@ import java.util.regex.Pattern;
  */
 public final class HttpDate {
 
-    /** The result for a text that is not an HTTP date. */
     public static final long INVALID = Long.MIN_VALUE;
 
     private static final List<String> DAYS =

@@ -22,7 +22,6 @@ public record ReprDigest(String base64) {
         Check.argument(Sha256.isBase64(base64), "the digest must be a SHA-256 in Base64");
     }
 
-    /** Creates a digest from a hash of 32 bytes. */
     public static ReprDigest ofSha256(byte[] hash) {
         return new ReprDigest(Base64.getEncoder().encodeToString(hash));
     }

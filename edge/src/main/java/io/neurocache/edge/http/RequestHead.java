@@ -6,7 +6,7 @@ package io.neurocache.edge.http;
  * <p>All strings are ISO-8859-1: each char is one byte on the wire, so values are forwarded
  * unchanged.
  *
- * @param method the method, case-sensitive
+ * @param method case-sensitive
  * @param scheme {@code http} or {@code https}, lower case
  * @param authority host with an optional port, normalized by {@link RequestCheck}; empty if the
  *     request had none

@@ -2,12 +2,7 @@ package io.neurocache.edge.http;
 
 import io.neurocache.base.Check;
 
-/**
- * The head of a response.
- *
- * @param status the status code, 100 to 999
- * @param fields the field lines
- */
+/** The head of a response, whose status is 100 to 999. */
 public record ResponseHead(int status, Fields fields) {
 
     public ResponseHead {

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StructuredDictionary {
 
-    /** The value of a member. */
     public sealed interface Item {}
 
     /** An integer of at most 15 digits. */

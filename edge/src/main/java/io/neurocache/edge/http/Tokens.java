@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tokens {
 
-    /** The result of {@link #digits} for a text that is not a number. */
     public static final long NOT_A_NUMBER = -1;
 
     private static final byte TOKEN = 1;
@@ -47,7 +46,6 @@ public final class Tokens {
         return is(c, TOKEN);
     }
 
-    /** Returns whether a char or unsigned byte is a visible ASCII character. */
     public static boolean isVisible(int c) {
         return is(c, VISIBLE);
     }
@@ -88,7 +86,6 @@ public final class Tokens {
         return isFieldChar(c) && !isBlank(c);
     }
 
-    /** Returns whether a text has only ASCII characters. */
     public static boolean isAscii(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) > 0x7f) {
@@ -145,12 +142,10 @@ public final class Tokens {
         return text.substring(from, to);
     }
 
-    /** Returns whether a char or byte is a space or tab. */
     public static boolean isBlank(int c) {
         return c == ' ' || c == '\t';
     }
 
-    /** Returns whether a char or byte is an ASCII digit. */
     public static boolean isDigit(int c) {
         return c >= '0' && c <= '9';
     }

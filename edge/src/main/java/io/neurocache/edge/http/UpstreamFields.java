@@ -19,7 +19,6 @@ public final class UpstreamFields {
      */
     private static final List<String> CODINGS = List.of("br", "gzip");
 
-    /** Who has sent a request to the edge. */
     public enum Sender {
         CLIENT,
         TRUSTED_PROXY

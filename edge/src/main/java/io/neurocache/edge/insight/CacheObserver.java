@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 public interface CacheObserver {
 
-    /** The ID of an object that has none. */
     int NO_ID = -1;
 
     /**
@@ -25,7 +24,6 @@ public interface CacheObserver {
      * @param tookMicros from the request to the last byte
      */
     record FillInfo(long bytes, int peer, long tookMicros) {
-        /** Sent by an origin. */
         public static final int ORIGIN = 0;
 
         /** PUT by a client. */

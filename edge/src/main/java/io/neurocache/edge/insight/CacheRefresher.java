@@ -13,7 +13,6 @@ public interface CacheRefresher {
     /** Larger bodies are not refreshed: one wrong guess would cost more than many misses. */
     long MAX_BODY_BYTES = 16 << 20;
 
-    /** The state of an object. */
     enum State {
         /** A request for it would not wait. */
         FRESH,

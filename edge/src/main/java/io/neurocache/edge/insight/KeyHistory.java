@@ -13,14 +13,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record KeyHistory(
         @Nullable OriginResponse response, @Nullable OriginError error, List<Outcome> outcomes) {
-    /** No request is known. */
     public static final KeyHistory NONE = new KeyHistory(null, null, List.of());
 
     public KeyHistory {
         outcomes = List.copyOf(outcomes);
     }
 
-    /** Returns the same history without the last failure of the origin. */
     public KeyHistory withoutError() {
         return new KeyHistory(response, null, outcomes);
     }

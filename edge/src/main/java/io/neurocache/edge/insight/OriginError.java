@@ -5,11 +5,8 @@ package io.neurocache.edge.insight;
  *
  * @param timeMillis when it failed, in milliseconds since 1970
  * @param upstream the address that was tried last
- * @param detail what went wrong
- * @param stage how far it came
  */
 public record OriginError(long timeMillis, String upstream, String detail, Stage stage) {
-    /** What failed. */
     public enum Stage {
         /** There was no connection, which concerns all URLs of the origin. */
         CONNECTION,

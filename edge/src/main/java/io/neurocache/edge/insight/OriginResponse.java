@@ -27,7 +27,6 @@ public record OriginResponse(
         Storability.@Nullable Reason reason,
         Fields fields,
         String requestField) {
-    /** A duration that is unknown. */
     public static final long UNKNOWN = -1;
 
     private static final List<String> SHOWN =
@@ -44,7 +43,6 @@ public record OriginResponse(
 
     private static final int MAX_VALUE_CHARS = 80;
 
-    /** Creates one for a response that is not stored. */
     public static OriginResponse notStored(
             ResponseTimes times,
             String upstream,

@@ -49,7 +49,6 @@ public final class ReadBuffer {
         return rings[(int) Thread.currentThread().threadId() & (STRIPES - 1)];
     }
 
-    /** The hits of one stripe of threads. */
     private static final class Ring {
         /** Marks an empty slot. Others contain an ID plus 1. */
         private static final int EMPTY = 0;

@@ -24,10 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe from any thread. Each call holds the lock of a bucket for a moment.
  */
 public final class RequestHistory {
-    /** How many keys are kept. */
     public static final int MAX_KEYS = 5_000;
 
-    /** How many requests are kept for a key. */
     public static final int MAX_OUTCOMES = 90;
 
     private static final int BUCKET_KEYS = 8;
@@ -130,13 +128,11 @@ public final class RequestHistory {
         return lastPage;
     }
 
-    /** Returns what is known of a key. */
     public KeyHistory find(String key) {
         long hash = NameHashes.key(key);
         return bucket(hash).find(hash);
     }
 
-    /** A few keys and their lock. */
     private static final class Bucket {
         private final @Nullable Entry[] entries = new @Nullable Entry[BUCKET_KEYS];
         private int requests;

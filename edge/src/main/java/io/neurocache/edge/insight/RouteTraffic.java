@@ -22,7 +22,6 @@ public final class RouteTraffic {
 
     RouteTraffic() {}
 
-    /** Returns the numbers of several routes together. */
     public static RouteTraffic sum(Collection<RouteTraffic> routes) {
         RouteTraffic sum = new RouteTraffic();
         routes.forEach(sum::add);
@@ -57,7 +56,6 @@ public final class RouteTraffic {
         return cells(outcomes, statusClass, statusClass + 1);
     }
 
-    /** Returns the requests with these outcomes. */
     public long requests(List<Outcome> outcomes) {
         return cells(outcomes, 0, STATUS_CLASSES);
     }

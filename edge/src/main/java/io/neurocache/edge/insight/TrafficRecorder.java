@@ -54,7 +54,6 @@ public final class TrafficRecorder implements ResponseListener {
                 }
             };
 
-    /** The numbers of one event loop. */
     private static final class LoopTraffic {
         private final AtomicReferenceArray<@Nullable RouteTraffic> routes =
                 new AtomicReferenceArray<>(MAX_ROUTES + 1);
@@ -154,7 +153,6 @@ public final class TrafficRecorder implements ResponseListener {
         return totals;
     }
 
-    /** Returns the numbers of all routes together. */
     public RouteTraffic total() {
         return RouteTraffic.sum(routes().values());
     }

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ByteRanges {
 
-    /** Requests for more ranges get the whole representation. */
     public static final int MAX_RANGES = 16;
 
     /** A gap smaller than the head of a part is cheaper to send than to skip (§15.3.7.2). */
@@ -28,7 +27,6 @@ public final class ByteRanges {
 
     private ByteRanges() {}
 
-    /** What to send. */
     public sealed interface Selection {}
 
     /** The whole representation, status 200. */

@@ -60,7 +60,6 @@ public final class CacheControl {
             long maxAge,
             long maxStale,
             long minFresh) {
-        /** A request without directives. */
         public static final Request NONE = new Request(false, false, false, ABSENT, ABSENT, ABSENT);
     }
 
@@ -203,7 +202,6 @@ public final class CacheControl {
             return new Directive(name, argument, !Tokens.isToken(argument));
         }
 
-        /** Returns the argument in seconds, or {@code ifInvalid}. */
         long seconds(long ifInvalid) {
             long seconds =
                     malformed ? Tokens.NOT_A_NUMBER : Tokens.digits(argument, MAX_DELTA_SECONDS);

@@ -69,7 +69,6 @@ public final class CacheKey {
         return key + CONDITIONAL;
     }
 
-    /** Returns whether a key is a result of {@link #conditional}. */
     public static boolean isConditional(String key) {
         return key.endsWith(CONDITIONAL);
     }
@@ -87,7 +86,6 @@ public final class CacheKey {
         return text.startsWith(SLASHES, schemeLength(text)) && !text.equals(ALL_PAGES);
     }
 
-    /** Returns the scheme of a page's key. */
     public static String scheme(String key) {
         return key.substring(0, schemeLength(key) - 1);
     }

@@ -26,12 +26,7 @@ public sealed interface CacheStatus {
         }
     }
 
-    /**
-     * Forwarded to an upstream.
-     *
-     * @param status the status of the upstream's response, or {@link #NO_STATUS}
-     * @param detail a token with more information, or empty
-     */
+    /** Forwarded to an upstream, whose status may be {@link #NO_STATUS}. Detail as for a hit. */
     record Forwarded(Reason reason, int status, Sharing sharing, String detail)
             implements CacheStatus {
         /** Creates one for a response that this request has neither stored nor joined. */

@@ -17,7 +17,6 @@ import java.util.stream.Stream;
  */
 public final class CacheTag {
 
-    /** The maximum number of tags per response. */
     public static final int MAX_TAGS = 16_000;
 
     public static final int MAX_TAG_CHARS = 256;
@@ -26,7 +25,6 @@ public final class CacheTag {
     private static final List<String> APPLICATION_FIELDS =
             List.of("X-Magento-Tags", "Cache-Tags", "X-Cache-Tags", "Purge-Cache-Tags", "xkey");
 
-    /** The names of all fields with tags. */
     public static final List<String> ALL_FIELDS =
             Stream.concat(Stream.of("Cache-Tag", "Surrogate-Key"), APPLICATION_FIELDS.stream())
                     .toList();
@@ -53,7 +51,6 @@ public final class CacheTag {
         }
     }
 
-    /** Returns the tags of a response. */
     public static Tags of(Fields fields) {
         List<String> listed = new ArrayList<>();
         for (String name : ALL_FIELDS) {
@@ -94,7 +91,6 @@ public final class CacheTag {
         return rest.build();
     }
 
-    /** Returns whether a text can be a tag. */
     public static boolean isValid(String tag) {
         return !tag.isEmpty()
                 && tag.length() <= MAX_TAG_CHARS

@@ -21,7 +21,6 @@ public final class Conditional {
 
     private Conditional() {}
 
-    /** The role in which preconditions are evaluated. */
     public enum Role {
         /** For an uploaded object, of which this edge is the origin: all preconditions apply. */
         ORIGIN,
@@ -32,13 +31,9 @@ public final class Conditional {
         CACHE
     }
 
-    /** The result of evaluating preconditions. */
     public enum Outcome {
-        /** All hold: perform the method. */
         PROCEED,
-        /** Not modified: respond with 304. */
         NOT_MODIFIED,
-        /** A precondition failed: respond with 412. */
         PRECONDITION_FAILED
     }
 

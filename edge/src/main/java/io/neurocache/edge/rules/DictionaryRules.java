@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * difference.
  */
 public final class DictionaryRules {
-    /** The ID of no dictionary. */
     public static final long NONE = 0;
 
     private static final String USE_AS_DICTIONARY = "Use-As-Dictionary";

@@ -66,7 +66,6 @@ final class EntityTags {
         return false;
     }
 
-    /** Returns whether a precondition is a single {@code *}. */
     static boolean isStar(Fields fields, String name) {
         String value = fields.first(name);
         return value != null && fields.count(name) == 1 && Tokens.trim(value).equals("*");

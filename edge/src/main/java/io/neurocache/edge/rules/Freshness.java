@@ -48,7 +48,6 @@ public record Freshness(
     private static final int ALWAYS_VALIDATE_BIT = 1;
     private static final int STALE_FORBIDDEN_BIT = 2;
 
-    /** Where a lifetime comes from. */
     public enum Source {
         /** The origin stated it in Cache-Control. */
         EXPLICIT('e'),

@@ -24,7 +24,6 @@ public record Slice(String id, long first, long last) {
     private static final Pattern NAME =
             Pattern.compile("(\\p{XDigit}{32})\\.(\\d{1,18})-(\\d{1,18})");
 
-    /** Returns whether a cache key is that of a slice. */
     public static boolean isKey(String key) {
         return key.contains(MARK);
     }
@@ -72,7 +71,6 @@ public record Slice(String id, long first, long last) {
         return '"' + id + '.' + first + '-' + last + '"';
     }
 
-    /** Returns whether a response is this slice. */
     public boolean isIn(ResponseHead response) {
         return response.status() == StatusCodes.OK && tag().equals(response.fields().first("ETag"));
     }

@@ -20,19 +20,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Storability {
 
-    /** The media type of server-sent events. */
     private static final String EVENT_STREAM = "text/event-stream";
 
     private Storability() {}
 
-    /** What to do with a response. */
     public sealed interface Decision {}
 
     /**
      * Store the response.
      *
      * @param head the head to store: without the fields of §3.1, always with a Date
-     * @param freshness the freshness to store with it
      */
     public record Store(ResponseHead head, Freshness freshness) implements Decision {}
 
@@ -51,13 +48,10 @@ public final class Storability {
         BYPASSED("bypassed", ""),
         /** It is an interim response, or the connection changes to another protocol. */
         INTERIM("interim", "Upgrade"),
-        /** It is a 206. */
         PARTIAL("partial-content", "Content-Range"),
         /** It depends on a precondition or range of this request. */
         ONE_REQUEST("answers-one-request", ""),
-        /** The request has no-store. */
         REQUEST_NO_STORE("request-no-store", "Cache-Control"),
-        /** The response has no-store. */
         NO_STORE("no-store", "Cache-Control"),
         /** It has must-understand, and its status is unknown. */
         NOT_UNDERSTOOD("status-not-understood", "Cache-Control"),
@@ -83,7 +77,6 @@ public final class Storability {
         NOT_REUSABLE("no-freshness-no-validator", ""),
         /** It is larger than the cache accepts. */
         TOO_LARGE("too-large", "Content-Length"),
-        /** There was no space for it. */
         NO_ROOM("no-room", ""),
         /** It is large, was requested for the first time, and no client read it to its end. */
         NOT_READ("not-read", ""),
@@ -151,7 +144,6 @@ public final class Storability {
                 Freshness.ofUpload(received, responseTimes));
     }
 
-    /** Decides whether to store a response whose head has arrived. */
     public static Decision decide(
             RequestHead request,
             ResponseHead received,

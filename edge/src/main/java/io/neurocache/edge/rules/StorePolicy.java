@@ -10,9 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param ttlSeconds lifetime of a response that states none, or of all responses if the origin's
  *     statements do not count; 0 for none, or {@link #ESTIMATED}
  * @param errorTtlMillis the same for errors (status 400 and above), which is never estimated
- * @param setCookie how to handle a response with Set-Cookie
- * @param caching whether the lifetimes that the origin states count
- * @param compression whether stored responses get compressed copies
  * @param ttlByStatus lifetimes in seconds by status, or by its first digit, whatever the origin
  *     states
  * @param staleWhileRevalidateSeconds how long a stale response is served while it is revalidated,
@@ -97,7 +94,6 @@ public record StorePolicy(
         OFF
     }
 
-    /** Whether the edge compresses what it stores. */
     public enum Compression {
         /** Compressible responses get compressed copies; see {@link CompressionRules}. */
         ON,

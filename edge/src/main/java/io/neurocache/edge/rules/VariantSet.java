@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record VariantSet(List<Variant> variants) {
 
-    /** The maximum number of variants under one key. */
     public static final int MAX_VARIANTS = 32;
 
     public static final VariantSet EMPTY = new VariantSet(List.of());

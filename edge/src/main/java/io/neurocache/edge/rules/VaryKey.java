@@ -45,7 +45,6 @@ public record VaryKey(List<String> names, List<String> values) {
      */
     private static final Set<String> OF_ONE_REQUEST = Set.of("*", "via", "x-forwarded-for");
 
-    /** Copies the lists, which must have the same length. */
     public VaryKey {
         names = List.copyOf(names);
         values = List.copyOf(values);

@@ -8,7 +8,6 @@ import java.util.function.Consumer;
  */
 @FunctionalInterface
 public interface ChallengeSource {
-    /** Has no responses. */
     ChallengeSource NONE = (_, callback) -> callback.accept("");
 
     /**

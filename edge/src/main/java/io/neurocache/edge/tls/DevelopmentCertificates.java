@@ -69,7 +69,6 @@ public final class DevelopmentCertificates {
 
     private record Location(Path certificateFile, Path keyFile, Path checkedFile) {}
 
-    /** Issues a chain for a key. */
     private interface Issuer {
         List<X509Certificate> issue(PublicKey key, Validity validity)
                 throws GeneralSecurityException;

@@ -28,7 +28,6 @@ public record KeyFingerprint(String sha256) {
         return of(certificate.getPublicKey());
     }
 
-    /** Returns the fingerprint with these {@link #bytes}. */
     public static KeyFingerprint ofBytes(byte[] bytes) {
         return new KeyFingerprint(Base64.getEncoder().encodeToString(bytes));
     }

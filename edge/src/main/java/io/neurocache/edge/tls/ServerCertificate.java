@@ -24,7 +24,6 @@ public record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
         Check.argument(!chain.isEmpty(), "the chain must contain the server certificate");
     }
 
-    /** Returns the server certificate. */
     public X509Certificate leaf() {
         return chain.getFirst();
     }

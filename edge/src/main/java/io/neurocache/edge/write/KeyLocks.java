@@ -21,11 +21,8 @@ final class KeyLocks {
     private final Map<String, KeyLock> locks = new HashMap<>();
     private final int maxWaiting;
 
-    /** How a write takes the lock. */
     enum Mode {
-        /** Together with others, up to {@value #MAX_SHARED}. */
         SHARED,
-        /** Alone. */
         EXCLUSIVE
     }
 

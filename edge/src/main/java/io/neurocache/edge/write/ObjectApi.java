@@ -48,7 +48,6 @@ import org.jspecify.annotations.Nullable;
  * client may do that.
  */
 public final class ObjectApi {
-    /** The maximum length of the body of a purge. */
     static final int MAX_PURGE_BYTES = 1024 * 1024;
 
     /** The log takes no longer name. */
@@ -80,16 +79,11 @@ public final class ObjectApi {
     final EdgeEnvironment environment;
     final EdgeClock clock;
 
-    /** The maximum length of an object. */
     final long maxBodyBytes;
 
     final Supplier<NameParser> names;
 
-    /**
-     * Creates the API for the objects of this edge.
-     *
-     * @param names returns the parser for the active routes, which know the keys of a URL
-     */
+    /** Creates the API, given the parser for the active routes, which know the keys of a URL. */
     public ObjectApi(
             EdgeContext context,
             StoredObjects objects,

@@ -78,7 +78,6 @@ final class UploadCopies {
     private final String key;
     private final long version;
 
-    /** Creates the steps for one upload. */
     UploadCopies(ObjectApi api, EventLoop loop, String key, long version) {
         this.api = api;
         this.loop = loop;
