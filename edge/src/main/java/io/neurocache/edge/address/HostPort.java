@@ -125,17 +125,9 @@ public record HostPort(String host, int port) {
         if (numeric && !isLiteralAddress(host)) {
             return "\"" + host + "\" is not an IPv4 address";
         }
-        return hasEmptyOrLongLabel(host) ? "\"" + host + "\" is not a host name" : null;
-    }
-
-    private static boolean hasEmptyOrLongLabel(String host) {
-        int maxLabelChars = 63;
-        for (String label : host.split("\\.", -1)) {
-            if (label.isEmpty() || label.length() > maxLabelChars) {
-                return true;
-            }
-        }
-        return false;
+        return host.matches("([^.]{1,63}\\.)*[^.]{1,63}")
+                ? null
+                : "\"" + host + "\" is not a host name";
     }
 
     static boolean isLiteralAddress(String host) {

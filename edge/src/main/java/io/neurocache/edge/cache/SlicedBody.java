@@ -8,6 +8,7 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.fill.FillResult;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
@@ -15,8 +16,10 @@ import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.rules.ByteRanges;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheStatus;
+import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.Slices;
+import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.rules.VariantName;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.Pins;
@@ -26,6 +29,7 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +66,12 @@ final class SlicedBody implements BodyReader {
 
     /** The size of a relayed rest's queue above which the origin is paused. */
     private static final int RELAY_BYTES = 64 << 10;
+
+    /** For a range of a replaced file. Not 404: some origins send that to unwelcome clients. */
+    private static final Set<Integer> OF_OTHER_VERSIONS = Set.of(200, 206, 416);
+
+    /** These and server errors refuse nobody for long, and a client can cause them. */
+    private static final Set<Integer> BUSY = Set.of(408, 429);
 
     private final Cache cache;
     private final Exchange exchange;
@@ -149,12 +159,13 @@ final class SlicedBody implements BodyReader {
             exchange.describe(Outcome.LOCAL, "");
             cache.responses.onlyIfCached(exchange);
         } else if (first.rejected == null
-                || !VersionCheck.isSuspect(first.slice, first.rejected)
+                || !isSuspect(first.slice, first.rejected)
                 || lookup.attempts() >= MAX_LOOKUPS) {
             lookup.forward();
         } else {
             exchange.setListener(lookup);
-            check(first.slice, first.rejected, isOther -> checked(lookup, isOther));
+            new VersionCheck(first.slice, first.rejected, isOther -> checked(lookup, isOther))
+                    .start();
         }
     }
 
@@ -171,14 +182,9 @@ final class SlicedBody implements BodyReader {
         }
     }
 
-    private void check(Slice slice, ResponseHead received, Consumer<Boolean> whenDone) {
-        Fields stored = whole.head().fields();
-        String name = stored.contains("ETag") ? "ETag" : "Last-Modified";
-        String validator = received.fields().first(name);
-        // An unknown field may have replaced the range, as Azure's x-ms-range does.
-        boolean counts = isHeadNew || (validator != null && !validator.equals(stored.first(name)));
-        new VersionCheck(cache, toOrigin, stored, slice, counts ? received : null, whenDone)
-                .start(exchange);
+    /** Returns whether a response to the request for a slice is a reason for a check. */
+    private static boolean isSuspect(Slice slice, ResponseHead received) {
+        return !slice.isIn(received) && OF_OTHER_VERSIONS.contains(received.status());
     }
 
     /** Purges the head on all nodes, or they would send it again. Other variants may be current. */
@@ -228,9 +234,7 @@ final class SlicedBody implements BodyReader {
                 rest = relayed;
                 ResponseHead rejected = first.rejected;
                 relayed.start(
-                        rejected != null && VersionCheck.isSuspect(first.slice, rejected)
-                                ? rejected
-                                : null);
+                        rejected != null && isSuspect(first.slice, rejected) ? rejected : null);
             }
         } else if (found != null && reader == null) {
             reader = found.body();
@@ -417,14 +421,7 @@ final class SlicedBody implements BodyReader {
         public void head(ResponseHead response, long bodyLength) {
             if (range.isIn(response)) {
                 if (suspect != null) {
-                    check(
-                            range,
-                            suspect,
-                            isOther -> {
-                                if (isOther) {
-                                    stopSlicing();
-                                }
-                            });
+                    new VersionCheck(range, suspect, this::checkedAfterMatch).start();
                 }
                 // If one of these fails, the exchange ends.
                 exchange.holdOriginConnection();
@@ -432,20 +429,12 @@ final class SlicedBody implements BodyReader {
                 return;
             }
             cancel();
-            if (!VersionCheck.isSuspect(range, response)) {
+            if (!isSuspect(range, response)) {
                 abort();
             } else if (attempts < MAX_RELAY_ATTEMPTS) {
                 start(response);
             } else {
-                check(
-                        range,
-                        response,
-                        isOther -> {
-                            if (isOther) {
-                                invalidate();
-                            }
-                            abort();
-                        });
+                new VersionCheck(range, response, this::checkedWithoutMatch).start();
             }
         }
 
@@ -461,6 +450,20 @@ final class SlicedBody implements BodyReader {
                 call.pause();
             }
             progress();
+        }
+
+        /** Servers differ if one has this version and another does not. */
+        private void checkedAfterMatch(boolean isOther) {
+            if (isOther) {
+                stopSlicing();
+            }
+        }
+
+        private void checkedWithoutMatch(boolean isOther) {
+            if (isOther) {
+                invalidate();
+            }
+            abort();
         }
 
         ByteBuf read(int maxBytes) {
@@ -510,6 +513,83 @@ final class SlicedBody implements BodyReader {
                 call.cancel();
                 call = null;
             }
+        }
+    }
+
+    /**
+     * Asks the origin whether it still has the version of a slice. Any field of a client can change
+     * what the origin sends to it, so only this request, which is the edge's own, may cost others
+     * their slices. Only if the origin demands a credential does the response to the client count.
+     * It continues if the client leaves.
+     */
+    private final class VersionCheck implements OriginListener {
+        private final CacheRequest own = toOrigin.ofEdge(whole.head().fields());
+        private final Slice slice;
+        private final ResponseHead toClient;
+        private final Consumer<Boolean> whenDone;
+        private @Nullable OriginCall call;
+
+        /**
+         * Creates a check that the caller starts.
+         *
+         * @param toClient what the origin has sent instead of the slice
+         * @param whenDone gets whether the origin has sent another version, or not the range
+         */
+        VersionCheck(Slice slice, ResponseHead toClient, Consumer<Boolean> whenDone) {
+            this.slice = slice;
+            this.toClient = toClient;
+            this.whenDone = whenDone;
+        }
+
+        void start() {
+            call = cache.askOrigin(exchange, own, slice, Visitor.none(own.head().scheme()), this);
+        }
+
+        @Override
+        public void head(ResponseHead response, long bodyLength) {
+            Objects.requireNonNull(call).cancel();
+            int status = response.status();
+            // A 200 that may not be stored is a page for this request, such as a login form.
+            boolean isRefused =
+                    status == 200
+                            ? !slice.isIn(response) && !isStorable(own, response)
+                            : status >= 300
+                                    && status < 500
+                                    && status != 416
+                                    && !BUSY.contains(status);
+            whenDone.accept(isRefused ? isProvenByClient() : isSuspect(slice, response));
+        }
+
+        private boolean isProvenByClient() {
+            Fields stored = whole.head().fields();
+            String name = stored.contains("ETag") ? "ETag" : "Last-Modified";
+            String validator = toClient.fields().first(name);
+            // An unknown field may have replaced the range, as Azure's x-ms-range does.
+            return (isHeadNew || (validator != null && !validator.equals(stored.first(name))))
+                    && isStorable(toOrigin, toClient);
+        }
+
+        private boolean isStorable(CacheRequest sent, ResponseHead response) {
+            long now = cache.clock.millis();
+            return Storability.decide(
+                            sent.ofSlice(slice).head(),
+                            new ResponseHead(200, response.fields()),
+                            new ResponseTimes(now, now),
+                            request.storePolicy())
+                    instanceof Storability.Store;
+        }
+
+        @Override
+        public void data(ByteBuf data) {
+            data.release();
+        }
+
+        @Override
+        public void end(Fields trailers) {}
+
+        @Override
+        public void failed(OriginFailure failure) {
+            whenDone.accept(false);
         }
     }
 }

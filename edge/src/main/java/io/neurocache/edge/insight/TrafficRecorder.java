@@ -8,7 +8,6 @@ import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.exchange.ResponseListener;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +41,7 @@ public final class TrafficRecorder implements ResponseListener {
     private final List<LoopTraffic> loops = new CopyOnWriteArrayList<>();
 
     /** The names by number. Numbers are never reused, so counters never decrease. */
-    private final List<String> names = new ArrayList<>(List.of(OTHER));
+    private final List<String> names = new CopyOnWriteArrayList<>(List.of(OTHER));
 
     private final FastThreadLocal<LoopTraffic> ofLoop =
             new FastThreadLocal<>() {
@@ -120,25 +119,18 @@ public final class TrafficRecorder implements ResponseListener {
         return routes.withSeries(this::series);
     }
 
-    private int series(String name) {
-        synchronized (names) {
-            int known = names.indexOf(name);
-            if (known >= 0 || names.size() > MAX_ROUTES) {
-                return Math.max(0, known);
-            }
+    private synchronized int series(String name) {
+        if (names.size() <= MAX_ROUTES && !names.contains(name)) {
             names.add(name);
-            return names.size() - 1;
         }
+        return Math.max(0, names.indexOf(name));
     }
 
     /**
      * Returns the numbers of each route since the start, by {@link Route#name} or {@link #OTHER}.
      */
     public Map<String, RouteTraffic> routes() {
-        List<String> known;
-        synchronized (names) {
-            known = List.copyOf(names);
-        }
+        List<String> known = List.copyOf(names);
         Map<String, RouteTraffic> totals = new LinkedHashMap<>();
         for (int series = 0; series < known.size(); series++) {
             RouteTraffic sum = new RouteTraffic();
