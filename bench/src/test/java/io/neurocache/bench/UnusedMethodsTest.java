@@ -45,8 +45,8 @@ class UnusedMethodsTest {
                     "Disk$Writer.idleNanos",
                     // Audits walk the internal structures, and crash tests skip the clean close.
                     "BPlusTree.pages",
-                    "BPlusTree.pagesInUse",
                     "BPlusTree.root",
+                    "Pages.inUse",
                     "Slab.abandon",
                     "Slab.store",
                     // Limits on memory, which have no other visible effect.

@@ -3,6 +3,7 @@ package io.neurocache.neurod.cluster;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.state.KvPurge;
 import io.neurocache.cluster.state.KvResult;
 import io.neurocache.cluster.state.KvStateMachine;
@@ -83,12 +84,9 @@ final class PurgedNode implements LocalCache, AutoCloseable {
     /** Commits a purge that no node is notified of. Its fields are JSON with single quotes. */
     static KvPurge commit(KvStateMachine machine, String fields) {
         String request = "{'op':'purge','id':1," + fields + "}";
-        KvResult.Purged result =
-                (KvResult.Purged)
-                        machine.apply(
-                                machine.appliedIndex() + 1,
-                                ByteString.utf8(request.replace('\'', '"')));
-        return new KvPurge(result.index(), result.purge());
+        long index = machine.appliedIndex() + 1;
+        KvResult result = machine.apply(index, ByteString.utf8(request.replace('\'', '"')));
+        return new KvPurge(index, (EdgeRequest.Purge) Objects.requireNonNull(result.request()));
     }
 
     /** Commits a purge and applies it. Returns whether it found an object. */

@@ -13,7 +13,7 @@ import java.util.Objects;
  * followers without a copy: the caller of {@link #wrap(byte[])} no longer writes to the array, and
  * readers never do. Parts of a command can be views of its array. Safe from any thread.
  */
-public final class ByteString {
+public final class ByteString implements Comparable<ByteString> {
     /** An empty byte string. */
     public static final ByteString EMPTY = new ByteString(new byte[0], 0, 0);
 
@@ -65,9 +65,7 @@ public final class ByteString {
      * the wrapped array if the byte string covers all of it, otherwise a copy.
      */
     public byte[] array() {
-        return length == backing.length
-                ? backing
-                : Arrays.copyOfRange(backing, offset, offset + length);
+        return length == backing.length ? backing : Arrays.copyOfRange(backing, offset, end());
     }
 
     /**
@@ -82,21 +80,32 @@ public final class ByteString {
         return offset;
     }
 
+    /** Returns the index after the last byte in {@link #backing}. */
+    public int end() {
+        return offset + length;
+    }
+
     /** Returns a read-only view. */
     public ByteBuffer buffer() {
         return ByteBuffer.wrap(backing, offset, length).slice().asReadOnlyBuffer();
     }
 
+    /** Returns whether the bytes start with those of a prefix. */
+    public boolean startsWith(ByteString prefix) {
+        return length >= prefix.length && wrap(backing, offset, prefix.length).equals(prefix);
+    }
+
+    /** Compares the bytes as unsigned numbers. */
+    @Override
+    public int compareTo(ByteString other) {
+        return Arrays.compareUnsigned(
+                backing, offset, end(), other.backing, other.offset, other.end());
+    }
+
     @Override
     public boolean equals(Object other) {
-        return other instanceof ByteString byteString
-                && Arrays.equals(
-                        backing,
-                        offset,
-                        offset + length,
-                        byteString.backing,
-                        byteString.offset,
-                        byteString.offset + byteString.length);
+        return other instanceof ByteString bytes
+                && Arrays.equals(backing, offset, end(), bytes.backing, bytes.offset, bytes.end());
     }
 
     @Override

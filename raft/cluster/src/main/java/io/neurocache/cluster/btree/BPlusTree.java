@@ -1,6 +1,8 @@
 package io.neurocache.cluster.btree;
 
 import io.neurocache.base.Check;
+import io.neurocache.cluster.btree.Page.Cell;
+import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -19,30 +21,41 @@ import org.jspecify.annotations.Nullable;
  * pages that change while it is open (as LMDB does for every transaction). A lookup reads three or
  * four pages instead of one or two.
  *
- * <p>Confined to one thread; a {@link TreeView} may be read on another.
+ * <p>A change first reserves all pages that it may need, so that a full disk leaves the tree
+ * unchanged. On its way down it copies the pages that a view still reads, and on its way back up it
+ * splits or merges them.
+ *
+ * <p>Confined to one thread; a {@link View} may be read on another.
  */
 public final class BPlusTree implements AutoCloseable {
-    /** The maximum length of a key in bytes. */
-    public static final int MAX_KEY_BYTES = Node.MAX_KEY_BYTES;
+    /**
+     * A page fits three of the largest cells, so each half of a full page has space for another
+     * one, wherever it is inserted.
+     */
+    public static final int MAX_KEY_BYTES = 1024;
 
-    /** The maximum length of a value in bytes. */
     public static final int MAX_VALUE_BYTES = 16 << 20;
 
+    /**
+     * What a change may allocate besides a value: two pages on each level, and a root. With three
+     * cells in a page, even a tree of 2^31 pages has less than 24 levels.
+     */
+    private static final int MAX_NEW_PAGES = 2 * 24 + 1;
+
     private final Pages pages;
-    private final TreeWriter writer;
+    private int root;
     private long count;
-    private @Nullable TreeView view;
 
     /** Receives keys and values. */
     @FunctionalInterface
     public interface Visitor {
-        /** Visits one entry. The arrays belong to the visitor. Returns false to stop. */
-        boolean visit(byte[] key, byte[] value);
+        /** Visits one entry. The array belongs to the visitor. Returns false to stop. */
+        boolean visit(ByteString key, byte[] value);
     }
 
     private BPlusTree(Pages pages, int root, long count) {
         this.pages = pages;
-        this.writer = new TreeWriter(pages, root);
+        this.root = root;
         this.count = count;
     }
 
@@ -53,45 +66,74 @@ public final class BPlusTree implements AutoCloseable {
      */
     public static BPlusTree create(Path file) throws IOException {
         Pages pages = Pages.create(file);
-        int root = pages.allocate();
-        Node.init(pages.buffer(root), Pages.base(root), Node.LEAF);
-        return new BPlusTree(pages, root, 0);
+        return new BPlusTree(pages, pages.allocate(Page.LEAF, Pages.NONE).number(), 0);
     }
 
     /**
      * Opens a tree that was closed cleanly with this mark, and clears the mark. Reads the whole
      * file. Returns null if it has another mark or none, or if it is damaged.
-     *
-     * @param mark the value that was passed to {@link #closeCleanly}, at least 0
-     * @throws IOException if the file cannot be read
      */
     public static @Nullable BPlusTree openMarked(Path file, long mark) throws IOException {
         Check.argument(mark >= 0, "a mark must not be negative", mark);
         Pages pages = Pages.openExisting(file);
-        Header header = Header.take(pages, mark);
-        if (header == null) {
+        Pages.Root root = pages.resume(mark);
+        if (root == null) {
             pages.close();
             return null;
         }
-        pages.resume(header.pageCount(), header.firstFree(), header.freeCount(), header.epoch());
-        return new BPlusTree(pages, header.root(), header.count());
+        return new BPlusTree(pages, root.page(), root.keys());
     }
 
     // ---- Reading.
 
-    /** Returns a copy of the value of the key in the first bytes of an array; null if none. */
-    public byte @Nullable [] get(byte[] key, int keyLength) {
-        return TreeWalk.find(pages.chunks(), writer.root(), key, keyLength);
-    }
-
-    /** Visits the entries from {@code from} on, in order. The visitor must not change the tree. */
-    public void scan(byte[] from, Visitor visitor) {
-        new TreeWalk(pages.chunks(), writer.root(), from).forEach(visitor);
-    }
-
     /** Returns the number of keys. */
     public long count() {
         return count;
+    }
+
+    /** Returns a copy of the value of a key; null if it is absent. */
+    public byte @Nullable [] get(ByteString key) {
+        Page leaf = leafOf(key);
+        int found = leaf.find(key);
+        return found < 0 ? null : value(leaf, found);
+    }
+
+    private Page leafOf(ByteString key) {
+        Page page = pages.get(root);
+        while (!page.isLeaf()) {
+            page = pages.get(page.child(page.childIndex(key)));
+        }
+        return page;
+    }
+
+    private byte[] value(Page leaf, int index) {
+        byte[] value = new byte[leaf.valueBytes(index)];
+        if (leaf.overflows(index)) {
+            pages.readChain(leaf.overflowPage(index), value);
+        } else {
+            leaf.readValue(index, value);
+        }
+        return value;
+    }
+
+    /** Visits the entries from {@code from} on, in order. The visitor must not change the tree. */
+    public void scan(ByteString from, Visitor visitor) {
+        scan(pages.get(root), from, visitor);
+    }
+
+    /** Returns false if the visitor has stopped. */
+    private boolean scan(Page page, ByteString from, Visitor visitor) {
+        boolean isLeaf = page.isLeaf();
+        int found = page.find(from);
+        int first = found >= 0 ? found : isLeaf ? -found - 1 : page.childIndex(from);
+        boolean goesOn = true;
+        for (int i = first; goesOn && i < page.count(); i++) {
+            goesOn =
+                    isLeaf
+                            ? visitor.visit(page.key(i), value(page, i))
+                            : scan(pages.get(page.child(i)), from, visitor);
+        }
+        return goesOn;
     }
 
     /**
@@ -99,52 +141,173 @@ public final class BPlusTree implements AutoCloseable {
      *
      * @throws IllegalStateException if a view is already open
      */
-    public TreeView view() {
+    public View view() {
         pages.beginView();
-        view = new TreeView(this, pages.chunks(), writer.root(), count);
-        return view;
+        return new View();
     }
 
-    void endView(TreeView ended) {
-        if (view == ended) {
-            view = null;
-            pages.endView();
+    /**
+     * Created and closed on the tree's thread, and read on any one thread in between. While it is
+     * open, a page is copied before its first change, so it costs at most as many pages as the tree
+     * had.
+     */
+    public final class View implements AutoCloseable {
+        private final Page frozenRoot = pages.get(root);
+        private boolean isClosed;
+
+        private View() {}
+
+        /** Visits the entries in order. */
+        public void forEach(Visitor visitor) {
+            scan(frozenRoot, ByteString.EMPTY, visitor);
+        }
+
+        @Override
+        public void close() {
+            if (!isClosed) {
+                isClosed = true;
+                pages.endView();
+            }
         }
     }
 
-    // ---- Changing.
+    // ---- Inserting.
 
     /**
-     * Sets the value of a key. Both are the first bytes of arrays, which the caller can reuse.
+     * Copies a key and its value into the tree.
      *
-     * @return whether the key is new
      * @throws IOException if the file must grow and the disk is full; the tree is unchanged then
      */
-    public boolean put(byte[] key, int keyLength, byte[] value, int valueLength)
-            throws IOException {
-        Check.argument(
-                keyLength >= 1 && keyLength <= MAX_KEY_BYTES, "no such key length", keyLength);
-        Check.argument(valueLength <= MAX_VALUE_BYTES, "the value is too long", valueLength);
-        boolean isNew = writer.put(key, keyLength, value, valueLength);
-        if (isNew) {
-            count++;
+    public void put(ByteString key, ByteString value) throws IOException {
+        int keyBytes = key.length();
+        Check.argument(keyBytes >= 1 && keyBytes <= MAX_KEY_BYTES, "no such key length", keyBytes);
+        Check.argument(value.length() <= MAX_VALUE_BYTES, "the value is too long", value.length());
+        pages.reserve(MAX_NEW_PAGES + Pages.chainLength(value));
+        Page top = pages.thawed(root);
+        Cell split = put(top, key, value);
+        if (split != null) {
+            top = pages.allocate(Page.BRANCH, top.number());
+            Check.invariant(top.insert(0, split), "a cell does not fit into an empty branch");
         }
-        return isNew;
+        root = top.number();
     }
 
+    /** Returns the cell of the page's new right sibling if the page was split, else null. */
+    private @Nullable Cell put(Page page, ByteString key, ByteString value) {
+        if (!page.isLeaf()) {
+            int index = page.childIndex(key);
+            Cell split = put(thawedChild(page, index), key, value);
+            return split == null ? null : insert(page, index + 1, split);
+        }
+        int found = page.find(key);
+        if (found >= 0) {
+            if (page.overwrite(found, value)) {
+                return null;
+            }
+            removeEntry(page, found);
+        }
+        Cell cell = new Cell(key, value.length(), value);
+        if (!cell.isSmall()) {
+            cell = Cell.ofOverflow(key, value.length(), pages.writeChain(value));
+        }
+        count++;
+        return insert(page, found >= 0 ? found : -found - 1, cell);
+    }
+
+    private Page thawedChild(Page branch, int index) {
+        int before = branch.child(index);
+        Page child = pages.thawed(before);
+        // Any write would make the kernel write the branch to disk again.
+        if (child.number() != before) {
+            branch.setChild(index, child.number());
+        }
+        return child;
+    }
+
+    /** Inserts a cell. If the page is full, splits it and returns the cell of its right half. */
+    private @Nullable Cell insert(Page page, int index, Cell cell) {
+        if (page.insert(index, cell)) {
+            return null;
+        }
+        int cut = page.cut(index);
+        Page right = pages.allocate(page.kind(), page.isLeaf() ? Pages.NONE : page.child(cut));
+        Cell split = Cell.ofChild(page.key(cut), right.number());
+        // The key at the cut of a branch moves up, and its child is the first of the right half.
+        int first = page.isLeaf() ? cut : cut + 1;
+        page.moveTail(first, right);
+        if (first > cut) {
+            page.remove(cut);
+        }
+        boolean fits = index <= cut ? page.insert(index, cell) : right.insert(index - first, cell);
+        Check.invariant(fits, "a cell does not fit into half a page");
+        return split;
+    }
+
+    // ---- Removing.
+
     /**
-     * Removes a key.
+     * Removes a key; returns whether it existed.
      *
-     * @return whether the key existed
      * @throws IOException if pages of an open view must be copied and the disk is full; the tree is
      *     unchanged then
      */
-    public boolean remove(byte[] key) throws IOException {
-        boolean existed = writer.remove(key);
-        if (existed) {
-            count--;
+    public boolean remove(ByteString key) throws IOException {
+        if (leafOf(key).find(key) < 0) {
+            return false;
         }
-        return existed;
+        pages.reserve(MAX_NEW_PAGES - 1);
+        Page top = pages.thawed(root);
+        remove(top, key);
+        while (!top.isLeaf() && top.count() == 0) {
+            Page only = pages.get(top.link());
+            pages.free(top.number());
+            top = only;
+        }
+        root = top.number();
+        return true;
+    }
+
+    private void remove(Page page, ByteString key) {
+        if (page.isLeaf()) {
+            removeEntry(page, page.find(key));
+            return;
+        }
+        int index = page.childIndex(key);
+        Page child = thawedChild(page, index);
+        remove(child, key);
+        if (child.isSparse() && !merge(page, index + 1)) {
+            merge(page, index);
+        }
+    }
+
+    private void removeEntry(Page leaf, int index) {
+        if (leaf.overflows(index)) {
+            pages.freeChain(leaf.overflowPage(index));
+        }
+        leaf.remove(index);
+        count--;
+    }
+
+    /** Merges the child of a cell into the one before it, if both exist and fit on one page. */
+    private boolean merge(Page parent, int index) {
+        if (index < 0 || index == parent.count()) {
+            return false;
+        }
+        Page right = pages.get(parent.child(index));
+        // Between the cells of two branches comes the key that has separated them.
+        Cell between = right.isLeaf() ? null : Cell.ofChild(parent.key(index), right.link());
+        int bytes = right.liveBytes() + (between == null ? 0 : between.bytes());
+        if (!pages.get(parent.child(index - 1)).hasSpace(bytes)) {
+            return false;
+        }
+        Page into = thawedChild(parent, index - 1);
+        Page from = thawedChild(parent, index);
+        Check.invariant(
+                between == null || into.insert(into.count(), between), "two branches do not fit");
+        from.moveTail(0, into);
+        parent.remove(index);
+        pages.free(from.number());
+        return true;
     }
 
     // ---- Ending.
@@ -158,17 +321,7 @@ public final class BPlusTree implements AutoCloseable {
      */
     public void closeCleanly(long mark) throws IOException {
         Check.argument(mark >= 0, "a mark must not be negative", mark);
-        Check.state(view == null, "a view is open");
-        Header.write(
-                pages,
-                new Header(
-                        mark,
-                        writer.root(),
-                        count,
-                        pages.pageCount(),
-                        pages.firstFree(),
-                        pages.freeCount(),
-                        pages.epoch()));
+        pages.writeHeader(mark, new Pages.Root(root, count));
         pages.close();
     }
 
@@ -178,14 +331,6 @@ public final class BPlusTree implements AutoCloseable {
         pages.close();
     }
 
-    /**
-     * Returns the number of pages except the header, free pages and those parked for a view, for
-     * audits in tests.
-     */
-    int pagesInUse() {
-        return pages.pageCount() - pages.freeCount() - pages.parkedCount() - 1;
-    }
-
     /** Returns the pages, for audits in tests. */
     Pages pages() {
         return pages;
@@ -193,6 +338,6 @@ public final class BPlusTree implements AutoCloseable {
 
     /** Returns the root page, for audits in tests. */
     int root() {
-        return writer.root();
+        return root;
     }
 }

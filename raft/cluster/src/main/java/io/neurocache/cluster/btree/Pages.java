@@ -1,57 +1,76 @@
 package io.neurocache.cluster.btree;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.neurocache.base.Check;
 import io.neurocache.base.Preallocation;
+import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maps and allocates the pages of a tree's file.
  *
  * <p>The file grows by chunks. Their disk blocks are allocated before they are mapped, so a full
  * disk causes an exception and not a SIGBUS. Free pages form a stack that is linked through the
- * pages. A freed page that an open {@linkplain TreeView view} still reads is parked until the view
- * is closed.
+ * pages. A freed page that an open view still reads is parked until the view is closed.
  *
- * <p>Confined to the tree's thread, except {@link #chunks}: the array is replaced and never
- * modified, so a view keeps its own.
+ * <p>The first page is zero while the file is in use. A clean close writes a header there, whose
+ * checksum covers all pages, so that a server never resumes keys that its disk has damaged.
+ *
+ * <p>Confined to the tree's thread, except for reading the pages of a view.
  */
 final class Pages implements AutoCloseable {
     /** Represents no page, since the first page of a file is its header. */
     static final int NONE = 0;
 
-    private static final int CHUNK_SHIFT = 24;
-    static final int CHUNK_BYTES = 1 << CHUNK_SHIFT;
-    private static final int PAGES_A_CHUNK = CHUNK_BYTES / Node.PAGE_BYTES;
-    private static final int PAGE_MASK = PAGES_A_CHUNK - 1;
-    private static final int CHUNK_OF_PAGE_SHIFT = Integer.numberOfTrailingZeros(PAGES_A_CHUNK);
-    private static final int NEXT_FREE = 16;
-    private static final byte FREE = 4;
+    private static final int FORMAT_VERSION = 3;
+
+    /** "NeuTree" and the version of the format. */
+    private static final long MAGIC = 0x4e_65_75_54_72_65_65_00L | FORMAT_VERSION;
+
+    private static final int CHECKSUM_OFFSET = 4 * Long.BYTES + 4 * Integer.BYTES;
+    private static final int CHUNK_BYTES = 1 << 24;
+    private static final int PAGES_A_CHUNK = CHUNK_BYTES / Page.BYTES;
+
+    /** Where the part of a value starts in an overflow page, and its size. */
+    private static final int PART = 20;
+
+    private static final int PART_BYTES = Page.BYTES - PART;
 
     private final Path path;
     private final FileChannel channel;
-    private final Arena arena;
-    private ByteBuffer[] chunks = {};
+
+    // The pages close the arena.
+    @SuppressWarnings("MustBeClosedChecker")
+    private final Arena arena = Arena.ofShared();
+
+    /** Replaced and never modified, so that a view can read it while the file grows. */
+    private volatile ByteBuffer[] chunks = {};
+
     private int pageCount = 1;
     private int firstFree = NONE;
     private int freeCount;
     private long epoch = 1;
     private long viewEpoch;
-    private int[] parked = {};
-    private int parkedCount;
+    private BitSet parked = new BitSet();
 
-    // The pages close the arena.
-    @SuppressWarnings("MustBeClosedChecker")
-    private Pages(Path path, FileChannel channel) {
+    /** What the header says about the tree. */
+    record Root(int page, long keys) {}
+
+    private Pages(Path path) throws IOException {
         this.path = path;
-        this.channel = channel;
-        this.arena = Arena.ofShared();
+        this.channel = FileChannel.open(path, CREATE, READ, WRITE);
     }
 
     /**
@@ -59,10 +78,10 @@ final class Pages implements AutoCloseable {
      * full disk might not grant them again.
      */
     static Pages create(Path path) throws IOException {
-        Pages pages = open(path);
+        Pages pages = new Pages(path);
         try {
             pages.grow();
-            pages.buffer(0).put(0, new byte[Node.PAGE_BYTES]);
+            pages.chunks[0].put(0, new byte[Page.BYTES]);
         } catch (IOException e) {
             pages.close();
             throw e;
@@ -72,10 +91,9 @@ final class Pages implements AutoCloseable {
 
     /** Maps an existing file. Call {@link #resume} to restore the state of its pages. */
     static Pages openExisting(Path path) throws IOException {
-        Pages pages = open(path);
+        Pages pages = new Pages(path);
         try {
-            long bytes = pages.channel.size();
-            for (long mapped = 0; mapped + CHUNK_BYTES <= bytes; mapped += CHUNK_BYTES) {
+            while (pages.chunks.length < pages.channel.size() / CHUNK_BYTES) {
                 pages.mapChunk();
             }
         } catch (IOException e) {
@@ -85,41 +103,9 @@ final class Pages implements AutoCloseable {
         return pages;
     }
 
-    private static Pages open(Path path) throws IOException {
-        return new Pages(
-                path,
-                FileChannel.open(
-                        path,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE));
-    }
-
-    /** Restores the state after a clean close. */
-    void resume(int count, int free, int freePages, long lastEpoch) {
-        pageCount = count;
-        firstFree = free;
-        freeCount = freePages;
-        epoch = lastEpoch + 1;
-    }
-
-    // ---- Access.
-
-    ByteBuffer[] chunks() {
-        return chunks;
-    }
-
-    ByteBuffer buffer(int page) {
-        return chunks[page >>> CHUNK_OF_PAGE_SHIFT];
-    }
-
-    static ByteBuffer buffer(ByteBuffer[] chunks, int page) {
-        return chunks[page >>> CHUNK_OF_PAGE_SHIFT];
-    }
-
-    /** Returns the offset of a page in its buffer. */
-    static int base(int page) {
-        return (page & PAGE_MASK) * Node.PAGE_BYTES;
+    Page get(int number) {
+        return new Page(
+                number, chunks[number / PAGES_A_CHUNK], number % PAGES_A_CHUNK * Page.BYTES);
     }
 
     // ---- Allocation.
@@ -135,58 +121,45 @@ final class Pages implements AutoCloseable {
         }
     }
 
-    /** Allocates a page with undefined content, stamped with the current epoch. */
-    int allocate() {
-        int page = firstFree;
-        if (page == NONE) {
+    /** Returns an empty page of the current epoch. */
+    Page allocate(byte kind, int link) {
+        Page page;
+        if (firstFree == NONE) {
             Check.invariant(pageCount < chunks.length * PAGES_A_CHUNK, "no page was reserved");
-            page = pageCount++;
+            page = get(pageCount++);
         } else {
-            Check.invariant(buffer(page).get(base(page)) == FREE, "a free page is in use", page);
-            firstFree = buffer(page).getInt(base(page) + NEXT_FREE);
+            page = get(firstFree);
+            Check.invariant(page.kind() == Page.FREE, "a free page is in use", firstFree);
+            firstFree = page.link();
             freeCount--;
         }
-        buffer(page).putLong(base(page) + Node.EPOCH, epoch);
+        page.init(kind, epoch, link);
         return page;
     }
 
     /** Frees a page, immediately or once no view reads it any more. */
-    void free(int page) {
-        Check.invariant(page > NONE && page < pageCount, "no such page", page);
-        if (isFrozen(page)) {
-            if (parkedCount == parked.length) {
-                parked = Arrays.copyOf(parked, Math.max(64, parkedCount * 2));
-            }
-            parked[parkedCount++] = page;
+    void free(int number) {
+        Check.invariant(number > NONE && number < pageCount, "no such page", number);
+        Page page = get(number);
+        Check.invariant(page.kind() != Page.FREE && !parked.get(number), "freed twice", number);
+        if (page.epoch() <= viewEpoch) {
+            parked.set(number);
         } else {
-            push(page);
+            page.init(Page.FREE, epoch, firstFree);
+            firstFree = number;
+            freeCount++;
         }
     }
 
-    private void push(int page) {
-        ByteBuffer buffer = buffer(page);
-        Check.invariant(buffer.get(base(page)) != FREE, "a page is freed twice", page);
-        buffer.put(base(page), FREE);
-        buffer.putInt(base(page) + NEXT_FREE, firstFree);
-        firstFree = page;
-        freeCount++;
-    }
-
-    /** Returns whether a view reads the page, so that it must be copied before a change. */
-    boolean isFrozen(int page) {
-        return buffer(page).getLong(base(page) + Node.EPOCH) <= viewEpoch;
-    }
-
-    /** Returns the page if it is writable, otherwise a writable copy, and frees the original. */
-    int thawed(int page) {
-        if (!isFrozen(page)) {
+    /** Returns a page to write to: itself, or a copy that replaces it if a view reads it. */
+    Page thawed(int number) {
+        Page page = get(number);
+        if (page.epoch() > viewEpoch) {
             return page;
         }
-        int copy = allocate();
-        ByteBuffer to = buffer(copy);
-        to.put(base(copy), buffer(page), base(page), Node.PAGE_BYTES);
-        to.putLong(base(copy) + Node.EPOCH, epoch);
-        free(page);
+        Page copy = allocate(page.kind(), NONE);
+        copy.copyFrom(page);
+        free(number);
         return copy;
     }
 
@@ -197,12 +170,15 @@ final class Pages implements AutoCloseable {
     }
 
     void endView() {
+        BitSet released = parked;
+        parked = new BitSet();
         viewEpoch = 0;
-        for (int i = 0; i < parkedCount; i++) {
-            push(parked[i]);
-        }
-        parkedCount = 0;
-        parked = new int[0];
+        released.stream().forEach(this::free);
+    }
+
+    /** Returns the number of pages except the header, free and parked ones, for tests. */
+    int inUse() {
+        return pageCount - freeCount - parked.cardinality() - 1;
     }
 
     private void grow() throws IOException {
@@ -223,44 +199,96 @@ final class Pages implements AutoCloseable {
         chunks = more;
     }
 
-    // ---- Statistics.
+    // ---- Chains of overflow pages, for long values. A new value gets a new chain.
 
-    int pageCount() {
-        return pageCount;
+    static int chainLength(ByteString value) {
+        return Math.ceilDiv(value.length(), PART_BYTES);
     }
 
-    int firstFree() {
-        return firstFree;
+    /** Writes a value to new pages, which must be reserved. Returns the first one. */
+    int writeChain(ByteString value) {
+        int next = NONE;
+        for (int from = (chainLength(value) - 1) * PART_BYTES; from >= 0; from -= PART_BYTES) {
+            Page page = allocate(Page.OVERFLOW, next);
+            int length = Math.min(PART_BYTES, value.length() - from);
+            page.chunk().put(page.base() + PART, value.backing(), value.offset() + from, length);
+            next = page.number();
+        }
+        return next;
     }
 
-    int freeCount() {
-        return freeCount;
+    void readChain(int first, byte[] into) {
+        int next = first;
+        for (int from = 0; from < into.length; from += PART_BYTES) {
+            Page page = get(next);
+            Check.invariant(page.kind() == Page.OVERFLOW, "not an overflow page", next);
+            int length = Math.min(PART_BYTES, into.length - from);
+            page.chunk().get(page.base() + PART, into, from, length);
+            next = page.link();
+        }
+        Check.invariant(next == NONE, "a value is longer than its recorded length");
     }
 
-    int parkedCount() {
-        return parkedCount;
+    void freeChain(int first) {
+        int number = first;
+        while (number != NONE) {
+            int next = get(number).link();
+            free(number);
+            number = next;
+        }
     }
 
-    long epoch() {
-        return epoch;
-    }
+    // ---- The header.
 
-    long fileBytes() {
-        return (long) chunks.length * CHUNK_BYTES;
-    }
-
-    /** Syncs the pages to disk. Waits for the disk. */
-    void force() throws IOException {
+    /** Writes the pages to disk, and then the header. */
+    void writeHeader(long mark, Root root) throws IOException {
+        Check.state(viewEpoch == 0, "a view is open");
         channel.force(false);
+        ByteBuffer header = chunks[0].duplicate();
+        header.putLong(MAGIC).putLong(mark).putLong(root.keys).putLong(epoch);
+        header.putInt(root.page).putInt(pageCount).putInt(firstFree).putInt(freeCount);
+        header.putLong(checksum());
+        channel.force(false);
+    }
+
+    /**
+     * Reads the header with this mark and clears it, so that a crash from now on leaves none.
+     * Returns null if it is missing, or if any page is damaged or cut off.
+     */
+    @Nullable Root resume(long mark) throws IOException {
+        ByteBuffer header = chunks.length == 0 ? null : chunks[0].duplicate();
+        if (header == null || header.getLong() != MAGIC || header.getLong() != mark) {
+            return null;
+        }
+        long keys = header.getLong();
+        epoch = header.getLong() + 1;
+        Root root = new Root(header.getInt(), keys);
+        pageCount = header.getInt();
+        firstFree = header.getInt();
+        freeCount = header.getInt();
+        if (pageCount > chunks.length * PAGES_A_CHUNK || header.getLong() != checksum()) {
+            return null;
+        }
+        header.put(0, new byte[header.position()]);
+        channel.force(false);
+        return root;
+    }
+
+    private long checksum() {
+        CRC32C checksum = new CRC32C();
+        checksum.update(chunks[0].slice(0, CHECKSUM_OFFSET));
+        for (int number = 1; number < pageCount; number++) {
+            Page page = get(number);
+            checksum.update(page.chunk().slice(page.base(), Page.BYTES));
+        }
+        return checksum.getValue();
     }
 
     /** Unmaps and closes the file. The pages of a view become invalid, too. */
     @Override
     public void close() throws IOException {
-        try {
+        try (channel) {
             arena.close();
-        } finally {
-            channel.close();
         }
     }
 }

@@ -1,9 +1,8 @@
 package io.neurocache.cluster.recovery;
 
 import io.neurocache.cluster.protocol.EdgeRequest;
-import io.neurocache.cluster.state.KvSnapshot;
 import io.neurocache.cluster.state.KvStateMachine;
-import io.neurocache.cluster.state.SnapshotWriter;
+import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.cluster.state.TreeTable;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
@@ -11,6 +10,7 @@ import io.neurocache.raft.Entry;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.StableLog;
+import io.neurocache.raft.server.StateMachine;
 import io.neurocache.raft.store.RaftStorage;
 import io.neurocache.raft.store.SnapshotException;
 import io.neurocache.raft.store.SnapshotStore.SnapshotOutput;
@@ -100,7 +100,8 @@ public final class ClusterRecovery {
         Files.createDirectory(unfinished);
         Restored restored;
         try (TreeTable table = TreeTable.create(unfinished.resolve("restore.tree"))) {
-            ClusterRecovery recovery = new ClusterRecovery(new KvStateMachine(table));
+            ClusterRecovery recovery =
+                    new ClusterRecovery(new KvStateMachine(table, PurgeHistory.MAX_BYTES));
             if (Files.isDirectory(source)) {
                 recovery.loadServer(source);
             } else {
@@ -178,14 +179,14 @@ public final class ClusterRecovery {
         try (RaftStorage storage =
                         RaftStorage.open(
                                 directory, StorageConfig.of(id), IGNORED, System::nanoTime);
-                KvSnapshot frozen = machine.freeze()) {
+                StateMachine.Frozen frozen = machine.freeze()) {
             SnapshotMeta meta =
                     new SnapshotMeta(
                             machine.appliedIndex(),
                             term + SKIPPED_TERMS,
                             members.foundedBy(id, storage.directoryId()));
             try (SnapshotOutput out = storage.snapshots().create(meta)) {
-                SnapshotWriter.write(frozen, meta, out);
+                frozen.write(meta, out);
                 out.commit();
             }
         }

@@ -6,9 +6,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.state.KvPurge;
-import io.neurocache.cluster.state.KvResult;
 import io.neurocache.cluster.state.KvStateMachine;
-import io.neurocache.raft.Entry;
 import io.neurocache.raft.Leader;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.wire.ErrorCode;
@@ -193,26 +191,20 @@ final class CacheCoordinator {
     /**
      * Handles an applied purge.
      *
+     * @param index its own, or that of the first attempt if it is a retry
      * @param pendingRequest the request that waits on this server for the purge, or null
      */
-    void purged(
-            Entry entry,
-            KvResult.Purged purged,
-            @Nullable PendingRequest pendingRequest,
-            long nowNanos) {
-        EdgeRequest.Purge purge = purged.purge();
-        lastPurgeIndex = Math.max(lastPurgeIndex, purged.index());
-        boolean isRepeated = purged.index() < entry.index();
-
-        if (!isRepeated && cache != null && leaseRenewer != null) {
-            boolean isFound = cache.purged(new KvPurge(entry.index(), purge));
+    void purged(KvPurge purge, long index, @Nullable PendingRequest pendingRequest, long nowNanos) {
+        lastPurgeIndex = Math.max(lastPurgeIndex, index);
+        if (index == purge.index() && cache != null && leaseRenewer != null) {
+            boolean isFound = cache.purged(purge);
             if (isFound) {
-                pendingPurges.found(List.of(entry.index()));
+                pendingPurges.found(List.of(index));
             }
-            leaseRenewer.purged(entry.index(), isFound);
+            leaseRenewer.purged(index, isFound);
         }
         if (pendingRequest != null && isLeading()) {
-            pendingPurges.add(purged.index(), pendingRequest, nowNanos);
+            pendingPurges.add(index, pendingRequest, nowNanos);
         } else if (pendingRequest != null) {
             pendingRequest.reply(PendingPurges.NOT_CONFIRMED);
         }

@@ -3,9 +3,7 @@ package io.neurocache.cluster.server;
 import static java.util.Comparator.comparingLong;
 
 import io.neurocache.cluster.state.KvResult;
-import io.neurocache.cluster.state.KvSnapshot;
 import io.neurocache.cluster.state.KvStateMachine;
-import io.neurocache.cluster.state.SnapshotWriter;
 import io.neurocache.cluster.state.TreeTable;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.SnapshotMeta;
@@ -17,7 +15,6 @@ import io.neurocache.raft.store.SnapshotStore;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -126,11 +123,13 @@ final class ReplicatedState implements StateMachine {
                 return null;
             }
             tables.addLast(table);
-            return KvStateMachine.resume(table, purgeBytes, new GZIPInputStream(second));
+            KvStateMachine resumed = new KvStateMachine(table, purgeBytes);
+            resumed.restore(new GZIPInputStream(second));
+            return resumed;
         } catch (IOException e) {
             log.warn("{} is damaged, rebuilding the keys from snapshot and log", rest);
             log.debug("{} cannot be read", rest, e);
-            closeTables();
+            closeTables(0);
             return null;
         }
     }
@@ -159,18 +158,7 @@ final class ReplicatedState implements StateMachine {
 
     @Override
     public Frozen freeze() {
-        KvSnapshot view = kv().freeze();
-        return new Frozen() {
-            @Override
-            public void write(SnapshotMeta meta, OutputStream out) throws IOException {
-                SnapshotWriter.write(view, meta, out);
-            }
-
-            @Override
-            public void close() {
-                view.close();
-            }
-        };
+        return kv().freeze();
     }
 
     @Override
@@ -208,9 +196,7 @@ final class ReplicatedState implements StateMachine {
     @Override
     public void releaseReplaced() {
         try {
-            while (tables.size() > 1) {
-                tables.removeFirst().close();
-            }
+            closeTables(1);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -255,8 +241,9 @@ final class ReplicatedState implements StateMachine {
         }
     }
 
-    private void closeTables() throws IOException {
-        while (!tables.isEmpty()) {
+    /** Closes and deletes the oldest tables, until this many are left. */
+    private void closeTables(int kept) throws IOException {
+        while (tables.size() > kept) {
             tables.removeFirst().close();
         }
     }

@@ -13,6 +13,7 @@ import io.neurocache.cluster.protocol.ReplyWriter;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.RequestReader;
 import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.cluster.state.KvPurge;
 import io.neurocache.cluster.state.KvResult;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.raft.ByteString;
@@ -404,18 +405,23 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
 
     @Override
     public void applied(Entry entry, KvResult result, @Nullable PendingRequest own) {
-        if (own != null && !(result instanceof KvResult.Purged)) {
+        if (own != null && !(result.reply() instanceof Reply.Purged)) {
             own.reply(result.reply());
         }
-        switch (result) {
+        switch (result.request()) {
             // Complete only when every edge has applied it.
-            case KvResult.Purged purged -> caches.purged(entry, purged, own, driver.nanoTime());
-            case KvResult.Registered _ -> caches.holdersChanged(state.kv(), driver.nanoTime());
-
-            case KvResult.Prefetch(long _, EdgeRequest.Prefetch prefetch) ->
-                    caches.prefetch(prefetch);
-            default -> {}
+            case EdgeRequest.Purge purge -> purged(entry, purge, result, own);
+            case EdgeRequest.Supersede upload -> purged(entry, upload.purge(), result, own);
+            case LeaseRequest _ -> caches.holdersChanged(kv(), driver.nanoTime());
+            case EdgeRequest.Prefetch prefetch -> caches.prefetch(prefetch);
+            case null, default -> {}
         }
+    }
+
+    private void purged(
+            Entry entry, EdgeRequest.Purge purge, KvResult result, @Nullable PendingRequest own) {
+        long first = ((Reply.Purged) result.reply()).index();
+        caches.purged(new KvPurge(entry.index(), purge), first, own, driver.nanoTime());
     }
 
     @Override

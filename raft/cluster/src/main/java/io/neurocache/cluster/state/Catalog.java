@@ -46,12 +46,6 @@ final class Catalog {
         clearedAt = position.clearedAt;
     }
 
-    /** Resets the catalog after its table was cleared; the members are unknown then. */
-    void clear() {
-        resume(new Position(0, 0));
-        members = Configuration.EMPTY;
-    }
-
     /** Returns the members of the cluster; empty until the log contains a configuration. */
     Configuration members() {
         return members;

@@ -6,9 +6,7 @@ import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.raft.ByteString;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -41,10 +39,6 @@ final class CatalogCells {
 
     private CatalogCells() {}
 
-    static boolean isCatalogKey(ByteString tableKey) {
-        return tableKey.length() > 0 && tableKey.backing()[tableKey.offset()] == MARK;
-    }
-
     static ByteString key(ByteString cacheKey) {
         if (fits(cacheKey)) {
             ByteBuffer key = ByteBuffer.allocate(1 + cacheKey.length());
@@ -52,18 +46,12 @@ final class CatalogCells {
         }
         ByteBuffer key = ByteBuffer.allocate(MAX_BYTES);
         key.put(MARK).put(cacheKey.backing(), cacheKey.offset(), KEY_PREFIX_BYTES);
-        return ByteString.wrap(key.put(digest(cacheKey)).array());
+        return ByteString.wrap(key.put(Sha256.of(cacheKey.array())).array());
     }
 
     private static boolean fits(ByteString cacheKey) {
         // A key of the maximum size could be mistaken for a shortened one.
         return 1 + cacheKey.length() < MAX_BYTES;
-    }
-
-    private static byte[] digest(ByteString byteString) {
-        MessageDigest digest = Sha256.newDigest();
-        digest.update(byteString.backing(), byteString.offset(), byteString.length());
-        return digest.digest();
     }
 
     static KvEntry cell(CacheEntry entry) {
@@ -100,11 +88,12 @@ final class CatalogCells {
         }
         byte[] fullKey = new byte[value.remaining()];
         value.get(fullKey);
-        byte[] tableKey = cell.key().array();
+        ByteString tableKey = cell.key();
         ByteString key =
                 fullKey.length > 0
                         ? ByteString.wrap(fullKey)
-                        : ByteString.wrap(Arrays.copyOfRange(tableKey, 1, tableKey.length));
+                        : ByteString.wrap(
+                                tableKey.backing(), tableKey.offset() + 1, tableKey.length() - 1);
         CacheObject object = new CacheObject(size, ByteString.wrap(hash), expires);
         return new CacheEntry(key, object, accessCount, cell.index(), putIndex, version, edges);
     }

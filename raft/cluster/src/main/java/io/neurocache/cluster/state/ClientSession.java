@@ -2,7 +2,10 @@ package io.neurocache.cluster.state;
 
 import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.Content;
+import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.ErrorCode;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +55,7 @@ final class ClientSession {
     }
 
     /** Returns the result of a write; null if it has not been applied yet. */
-    @Nullable KvResult result(long seq) {
+    @Nullable Reply result(long seq) {
         Check.argument(!isExpired(seq), "seq is before the window", seq);
         if (seq > lastSeq) {
             return null;
@@ -61,17 +64,17 @@ final class ClientSession {
         long index = result >>> KIND_BITS;
         return switch ((int) result & KIND_MASK) {
             case NONE -> null;
-            case WRITTEN -> new KvResult.Written(index);
-            case DELETED -> new KvResult.Deleted();
-            case NOT_FOUND -> new KvResult.NotFound();
-            case CAS_FAILED -> new KvResult.CasFailed(new Content.Value(actual(seq)));
-            case CAS_FAILED_ABSENT -> new KvResult.CasFailed(new Content.Absent());
-            default -> new KvResult.CasFailedWithoutValue();
+            case WRITTEN -> new Reply.Written(index);
+            case DELETED -> new Reply.Done();
+            case NOT_FOUND -> KvResult.NOT_FOUND;
+            case CAS_FAILED -> KvResult.casFailed(new Content.Value(actual(seq)));
+            case CAS_FAILED_ABSENT -> KvResult.casFailed(new Content.Absent());
+            default -> KvResult.CAS_FAILED_BEFORE;
         };
     }
 
     /** Records the result of a write. */
-    void record(long seq, KvResult result) {
+    void record(long seq, Reply result) {
         Check.argument(result(seq) == null, "the write has a result already", seq);
         // Clears the slots of the numbers in between, which may still arrive. Counts down, because
         // the highest possible number, 2^63-1, has no successor.
@@ -82,18 +85,16 @@ final class ClientSession {
         lastSeq = Math.max(lastSeq, seq);
         results[slot(seq)] =
                 switch (result) {
-                    case KvResult.Written(long index) -> index << KIND_BITS | WRITTEN;
-                    case KvResult.Deleted() -> DELETED;
-                    case KvResult.NotFound() -> NOT_FOUND;
-                    case KvResult.CasFailed(Content.Absent()) -> CAS_FAILED_ABSENT;
-                    case KvResult.CasFailed(Content.Value(ByteString actual)) ->
+                    case Reply.Written(long index) -> index << KIND_BITS | WRITTEN;
+                    case Reply.Done() -> DELETED;
+                    case Reply.CasFailed(Content.Absent(), var _) -> CAS_FAILED_ABSENT;
+                    case Reply.CasFailed(Content.Value(var actual), var _) ->
                             keepActual(seq, actual);
-                    case KvResult.CasFailedWithoutValue() -> CAS_FAILED_BEFORE;
-                    case KvResult.Purged _, KvResult.Registered _, KvResult.Prefetch _ ->
-                            throw new IllegalArgumentException(
-                                    "idempotent operations have no session");
-                    case KvResult.Rejected _ ->
-                            throw new IllegalArgumentException("rejected writes are not recorded");
+                    case Reply.Failed(var code, var _) when code == ErrorCode.NOT_FOUND ->
+                            NOT_FOUND;
+                    case Reply.Failed(var code, var _) when code == ErrorCode.CAS_FAILED ->
+                            CAS_FAILED_BEFORE;
+                    default -> throw new IllegalArgumentException("not the result of a write");
                 };
     }
 
@@ -119,11 +120,7 @@ final class ClientSession {
     }
 
     private ByteString actual(long seq) {
-        ByteString actual = actuals == null ? null : actuals[slot(seq)];
-        if (actual == null) {
-            throw new IllegalStateException("the value of a failed cas is missing");
-        }
-        return actual;
+        return Objects.requireNonNull(Objects.requireNonNull(actuals)[slot(seq)]);
     }
 
     private static int slot(long seq) {

@@ -4,6 +4,7 @@ import io.neurocache.cluster.protocol.EdgeIdentity;
 import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.protocol.LeaseHolder;
 import io.neurocache.cluster.protocol.LeaseRequest;
+import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.wire.ErrorCode;
 import java.util.Collections;
@@ -72,30 +73,30 @@ final class EdgeTable {
     }
 
     /** Replaces or removes a holder, if it is the one that the request expects. */
-    KvResult register(long index, LeaseRequest.Register request) {
+    Reply register(long index, LeaseRequest.Register request) {
         int member = request.member();
         LeaseHolder before = holders.get(member);
         if (before == null
                 ? request.holder() != 0 && !request.isRemoval()
                 : before.index() != request.holder()) {
-            return new KvResult.Rejected(ErrorCode.NOT_FOUND, "the holder has been replaced");
+            return new Reply.Failed(ErrorCode.NOT_FOUND, "the holder has been replaced");
         } else if (request.isRemoval()) {
             holders.remove(member);
         } else if (before == null && holders.size() >= MAX_EDGES) {
-            return new KvResult.Rejected(ErrorCode.OVERLOADED, "too many nodes hold leases");
+            return new Reply.Failed(ErrorCode.OVERLOADED, "too many nodes hold leases");
         } else {
             put(new LeaseHolder(index, member, request.leaseMillis(), request.staleMillis()));
         }
-        return new KvResult.Registered(index);
+        return new Reply.Written(index);
     }
 
     /** Removes a holder. Rejects an id that the cluster does not know. */
-    KvResult fence(long index, int member, Configuration members) {
+    Reply fence(long index, int member, Configuration members) {
         return holders.remove(member) != null
                         || edges.containsKey(member)
                         || members.contains(member)
-                ? new KvResult.Registered(index)
-                : new KvResult.Rejected(
+                ? new Reply.Written(index)
+                : new Reply.Failed(
                         ErrorCode.NOT_FOUND,
                         "n" + member + " is no member, and no purge waits for it");
     }
@@ -121,11 +122,5 @@ final class EdgeTable {
     /** Returns a copy of all announcements, ordered by member id. */
     List<Announcement> list() {
         return List.copyOf(edges.values());
-    }
-
-    void clear() {
-        version++;
-        holders.clear();
-        edges.clear();
     }
 }

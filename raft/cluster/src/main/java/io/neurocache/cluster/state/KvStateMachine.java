@@ -19,13 +19,13 @@ import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.Payload;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.server.StateMachine;
 import io.neurocache.raft.store.SnapshotException;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.WireException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -39,28 +39,29 @@ import org.jspecify.annotations.Nullable;
 public final class KvStateMachine {
 
     /** The nodes keep their configuration, certificates and tokens under keys with this prefix. */
-    private static final byte[] CONFIG_PREFIX = ByteString.utf8("neurocache/").array();
+    private static final ByteString CONFIG_PREFIX = ByteString.utf8("neurocache/");
 
-    private final KvTable table;
-    private final SessionTable sessions;
-    private final PurgeHistory purges;
-    private final Catalog catalog;
-    private final EdgeTable edges = new EdgeTable();
+    // Snapshots read and write these.
+    final KvTable table;
+    final SessionTable sessions;
+    final PurgeHistory purges;
+    final Catalog catalog;
+    final EdgeTable edges = new EdgeTable();
+    int clusterVersion = 1;
+
     private final RequestReader reader = new RequestReader();
     private long appliedIndex;
     private long configIndex;
     private long appliedTerm;
-    private int clusterVersion = 1;
 
-    /** Creates a state machine at index 0 over an empty table, which it owns from now on. */
-    public KvStateMachine(KvTable table) {
-        this(table, PurgeHistory.MAX_BYTES);
-    }
-
-    /** Creates one with another limit for the history of purges, which all servers must share. */
+    /**
+     * Creates a state machine at index 0.
+     *
+     * @param table is empty, unless it was kept and {@link #restore} follows
+     * @param purgeBytes the limit for the history of purges, which all servers must share
+     */
     public KvStateMachine(KvTable table, long purgeBytes) {
         this(table, new SessionTable(SessionTable.MAX_BYTES), purgeBytes);
-        Check.argument(table.size() == 0, "the table must be empty", table.size());
     }
 
     KvStateMachine(KvTable table, SessionTable sessions, long purgeBytes) {
@@ -70,47 +71,14 @@ public final class KvStateMachine {
         this.catalog = new Catalog(table);
     }
 
-    /**
-     * Resumes a state machine whose table was kept.
-     *
-     * @param table the kept table
-     * @param in the output of {@link #saveSessions}; closed afterwards
-     * @throws SnapshotException if the content is damaged
-     * @throws IOException if it cannot be read
-     */
-    public static KvStateMachine resume(KvTable table, long purgeBytes, InputStream in)
-            throws IOException {
-        SessionTable sessions = new SessionTable(SessionTable.MAX_BYTES);
-        KvStateMachine resumed = new KvStateMachine(table, sessions, purgeBytes);
-        resumed.read(in);
-        return resumed;
-    }
-
-    /**
-     * Reads the position at the start of {@link #saveSessions}'s output; {@link #resume} verifies
-     * all.
-     */
+    /** Reads the position at the start of a snapshot; only {@link #restore} verifies it. */
     public static SnapshotMeta readMeta(InputStream in) throws IOException {
         return SnapshotReader.parse(in, SnapshotReader::head);
     }
 
-    /**
-     * Writes everything that is not in the table, in the format of a snapshot.
-     *
-     * @param meta the position of the state machine
-     */
+    /** Writes everything that is not in the table, in the format of a snapshot. */
     public void saveSessions(SnapshotMeta meta, OutputStream out) throws IOException {
-        try (KvSnapshot rest =
-                new KvSnapshot(
-                        appliedIndex,
-                        new NoKeys(),
-                        sessions,
-                        purges,
-                        catalog,
-                        edges,
-                        clusterVersion)) {
-            SnapshotWriter.write(rest, meta, out);
-        }
+        new SnapshotWriter(this, new KvTable.View(0, _ -> {}, () -> {})).write(meta, out);
     }
 
     /** Returns the index of the last applied entry; 0 before the first. */
@@ -230,20 +198,18 @@ public final class KvStateMachine {
      */
     public KvResult apply(long index, ByteString command) {
         Check.invariant(index > appliedIndex, "entries must be applied in order", index);
-        KvResult result = applyCommand(index, command);
+        KvResult result;
+        try {
+            Request request = reader.read(command.backing(), command.offset(), command.length());
+            result = new KvResult(request, apply(index, request));
+        } catch (WireException e) {
+            result = new KvResult(null, new Reply.Failed(e.code(), e.getMessage()));
+        }
         appliedIndex = index;
         return result;
     }
 
-    private KvResult applyCommand(long index, ByteString command) {
-        try {
-            return apply(index, reader.read(command.backing(), command.offset(), command.length()));
-        } catch (WireException e) {
-            return new KvResult.Rejected(e.code(), e.getMessage());
-        }
-    }
-
-    private KvResult apply(long index, Request request) {
+    private Reply apply(long index, Request request) {
         return switch (request) {
             case KvRequest.KeyWrite write -> applyOnce(index, write);
             case EdgeRequest write -> apply(index, write);
@@ -251,13 +217,13 @@ public final class KvStateMachine {
             case LeaseRequest.Fence fence -> edges.fence(index, fence.member(), catalog.members());
             case ServerRequest.Finalize(long _, int version) -> {
                 clusterVersion = Math.max(clusterVersion, version);
-                yield new KvResult.Written(index);
+                yield new Reply.Written(index);
             }
-            default -> new KvResult.Rejected(ErrorCode.INVALID_REQUEST, "not a write");
+            default -> new Reply.Failed(ErrorCode.INVALID_REQUEST, "not a write");
         };
     }
 
-    private KvResult apply(long index, EdgeRequest request) {
+    private Reply apply(long index, EdgeRequest request) {
         return switch (request) {
             case EdgeRequest.Purge purge ->
                     purgeOnce(index, writeId(purge), purge, () -> catalog.purge(index, purge));
@@ -269,20 +235,20 @@ public final class KvStateMachine {
                             () -> catalog.supersede(index, upload));
             case EdgeRequest.Announce announce -> {
                 edges.put(index, announce.identity());
-                yield new KvResult.Written(index);
+                yield new Reply.Written(index);
             }
             case EdgeRequest.Drain drain ->
                     edges.drain(index, drain.member(), drain.isDrained())
-                            ? new KvResult.Written(index)
-                            : new KvResult.Rejected(
+                            ? new Reply.Written(index)
+                            : new Reply.Failed(
                                     ErrorCode.NOT_FOUND,
                                     "the edge of n" + drain.member() + " has not announced itself");
             case EdgeRequest.Place place -> {
                 catalog.place(index, place);
-                yield new KvResult.Written(index);
+                yield new Reply.Written(index);
             }
 
-            case EdgeRequest.Prefetch prefetch -> new KvResult.Prefetch(index, prefetch);
+            case EdgeRequest.Prefetch _ -> new Reply.Written(index);
         };
     }
 
@@ -298,56 +264,54 @@ public final class KvStateMachine {
      * Applies a purge, or that of an upload, unless this is a retry. A second entry would remove
      * what was uploaded since the first.
      */
-    private KvResult purgeOnce(
+    private Reply purgeOnce(
             long index, WriteId id, EdgeRequest.Purge purge, Runnable changeCatalog) {
-        if (id.isPresent() && sessions.find(id) instanceof KvResult.Written(long first)) {
-            return new KvResult.Purged(first, purge);
+        if (id.isPresent() && sessions.find(id) instanceof Reply.Written(long first)) {
+            return new Reply.Purged(first, false, List.of());
         }
         // In this order, as each step may fail on a full disk and be retried.
         changeCatalog.run();
         purges.add(new KvPurge(index, purge));
         if (id.isPresent()) {
-            sessions.record(id, new KvResult.Written(index));
+            sessions.record(id, new Reply.Written(index));
         }
-        return new KvResult.Purged(index, purge);
+        // Only edges know whether they held an object. The server asks them before it replies.
+        return new Reply.Purged(index, false, List.of());
     }
 
-    private KvResult applyOnce(long index, KvRequest.KeyWrite write) {
+    private Reply applyOnce(long index, KvRequest.KeyWrite write) {
         if (!write.writeId().isPresent()) {
             return write(index, write);
         }
-        KvResult before = sessions.find(write.writeId());
+        Reply before = sessions.find(write.writeId());
         if (before != null) {
             return before;
         }
-        KvResult result = write(index, write);
+        Reply result = write(index, write);
         sessions.record(write.writeId(), result);
         return result;
     }
 
-    private KvResult write(long index, KvRequest.KeyWrite write) {
-        ByteString key = write.key();
-        int end = key.offset() + Math.min(key.length(), CONFIG_PREFIX.length);
-        if (Arrays.equals(
-                key.backing(), key.offset(), end, CONFIG_PREFIX, 0, CONFIG_PREFIX.length)) {
+    private Reply write(long index, KvRequest.KeyWrite write) {
+        if (write.key().startsWith(CONFIG_PREFIX)) {
             configIndex = index;
         }
         return switch (write) {
             case KvRequest.Put put -> set(put.key(), put.value(), index);
             case KvRequest.Del del ->
-                    table.remove(del.key()) ? new KvResult.Deleted() : new KvResult.NotFound();
+                    table.remove(del.key()) ? new Reply.Done() : KvResult.NOT_FOUND;
             case KvRequest.Cas cas -> {
                 Content actual = content(cas.key());
                 yield actual.equals(cas.expect())
                         ? set(cas.key(), cas.value(), index)
-                        : new KvResult.CasFailed(actual);
+                        : KvResult.casFailed(actual);
             }
         };
     }
 
-    private KvResult set(ByteString key, ByteString value, long index) {
+    private Reply set(ByteString key, ByteString value, long index) {
         table.put(new KvEntry(key, value, index));
-        return new KvResult.Written(index);
+        return new Reply.Written(index);
     }
 
     private Content content(ByteString key) {
@@ -364,9 +328,7 @@ public final class KvStateMachine {
     public Reply get(KvRequest.Get get, long readIndex) {
         Check.state(appliedIndex >= readIndex, "the read index has not been applied");
         KvEntry entry = table.get(get.key());
-        return entry == null
-                ? new KvResult.NotFound().reply()
-                : new Reply.Found(entry.value(), entry.index());
+        return entry == null ? KvResult.NOT_FOUND : new Reply.Found(entry.value(), entry.index());
     }
 
     /**
@@ -384,71 +346,23 @@ public final class KvStateMachine {
      * Freezes the current state so that it can be written as a snapshot. This copies the sessions,
      * at most 16 MiB, and creates a view of the table.
      */
-    public KvSnapshot freeze() {
-        return new KvSnapshot(
-                appliedIndex,
-                table.view(),
-                sessions.copy(),
-                purges,
-                catalog,
-                edges,
-                clusterVersion);
+    public StateMachine.Frozen freeze() {
+        return new SnapshotWriter(this, table.view());
     }
 
     /**
-     * Replaces the state by that of a snapshot. If it throws, the state machine is empty and at
-     * index 0.
+     * Loads a snapshot, or the output of {@link #saveSessions} for a kept table, into a new state
+     * machine. If it throws, the state machine and its table must be discarded.
      *
-     * @param in the output of {@link SnapshotWriter}; closed afterwards
-     * @return the position and configuration of the snapshot
+     * @param in closed afterwards
      * @throws SnapshotException if the snapshot is damaged
-     * @throws IOException if it cannot be read
      */
     public SnapshotMeta restore(InputStream in) throws IOException {
-        clear();
-        boolean restored = false;
-        try {
-            SnapshotMeta meta = read(in);
-            restored = true;
-            return meta;
-        } finally {
-            if (!restored) {
-                clear();
-            }
-        }
-    }
-
-    private SnapshotMeta read(InputStream in) throws IOException {
-        SnapshotReader snapshot = new SnapshotReader(table, sessions, purges, catalog, edges);
-        SnapshotMeta meta = snapshot.read(in);
-        clusterVersion = snapshot.clusterVersion();
+        Check.state(appliedIndex == 0, "the state machine is in use");
+        SnapshotMeta meta = SnapshotReader.parse(in, new SnapshotReader(this)::document);
         appliedIndex = meta.lastIncludedIndex();
         configIndex = appliedIndex;
         catalog.setMembers(meta.configuration());
         return meta;
-    }
-
-    private void clear() {
-        appliedIndex = 0;
-        clusterVersion = 1;
-        table.clear();
-        sessions.clear(0);
-        purges.resume(0);
-        catalog.clear();
-        edges.clear();
-    }
-
-    /** Takes the place of a table that is kept in its own file. */
-    private static final class NoKeys implements KvTable.View {
-        @Override
-        public long size() {
-            return 0;
-        }
-
-        @Override
-        public void scan(KvTable.Visitor visitor) {}
-
-        @Override
-        public void close() {}
     }
 }

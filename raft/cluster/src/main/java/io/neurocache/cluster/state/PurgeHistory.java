@@ -114,7 +114,7 @@ public final class PurgeHistory {
 
     /** Returns whether a cell of the table is a purge. These come before all others. */
     static boolean isPurge(KvEntry cell) {
-        return cell.key().backing()[cell.key().offset()] == 0;
+        return cell.key().startsWith(PREFIX);
     }
 
     private static ByteString key(long index) {

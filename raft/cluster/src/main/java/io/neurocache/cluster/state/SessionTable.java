@@ -1,10 +1,10 @@
 package io.neurocache.cluster.state;
 
 import io.neurocache.base.Check;
+import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.raft.wire.ErrorCode;
 import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -25,12 +25,16 @@ final class SessionTable {
     /** The maximum memory of all sessions: enough for about 25,000 clients. */
     static final long MAX_BYTES = 16L << 20;
 
-    private static final float LOAD_FACTOR = 0.75f;
+    private static final Reply UNKNOWN =
+            new Reply.Failed(
+                    ErrorCode.INVALID_REQUEST,
+                    "unknown or expired client session; start a new one with another name and seq"
+                        + " 1");
 
     private final long maxBytes;
     // In access order: iteration starts with the session that has been idle for longest.
     private final LinkedHashMap<String, ClientSession> sessions =
-            new LinkedHashMap<>(16, LOAD_FACTOR, true);
+            new LinkedHashMap<>(16, .75f, true);
     private long bytes;
     private long dropped;
 
@@ -40,27 +44,21 @@ final class SessionTable {
     }
 
     /** Returns the result of an earlier attempt, a rejection if it is unknown, or null. */
-    @Nullable KvResult find(WriteId write) {
+    @Nullable Reply find(WriteId write) {
         ClientSession session = sessions.get(write.client());
         if (session == null) {
-            return write.seq() > 1 && dropped > 0 ? unknown() : null;
+            return write.seq() > 1 && dropped > 0 ? UNKNOWN : null;
         }
         if (session.isExpired(write.seq())) {
-            return new KvResult.Rejected(
+            return new Reply.Failed(
                     ErrorCode.INVALID_REQUEST,
                     "\"seq\" is " + ClientSession.WINDOW + " or more behind the client's last");
         }
         return session.result(write.seq());
     }
 
-    private static KvResult unknown() {
-        return new KvResult.Rejected(
-                ErrorCode.INVALID_REQUEST,
-                "unknown or expired client session; start a new one with another name and seq 1");
-    }
-
     /** Records the result of a write. */
-    void record(WriteId write, KvResult result) {
+    void record(WriteId write, Reply result) {
         ClientSession session = sessions.get(write.client());
         if (session == null) {
             session = new ClientSession();
@@ -69,8 +67,10 @@ final class SessionTable {
         long before = session.actualBytes();
         session.record(write.seq(), result);
         bytes += session.actualBytes() - before;
-        if (bytes > maxBytes) {
-            evictIdle();
+        while (bytes > maxBytes) {
+            Map.Entry<String, ClientSession> idle = sessions.pollFirstEntry();
+            bytes -= cost(idle.getKey(), idle.getValue());
+            dropped++;
         }
     }
 
@@ -79,16 +79,6 @@ final class SessionTable {
         ClientSession previous = sessions.put(client, session);
         Check.argument(previous == null, "duplicate client session");
         bytes += cost(client, session);
-    }
-
-    private void evictIdle() {
-        Iterator<Map.Entry<String, ClientSession>> oldest = sessions.entrySet().iterator();
-        while (bytes > maxBytes) {
-            Map.Entry<String, ClientSession> idle = oldest.next();
-            bytes -= cost(idle.getKey(), idle.getValue());
-            oldest.remove();
-            dropped++;
-        }
     }
 
     private static long cost(String client, ClientSession session) {
@@ -124,10 +114,8 @@ final class SessionTable {
         return copy;
     }
 
-    /** Removes all sessions, and sets the number of evicted ones. */
-    void clear(long droppedBefore) {
-        sessions.clear();
-        bytes = 0;
-        dropped = droppedBefore;
+    /** Sets the number of evicted sessions to that of a snapshot. */
+    void setDropped(long count) {
+        dropped = count;
     }
 }

@@ -14,6 +14,7 @@ import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.LeaseHolder;
 import io.neurocache.cluster.protocol.Limits;
+import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.SnapshotMeta;
@@ -24,7 +25,6 @@ import io.neurocache.raft.wire.JsonRecords;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.ZipException;
@@ -48,13 +48,8 @@ final class SnapshotReader {
                                     .build())
                     .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
 
-    private final KvTable table;
-    private final SessionTable sessions;
-    private final PurgeHistory purges;
-    private final Catalog catalog;
-    private final EdgeTable edges;
+    private final KvStateMachine machine;
     private long lastIncludedIndex;
-    private int clusterVersion;
     private ByteString lastKey = ByteString.EMPTY;
 
     record Session(String client, List<Result> results) {}
@@ -67,42 +62,24 @@ final class SnapshotReader {
             @Default boolean casFailed,
             @JsonSetter(nulls = Nulls.SET) @Nullable JsonNode actual,
             @Default("null") @Nullable String encoding) {
-        KvResult result() {
+        Reply result() {
             if (written > 0) {
-                return new KvResult.Written(written);
+                return new Reply.Written(written);
             } else if (deleted != null) {
-                return deleted ? new KvResult.Deleted() : new KvResult.NotFound();
+                return deleted ? new Reply.Done() : KvResult.NOT_FOUND;
             } else if (casFailed) {
-                return new KvResult.CasFailedWithoutValue();
+                return KvResult.CAS_FAILED_BEFORE;
             } else if (actual != null && actual.isTextual()) {
-                return new KvResult.CasFailed(
+                return KvResult.casFailed(
                         new Content.Value(Json.decode(actual.textValue(), encoding)));
             }
             Check.argument(actual != null && actual.isNull(), "unknown type of result");
-            return new KvResult.CasFailed(new Content.Absent());
+            return KvResult.casFailed(new Content.Absent());
         }
     }
 
-    SnapshotReader(
-            KvTable table,
-            SessionTable sessions,
-            PurgeHistory purges,
-            Catalog catalog,
-            EdgeTable edges) {
-        this.table = table;
-        this.sessions = sessions;
-        this.purges = purges;
-        this.catalog = catalog;
-        this.edges = edges;
-    }
-
-    SnapshotMeta read(InputStream in) throws IOException {
-        return parse(in, this::document);
-    }
-
-    /** Returns the cluster version of the snapshot that was read. */
-    int clusterVersion() {
-        return clusterVersion;
+    SnapshotReader(KvStateMachine machine) {
+        this.machine = machine;
     }
 
     /** Reads a snapshot, or its start, and closes the stream. */
@@ -139,38 +116,27 @@ final class SnapshotReader {
                 field(in, "configuration", Configuration.class));
     }
 
-    private SnapshotMeta document(JsonParser in) throws IOException {
+    SnapshotMeta document(JsonParser in) throws IOException {
         SnapshotMeta meta = head(in);
         lastIncludedIndex = meta.lastIncludedIndex();
-        sessions.clear(field(in, "droppedSessions", Long.class));
+        machine.sessions.setDropped(field(in, "droppedSessions", Long.class));
         long sessionCount = lines(in, "sessions", Session.class, this::session);
         long dropped = field(in, "forgottenPurges", Long.class);
-        purges.resume(dropped == 0 ? 0 : checked(dropped));
-        lines(
-                in,
-                "purges",
-                SnapshotWriter.Purge.class,
-                line ->
-                        purges.add(
-                                new KvPurge(
-                                        checked(line.index()),
-                                        EdgeRequest.Purge.of(0, line.scope()))));
-        lines(
-                in,
-                "edges",
-                SnapshotWriter.Edge.class,
-                line -> edges.put(checked(line.index()), line.known()));
-        lines(in, "holders", LeaseHolder.class, edges::put);
+        machine.purges.resume(dropped == 0 ? 0 : checked(dropped));
+        lines(in, "purges", SnapshotWriter.Purge.class, this::purge);
+        lines(in, "edges", SnapshotWriter.Edge.class, this::edge);
+        lines(in, "holders", LeaseHolder.class, machine.edges::put);
         Catalog.Position position = field(in, "catalog", Catalog.Position.class);
         long entries = lines(in, "entries", CacheEntry.class, this::entry);
         // After a clean stop, the entries are in the kept table instead.
         Check.argument(
                 entries == 0 || entries == position.count(), "wrong number of catalog entries");
-        catalog.resume(position);
+        machine.catalog.resume(position);
         long keys = lines(in, "keys", this::key, this::put);
         SnapshotWriter.End end = field(in, "end", SnapshotWriter.End.class);
-        clusterVersion = end.clusterVersion();
+        int clusterVersion = end.clusterVersion();
         Check.argument(clusterVersion >= 1, "invalid cluster version", clusterVersion);
+        machine.clusterVersion = clusterVersion;
         Check.argument(
                 end.equals(new SnapshotWriter.End(sessionCount, entries, keys, clusterVersion)),
                 "wrong number of lines");
@@ -220,7 +186,16 @@ final class SnapshotReader {
             Check.argument(each.seq() > session.lastSeq(), "results of a session are out of order");
             session.record(each.seq(), each.result());
         }
-        sessions.add(line.client(), session);
+        machine.sessions.add(line.client(), session);
+    }
+
+    private void purge(SnapshotWriter.Purge line) {
+        machine.purges.add(
+                new KvPurge(checked(line.index()), EdgeRequest.Purge.of(0, line.scope())));
+    }
+
+    private void edge(SnapshotWriter.Edge line) {
+        machine.edges.put(checked(line.index()), line.known());
     }
 
     private void entry(CacheEntry entry) {
@@ -266,9 +241,8 @@ final class SnapshotReader {
 
     /** In the table as in the file, the catalog's cells come before all keys. */
     private void put(KvEntry cell) {
-        boolean isInOrder = Arrays.compareUnsigned(lastKey.array(), cell.key().array()) < 0;
-        Check.argument(isInOrder, "keys are out of order");
-        table.put(cell);
+        Check.argument(lastKey.compareTo(cell.key()) < 0, "keys are out of order");
+        machine.table.put(cell);
         lastKey = cell.key();
     }
 }

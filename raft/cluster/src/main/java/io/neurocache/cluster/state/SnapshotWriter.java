@@ -6,11 +6,15 @@ import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeIdentity;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KnownEdge;
+import io.neurocache.cluster.protocol.LeaseHolder;
+import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.server.StateMachine;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.Default;
 import io.neurocache.raft.wire.Encoded;
+import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.JsonRecords;
 import io.neurocache.raft.wire.JsonText;
 import java.io.IOException;
@@ -19,12 +23,11 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
- * Writes a snapshot as JSON, with a line for each session and each key, so that only one of them
- * has to be in memory at a time. The caller compresses the output.
- *
- * <p>Confined to the thread that writes.
+ * The frozen state of a state machine, which another thread can write once as a snapshot. That is
+ * JSON, with a line for each session and each key, so that only one of them has to be in memory at
+ * a time. The caller compresses the output.
  */
-public final class SnapshotWriter {
+public final class SnapshotWriter implements StateMachine.Frozen {
     static final String FORMAT = "neurocache-kv";
 
     /** The version of the format. */
@@ -32,8 +35,16 @@ public final class SnapshotWriter {
 
     private static final int BUFFER_BYTES = 64 << 10;
 
-    private final OutputStream out;
+    private final long index;
+    private final KvTable.View view;
+    private final SessionTable sessions;
+    private final long lastDroppedPurge;
+    private final Catalog.Position catalog;
+    private final List<EdgeTable.Announcement> edges;
+    private final List<LeaseHolder> holders;
+    private final int clusterVersion;
     private final ByteSink line = new ByteSink();
+    private OutputStream out = OutputStream.nullOutputStream();
     private long lines;
 
     /** The number of catalog entries; negative while they are being written. */
@@ -73,56 +84,58 @@ public final class SnapshotWriter {
     /** The numbers of lines, which reveal an incomplete file, and the cluster version. */
     record End(long sessions, long entries, long keys, @Default("1") int clusterVersion) {}
 
-    private SnapshotWriter(OutputStream out) {
-        this.out = out;
+    SnapshotWriter(KvStateMachine machine, KvTable.View view) {
+        this.index = machine.appliedIndex();
+        this.view = view;
+        this.sessions = machine.sessions.copy();
+        this.lastDroppedPurge = machine.purges.lastDropped();
+        this.catalog = machine.catalog.position();
+        this.edges = machine.edges.list();
+        this.holders = machine.edges.holders();
+        this.clusterVersion = machine.clusterVersion;
     }
 
-    /**
-     * Writes and flushes a complete snapshot. The stream must be buffered and is not closed.
-     *
-     * @param meta the position and configuration, at the same index as the snapshot
-     */
-    public static void write(KvSnapshot snapshot, SnapshotMeta meta, OutputStream out)
-            throws IOException {
-        Check.argument(
-                snapshot.index() == meta.lastIncludedIndex(),
-                "the snapshot and its metadata are at different indices",
-                snapshot.index());
+    @Override
+    public void write(SnapshotMeta meta, OutputStream target) throws IOException {
+        Check.argument(index == meta.lastIncludedIndex(), "the metadata is not for index", index);
+        out = target;
         try {
-            new SnapshotWriter(out).document(snapshot, meta);
-            out.flush();
+            document(meta);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
     }
 
-    private void document(KvSnapshot snapshot, SnapshotMeta meta) throws IOException {
+    @Override
+    public void close() {
+        view.close().run();
+    }
+
+    private void document(SnapshotMeta meta) {
         line.ascii("{\"format\":\"").ascii(FORMAT).ascii("\",\"version\":").number(VERSION);
         line.ascii(",\"lastIncludedIndex\":").number(meta.lastIncludedIndex());
         line.ascii(",\"lastIncludedTerm\":").number(meta.lastIncludedTerm());
         JsonRecords.write(meta.configuration(), line.ascii(",\"configuration\":"));
-        line.ascii(",\n\"droppedSessions\":").number(snapshot.sessions.dropped());
+        line.ascii(",\n\"droppedSessions\":").number(sessions.dropped());
         beginList(",\n\"sessions\":[");
-        snapshot.sessions.forEach(this::session);
-        line.ascii("\n],\n\"forgottenPurges\":").number(snapshot.lastDroppedPurge);
+        sessions.forEach(this::session);
+        line.ascii("\n],\n\"forgottenPurges\":").number(lastDroppedPurge);
         beginList(",\n\"purges\":[");
-        snapshot.view.scan(this::purge);
+        view.scan().accept(this::purge);
         long purges = lines;
         beginList("\n],\n\"edges\":[");
-        snapshot.edges.forEach(each -> add(Edge.of(each)));
+        edges.forEach(each -> add(Edge.of(each)));
         beginList("\n],\n\"holders\":[");
-        snapshot.holders.forEach(this::add);
-        JsonRecords.write(snapshot.catalog, line.ascii("\n],\n\"catalog\":"));
+        holders.forEach(this::add);
+        JsonRecords.write(catalog, line.ascii("\n],\n\"catalog\":"));
         beginList(",\n\"entries\":[");
-        snapshot.view.scan(this::inOrder);
+        view.scan().accept(this::inOrder);
         beginKeys();
-        long all = snapshot.view.size();
-        Check.invariant(
-                all == 0 || entries == snapshot.catalog.count(), "missing entries", entries);
+        long all = view.size();
+        Check.invariant(all == 0 || entries == catalog.count(), "missing entries", entries);
         Check.invariant(purges + entries + lines == all, "missing keys", lines);
         line.ascii("\n],\n\"end\":");
-        JsonRecords.write(
-                new End(snapshot.sessions.size(), entries, lines, snapshot.clusterVersion), line);
+        JsonRecords.write(new End(sessions.size(), entries, lines, clusterVersion), line);
         line.ascii("}\n");
         flush();
     }
@@ -134,7 +147,7 @@ public final class SnapshotWriter {
 
     /** Writes the next cell of the table: first the catalog entries, then the keys. */
     private boolean inOrder(KvEntry cell) {
-        if (CatalogCells.isCatalogKey(cell.key())) {
+        if (cell.key().startsWith(CatalogCells.PREFIX)) {
             add(CatalogCells.entry(cell));
         } else if (!PurgeHistory.isPurge(cell)) {
             beginKeys();
@@ -180,7 +193,7 @@ public final class SnapshotWriter {
         // Counts back from the highest number, which may be 2^63-1 and have no successor.
         for (long back = Math.min(session.lastSeq(), ClientSession.WINDOW) - 1; back >= 0; back--) {
             long seq = session.lastSeq() - back;
-            KvResult result = session.result(seq);
+            Reply result = session.result(seq);
             if (result != null) {
                 line.ascii(first ? "{\"seq\":" : ",{\"seq\":").number(seq);
                 result(result);
@@ -191,19 +204,16 @@ public final class SnapshotWriter {
         line.ascii("]}");
     }
 
-    private void result(KvResult result) {
+    private void result(Reply result) {
         switch (result) {
-            case KvResult.Written(long index) -> line.ascii(",\"written\":").number(index);
-            case KvResult.Deleted() -> line.ascii(",\"deleted\":true");
-            case KvResult.NotFound() -> line.ascii(",\"deleted\":false");
-            case KvResult.CasFailed(Content.Absent()) -> line.ascii(",\"actual\":null");
-            case KvResult.CasFailed(Content.Value(var actual)) ->
+            case Reply.Written(long at) -> line.ascii(",\"written\":").number(at);
+            case Reply.Done() -> line.ascii(",\"deleted\":true");
+            case Reply.Failed(var code, var _) when code == ErrorCode.NOT_FOUND ->
+                    line.ascii(",\"deleted\":false");
+            case Reply.CasFailed(Content.Absent(), var _) -> line.ascii(",\"actual\":null");
+            case Reply.CasFailed(Content.Value(var actual), var _) ->
                     JsonText.value(line, "actual", "encoding", actual);
-            case KvResult.CasFailedWithoutValue() -> line.ascii(",\"casFailed\":true");
-            case KvResult.Purged _, KvResult.Registered _, KvResult.Prefetch _ ->
-                    throw new IllegalStateException("idempotent operations have no session");
-            case KvResult.Rejected _ ->
-                    throw new IllegalStateException("rejected writes are not recorded");
+            default -> line.ascii(",\"casFailed\":true");
         }
     }
 

@@ -2,7 +2,6 @@ package io.neurocache.cluster.state;
 
 import io.neurocache.base.InvariantViolation;
 import io.neurocache.cluster.btree.BPlusTree;
-import io.neurocache.cluster.btree.TreeView;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.store.DamagedStateException;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -36,38 +36,26 @@ public final class TreeTable implements KvTable, AutoCloseable {
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     private final Path file;
-    private final byte[] keyScratch = new byte[BPlusTree.MAX_KEY_BYTES];
     private final byte[] cellScratch = new byte[MAX_SCRATCH_BYTES];
-    private BPlusTree tree;
+    private final BPlusTree tree;
 
     private TreeTable(Path file, BPlusTree tree) {
         this.file = file;
         this.tree = tree;
     }
 
-    /**
-     * Creates an empty table.
-     *
-     * @throws IOException if the file cannot be created or the disk is full
-     */
+    /** See {@link BPlusTree#create}. */
     public static TreeTable create(Path file) throws IOException {
         return new TreeTable(file, BPlusTree.create(file));
     }
 
-    /**
-     * Opens a table that was {@linkplain #closeCleanly closed cleanly} with this mark, and removes
-     * the mark so that it can be opened only once. Returns null if there is no such table.
-     */
+    /** See {@link BPlusTree#openMarked}. */
     public static @Nullable TreeTable openMarked(Path file, long mark) throws IOException {
         BPlusTree tree = BPlusTree.openMarked(file, mark);
         return tree == null ? null : new TreeTable(file, tree);
     }
 
-    /**
-     * Closes the table and keeps the file. Blocks until all of it is on disk.
-     *
-     * @param mark identifies the content
-     */
+    /** See {@link BPlusTree#closeCleanly}. */
     public void closeCleanly(long mark) throws IOException {
         tree.closeCleanly(mark);
     }
@@ -77,28 +65,21 @@ public final class TreeTable implements KvTable, AutoCloseable {
         tree.close();
     }
 
-    /** Returns the path of the table's file. */
     public Path file() {
         return file;
     }
 
     @Override
     public @Nullable KvEntry get(ByteString key) {
-        byte[] name = scratch(key);
         byte @Nullable [] cell;
         try {
-            cell = tree.get(name, key.length());
+            cell = tree.get(key);
         } catch (IndexOutOfBoundsException | NegativeArraySizeException | InvariantViolation e) {
             throw new DamagedStateException(file, e);
         }
-        return cell == null ? null : entry(file, key, cell);
+        return cell == null ? null : entry(key, cell);
     }
 
-    /**
-     * {@inheritDoc}
-     *
-     * @throws UncheckedIOException if the disk is full; nothing has changed then
-     */
     @Override
     public void put(KvEntry entry) {
         ByteString key = entry.key();
@@ -110,55 +91,31 @@ public final class TreeTable implements KvTable, AutoCloseable {
         System.arraycopy(value.backing(), value.offset(), cell, Long.BYTES, value.length());
         INT.set(cell, end, checksum(key, cell, end));
         try {
-            tree.put(scratch(key), key.length(), cell, length);
+            tree.put(key, ByteString.wrap(cell, 0, length));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /**
-     * {@inheritDoc}
-     *
-     * @throws UncheckedIOException as for {@link #put}
-     */
     @Override
     public boolean remove(ByteString key) {
         try {
-            return tree.remove(key.array());
+            return tree.remove(key);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     @Override
-    public void scan(ByteString prefix, ByteString after, Visitor visitor) {
-        byte[] start = prefix.array();
-        byte[] from = Arrays.compareUnsigned(after.array(), start) < 0 ? start : successor(after);
+    public void scan(ByteString prefix, ByteString after, Predicate<KvEntry> visitor) {
+        // The smallest key after another one has a zero more.
+        ByteString next = ByteString.wrap(Arrays.copyOf(after.array(), after.length() + 1));
         tree.scan(
-                from,
-                (key, cell) ->
-                        startsWith(key, start)
-                                && visitor.visit(entry(file, ByteString.wrap(key), cell)));
+                after.length() == 0 || after.compareTo(prefix) < 0 ? prefix : next,
+                (key, cell) -> key.startsWith(prefix) && visitor.test(entry(key, cell)));
     }
 
-    private byte[] scratch(ByteString key) {
-        System.arraycopy(key.backing(), key.offset(), keyScratch, 0, key.length());
-        return keyScratch;
-    }
-
-    /**
-     * Returns the smallest key after another. No key is empty, so an empty one starts at the first.
-     */
-    private static byte[] successor(ByteString key) {
-        return key.length() == 0 ? key.array() : Arrays.copyOf(key.array(), key.length() + 1);
-    }
-
-    private static boolean startsWith(byte[] key, byte[] prefix) {
-        return key.length >= prefix.length
-                && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
-    }
-
-    private static KvEntry entry(Path file, ByteString key, byte[] cell) {
+    private KvEntry entry(ByteString key, byte[] cell) {
         int end = cell.length - Integer.BYTES;
         if (end < Long.BYTES || (int) INT.get(cell, end) != checksum(key, cell, end)) {
             throw new DamagedStateException(file, null);
@@ -180,36 +137,12 @@ public final class TreeTable implements KvTable, AutoCloseable {
     }
 
     @Override
-    public void clear() {
-        try {
-            tree.close();
-            tree = BPlusTree.create(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** {@inheritDoc} Close it on the thread that applies entries, after the last read. */
-    @Override
     public View view() {
-        return new Frozen(file, tree.view());
-    }
-
-    private record Frozen(Path file, TreeView tree) implements View {
-        @Override
-        public long size() {
-            return tree.count();
-        }
-
-        @Override
-        public void scan(Visitor visitor) {
-            tree.forEach((key, cell) -> visitor.visit(entry(file, ByteString.wrap(key), cell)));
-        }
-
-        @Override
-        public void close() {
-            tree.close();
-        }
+        BPlusTree.View frozen = tree.view();
+        return new View(
+                size(),
+                visitor -> frozen.forEach((key, cell) -> visitor.test(entry(key, cell))),
+                frozen::close);
     }
 
     /** Closes and deletes the file. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +69,7 @@ final class BPlusTreeProperties {
         private final RandomGenerator random;
         private final NavigableMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
         private BPlusTree tree;
-        private @Nullable TreeView view;
+        private @Nullable BPlusTree.View view;
         private NavigableMap<byte[], byte[]> frozen = new TreeMap<>(Arrays::compareUnsigned);
 
         Life(Path file, Mix mix, long seed) throws IOException {
@@ -90,7 +91,7 @@ final class BPlusTreeProperties {
                 TreeAudit.check(tree);
             } else if (random.nextInt(100) < mix.removePercent) {
                 byte[] key = key();
-                assertEquals(model.remove(key) != null, tree.remove(key));
+                assertEquals(model.remove(key) != null, Trees.remove(tree, key));
             } else {
                 byte[] key = key();
                 byte[] value = bytes(random.nextInt(mix.valueBytes + 1));
@@ -131,11 +132,10 @@ final class BPlusTreeProperties {
         }
 
         private void compareView() {
-            TreeView read = view;
+            BPlusTree.View read = view;
             if (read != null) {
-                assertEquals(frozen.size(), read.count());
                 NavigableMap<byte[], byte[]> found = new TreeMap<>(Arrays::compareUnsigned);
-                read.forEach((key, value) -> found.put(key, value) == null);
+                read.forEach((key, value) -> found.put(key.array(), value) == null);
                 same(frozen, found);
             }
         }
@@ -160,9 +160,9 @@ final class BPlusTreeProperties {
             NavigableMap<byte[], byte[]> found = new TreeMap<>(Arrays::compareUnsigned);
             if (wanted > 0) {
                 tree.scan(
-                        from,
+                        ByteString.wrap(from),
                         (key, value) -> {
-                            found.put(key, value);
+                            found.put(key.array(), value);
                             return found.size() < wanted;
                         });
             }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -40,26 +41,28 @@ class BPlusTreeTest {
     void emptyTreeHasNoKeys() throws IOException {
         try (BPlusTree tree = BPlusTree.create(file())) {
             assertNull(get(tree, bytes("a")));
-            assertFalse(tree.remove(bytes("a")));
+            assertFalse(Trees.remove(tree, bytes("a")));
             assertEquals(0, tree.count());
-            tree.scan(new byte[0], (key, value) -> fail());
+            tree.scan(ByteString.EMPTY, (key, value) -> fail());
             TreeAudit.check(tree);
         }
     }
 
     @Test
-    void onlyTheGivenLengthOfAnArrayIsUsed() throws IOException {
-        byte[] keys = bytes("abc");
+    void onlyTheGivenPartOfAnArrayIsUsed() throws IOException {
+        byte[] keys = bytes("-abc");
         byte[] values = new byte[10_000];
         values[3] = 7;
         try (BPlusTree tree = BPlusTree.create(file())) {
-            assertTrue(tree.put(keys, 2, values, 4));
-            assertTrue(tree.put(keys, 3, values, 9_000));
-            keys[2] = 'x';
-            assertFalse(tree.put(keys, 2, values, 5));
-            assertArrayEquals(new byte[] {0, 0, 0, 7, 0}, tree.get(keys, 2));
-            assertArrayEquals(Arrays.copyOf(values, 9_000), get(tree, bytes("abc")));
-            assertNull(tree.get(keys, 3));
+            tree.put(ByteString.wrap(keys, 1, 2), ByteString.wrap(values, 1, 4));
+            tree.put(ByteString.wrap(keys, 1, 3), ByteString.wrap(values, 1, 9_000));
+            keys[3] = 'x';
+            tree.put(ByteString.wrap(keys, 1, 2), ByteString.wrap(values, 1, 5));
+
+            assertEquals(2, tree.count());
+            assertArrayEquals(new byte[] {0, 0, 7, 0, 0}, get(tree, bytes("ab")));
+            assertArrayEquals(Arrays.copyOfRange(values, 1, 9_001), get(tree, bytes("abc")));
+            assertNull(tree.get(ByteString.wrap(keys, 1, 3)));
             TreeAudit.check(tree);
         }
     }
@@ -76,10 +79,10 @@ class BPlusTreeTest {
             }
             List<String> seen = new ArrayList<>();
             tree.scan(
-                    bytes("a"),
+                    ByteString.utf8("a"),
                     (key, value) -> {
-                        seen.add(new String(key, UTF_8));
-                        assertEquals("v" + new String(key, UTF_8), new String(value, UTF_8));
+                        seen.add(key.text());
+                        assertEquals("v" + key.text(), new String(value, UTF_8));
                         return seen.size() < 5;
                     });
             assertEquals(List.of("a", "a\0", "ab", "b", "z"), seen);
@@ -106,7 +109,7 @@ class BPlusTreeTest {
                 put(tree, key(i), key(i));
             }
             // A cell of 22 bytes and its slot of two: 24 bytes for each key, in full pages.
-            double fill = 24.0 * keys / ((double) tree.pagesInUse() * Node.PAGE_BYTES);
+            double fill = 24.0 * keys / ((double) tree.pages().inUse() * Page.BYTES);
             assertTrue(fill > 0.95, "filled " + fill);
             TreeAudit.check(tree);
         }
@@ -118,15 +121,15 @@ class BPlusTreeTest {
             for (int i = 0; i < 20_000; i++) {
                 put(tree, key(i * 7919L % 20_000), new byte[i % 3000]);
             }
-            long used = (long) tree.pagesInUse() * Node.PAGE_BYTES;
+            long used = (long) tree.pages().inUse() * Page.BYTES;
             for (int i = 0; i < 20_000; i++) {
-                assertTrue(tree.remove(key(i * 104729L % 20_000)));
+                assertTrue(Trees.remove(tree, key(i * 104729L % 20_000)));
                 if (i % 4096 == 0) {
                     TreeAudit.check(tree);
                 }
             }
             assertTrue(used > 20_000_000, "used " + used);
-            assertEquals(1, tree.pagesInUse());
+            assertEquals(1, tree.pages().inUse());
             assertEquals(0, tree.count());
         }
     }
@@ -137,14 +140,14 @@ class BPlusTreeTest {
             for (int i = 0; i < 50_000; i++) {
                 put(tree, key(i), key(i));
             }
-            int full = tree.pagesInUse();
+            int full = tree.pages().inUse();
             for (int i = 0; i < 50_000; i++) {
                 if (i % 50 != 0) {
-                    tree.remove(key(i));
+                    Trees.remove(tree, key(i));
                 }
             }
             TreeAudit.check(tree);
-            assertTrue(tree.pagesInUse() < full / 10, tree.pagesInUse() + " of " + full);
+            assertTrue(tree.pages().inUse() < full / 10, tree.pages().inUse() + " of " + full);
         }
     }
 
@@ -155,18 +158,18 @@ class BPlusTreeTest {
                 put(tree, key(i), key(i));
             }
             AtomicLong sum = new AtomicLong();
-            try (TreeView view = tree.view()) {
+            try (BPlusTree.View view = tree.view()) {
                 Thread reader =
                         Thread.ofPlatform()
                                 .start(() ->
                                         view.forEach((key, value) -> {
-                                            assertArrayEquals(key, value);
+                                            assertArrayEquals(key.array(), value);
                                             sum.addAndGet(ByteBuffer.wrap(value).getLong());
                                             return true;
                                         }));
                 for (int i = 0; i < 50_000; i++) {
                     if (i % 3 == 0) {
-                        tree.remove(key(i));
+                        Trees.remove(tree, key(i));
                     } else {
                         put(tree, key(i), new byte[i % 2000]);
                     }
@@ -182,7 +185,7 @@ class BPlusTreeTest {
     @Test
     void onlyOneViewCanBeOpen() throws IOException {
         try (BPlusTree tree = BPlusTree.create(file())) {
-            TreeView first = tree.view();
+            BPlusTree.View first = tree.view();
             assertThrows(IllegalStateException.class, tree::view);
             assertThrows(IllegalStateException.class, () -> tree.closeCleanly(1));
             first.close();

@@ -3,7 +3,6 @@ package io.neurocache.cluster.btree;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
@@ -27,7 +26,7 @@ final class TreeAudit {
         TreeAudit audit = new TreeAudit(tree.pages());
         long keys = audit.page(tree.root(), null, null, 0);
         assertEquals(tree.count(), keys, "keys in the leaves");
-        assertEquals(tree.pagesInUse(), audit.seen.size(), "pages reached from the root");
+        assertEquals(tree.pages().inUse(), audit.seen.size(), "pages reached from the root");
     }
 
     /**
@@ -36,39 +35,38 @@ final class TreeAudit {
      */
     private long page(int page, byte @Nullable [] low, byte @Nullable [] high, int depth) {
         assertTrue(seen.add(page), "a page has two parents");
-        ByteBuffer buffer = pages.buffer(page);
-        int base = Pages.base(page);
-        int count = Node.count(buffer, base);
+        Page node = pages.get(page);
+        int count = node.count();
         for (int i = 0; i < count; i++) {
-            byte[] key = Node.key(buffer, base, i);
-            byte @Nullable [] before = i == 0 ? low : Node.key(buffer, base, i - 1);
+            byte[] key = node.key(i).array();
+            byte @Nullable [] before = i == 0 ? low : node.key(i - 1).array();
             boolean first = i == 0;
             assertTrue(
                     before == null || Arrays.compareUnsigned(before, key) < (first ? 1 : 0),
                     "keys are out of order");
             assertTrue(high == null || Arrays.compareUnsigned(key, high) < 0, "a key is too high");
         }
-        if (Node.isLeaf(buffer, base)) {
+        if (node.isLeaf()) {
             assertTrue(leafDepth == -1 || leafDepth == depth, "leaves at two depths");
             leafDepth = depth;
             for (int i = 0; i < count; i++) {
-                if (Node.overflows(buffer, base, i)) {
-                    chain(Node.overflowPage(buffer, base, i));
+                if (node.overflows(i)) {
+                    chain(node.overflowPage(i));
                 }
             }
             return count;
         }
         long keys = 0;
         for (int i = -1; i < count; i++) {
-            byte @Nullable [] from = i < 0 ? low : Node.key(buffer, base, i);
-            byte @Nullable [] to = i + 1 < count ? Node.key(buffer, base, i + 1) : high;
-            keys += page(Node.child(buffer, base, i), from, to, depth + 1);
+            byte @Nullable [] from = i < 0 ? low : node.key(i).array();
+            byte @Nullable [] to = i + 1 < count ? node.key(i + 1).array() : high;
+            keys += page(node.child(i), from, to, depth + 1);
         }
         return keys;
     }
 
     private void chain(int first) {
-        for (int page = first; page != Pages.NONE; page = Overflow.next(pages.chunks(), page)) {
+        for (int page = first; page != Pages.NONE; page = pages.get(page).link()) {
             assertTrue(seen.add(page), "an overflow page has two parents");
         }
     }

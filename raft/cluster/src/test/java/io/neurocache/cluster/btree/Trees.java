@@ -1,17 +1,25 @@
 package io.neurocache.cluster.btree;
 
+import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Operations on whole arrays. The product reuses its arrays, and passes their lengths. */
+/** Operations on arrays. */
 final class Trees {
     private Trees() {}
 
+    /** Returns whether the key is new. */
     static boolean put(BPlusTree tree, byte[] key, byte[] value) throws IOException {
-        return tree.put(key, key.length, value, value.length);
+        long before = tree.count();
+        tree.put(ByteString.wrap(key), ByteString.wrap(value));
+        return tree.count() > before;
     }
 
     static byte @Nullable [] get(BPlusTree tree, byte[] key) {
-        return tree.get(key, key.length);
+        return tree.get(ByteString.wrap(key));
+    }
+
+    static boolean remove(BPlusTree tree, byte[] key) throws IOException {
+        return tree.remove(ByteString.wrap(key));
     }
 }

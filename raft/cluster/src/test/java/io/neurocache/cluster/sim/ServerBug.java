@@ -69,7 +69,7 @@ enum ServerBug implements SimulatedBug {
     KEPT_KEYS_WITHOUT_A_CHECKSUM(
             56,
             ServerBug::restoresOneOfThree,
-            new Place("cluster/btree/Header.java", "page < [pageCount];", "1")),
+            new Place("cluster/btree/Pages.java", "int number = 1; number < [pageCount];", "1")),
     VOTER_WITHOUT_ITS_DISK(
             23,
             plan -> plan.losesDisk() && plan.voters() == 3,

@@ -4,6 +4,7 @@ import io.neurocache.raft.ByteString;
 import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A table in a sorted map, for tests and the simulator. Confined to one thread. */
@@ -35,21 +36,15 @@ public final class HeapTable implements KvTable {
     }
 
     @Override
-    public void scan(ByteString prefix, ByteString after, Visitor visitor) {
+    public void scan(ByteString prefix, ByteString after, Predicate<KvEntry> visitor) {
         boolean fromPrefix = Arrays.compareUnsigned(prefix.array(), after.array()) > 0;
         NavigableMap<ByteString, KvEntry> rest =
                 entries.tailMap(fromPrefix ? prefix : after, fromPrefix);
         for (KvEntry entry : rest.values()) {
-            if (!begins(entry.key(), prefix) || !visitor.visit(entry)) {
+            if (!entry.key().startsWith(prefix) || !visitor.test(entry)) {
                 return;
             }
         }
-    }
-
-    private static boolean begins(ByteString key, ByteString prefix) {
-        int length = prefix.length();
-        return key.length() >= length
-                && Arrays.equals(key.array(), 0, length, prefix.array(), 0, length);
     }
 
     @Override
@@ -58,28 +53,11 @@ public final class HeapTable implements KvTable {
     }
 
     @Override
-    public void clear() {
-        entries.clear();
-    }
-
-    @Override
     public View view() {
         HeapTable copy = new HeapTable(new TreeMap<>(entries));
-        return new View() {
-            @Override
-            public long size() {
-                return copy.size();
-            }
-
-            @Override
-            public void scan(Visitor visitor) {
-                copy.scan(ByteString.EMPTY, ByteString.EMPTY, visitor);
-            }
-
-            @Override
-            public void close() {
-                copy.clear();
-            }
-        };
+        return new View(
+                copy.size(),
+                visitor -> copy.scan(ByteString.EMPTY, ByteString.EMPTY, visitor),
+                copy.entries::clear);
     }
 }

@@ -29,38 +29,36 @@ class KvProperties {
     /** The expected keys, and the result of every write with an id. */
     private static final class Model {
         private final Map<ByteString, KvEntry> keys = new HashMap<>();
-        private final Map<WriteId, KvResult> results = new HashMap<>();
+        private final Map<WriteId, Reply> results = new HashMap<>();
 
-        KvResult apply(long index, KvRequest.KeyWrite write) {
-            KvResult before = results.get(write.writeId());
-            KvResult result = before != null ? before : write(index, write);
+        Reply apply(long index, KvRequest.KeyWrite write) {
+            Reply before = results.get(write.writeId());
+            Reply result = before != null ? before : write(index, write);
             if (write.writeId().isPresent()) {
                 results.put(write.writeId(), result);
             }
             return result;
         }
 
-        private KvResult write(long index, KvRequest.KeyWrite write) {
+        private Reply write(long index, KvRequest.KeyWrite write) {
             KvEntry entry = keys.get(write.key());
             return switch (write) {
                 case KvRequest.Put put -> set(index, put.key(), put.value());
                 case KvRequest.Del del ->
-                        keys.remove(del.key()) != null
-                                ? new KvResult.Deleted()
-                                : new KvResult.NotFound();
+                        keys.remove(del.key()) != null ? new Reply.Done() : KvResult.NOT_FOUND;
                 case KvRequest.Cas cas -> {
                     Content actual =
                             entry == null ? new Content.Absent() : new Content.Value(entry.value());
                     yield actual.equals(cas.expect())
                             ? set(index, cas.key(), cas.value())
-                            : new KvResult.CasFailed(actual);
+                            : KvResult.casFailed(actual);
                 }
             };
         }
 
-        private KvResult set(long index, ByteString key, ByteString value) {
+        private Reply set(long index, ByteString key, ByteString value) {
             keys.put(key, new KvEntry(key, value, index));
-            return new KvResult.Written(index);
+            return new Reply.Written(index);
         }
     }
 
@@ -99,7 +97,7 @@ class KvProperties {
         Rig rig = new Rig();
         Model model = new Model();
         for (KvRequest.KeyWrite write : writes) {
-            KvResult expected = model.apply(rig.machine.appliedIndex() + 1, write);
+            Reply expected = model.apply(rig.machine.appliedIndex() + 1, write);
             assertEquals(expected, rig.apply(write));
         }
         same(model, rig);

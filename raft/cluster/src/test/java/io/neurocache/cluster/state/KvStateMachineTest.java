@@ -118,19 +118,21 @@ class KvStateMachineTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "{", "null", "{\"id\":1,\"op\":\"eval\"}", "{}"})
     void invalidCommandChangesNothing(String command) {
-        KvResult result = rig.machine.apply(1, ByteString.utf8(command));
+        Reply result = rig.machine.apply(1, ByteString.utf8(command)).reply();
 
-        assertEquals(ErrorCode.INVALID_REQUEST, ((KvResult.Rejected) result).code());
+        assertEquals(ErrorCode.INVALID_REQUEST, ((Reply.Failed) result).code());
         assertEquals(1, rig.machine.appliedIndex());
         assertEquals(0, rig.machine.keys());
     }
 
     @Test
     void readInTheLogChangesNothing() {
-        KvResult result =
-                rig.machine.apply(1, ByteString.utf8("{\"id\":1,\"op\":\"get\",\"key\":\"a\"}"));
+        Reply result =
+                rig.machine
+                        .apply(1, ByteString.utf8("{\"id\":1,\"op\":\"get\",\"key\":\"a\"}"))
+                        .reply();
 
-        assertEquals(new KvResult.Rejected(ErrorCode.INVALID_REQUEST, "not a write"), result);
+        assertEquals(new Reply.Failed(ErrorCode.INVALID_REQUEST, "not a write"), result);
     }
 
     @Test

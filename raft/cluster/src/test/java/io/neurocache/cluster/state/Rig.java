@@ -7,6 +7,7 @@ import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.server.StateMachine;
 import io.neurocache.raft.wire.WireException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -53,8 +54,8 @@ final class Rig {
         };
     }
 
-    KvResult apply(Request write) {
-        return machine.apply(machine.appliedIndex() + 1, ClusterText.command(write));
+    Reply apply(Request write) {
+        return machine.apply(machine.appliedIndex() + 1, ClusterText.command(write)).reply();
     }
 
     /** Changes the members at the next index. */
@@ -65,8 +66,8 @@ final class Rig {
 
     byte[] snapshot() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (KvSnapshot snapshot = machine.freeze()) {
-            SnapshotWriter.write(snapshot, meta(), out);
+        try (StateMachine.Frozen snapshot = machine.freeze()) {
+            snapshot.write(meta(), out);
         }
         return out.toByteArray();
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.KvRequest;
+import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
@@ -36,21 +37,21 @@ class SessionsTest {
 
     @Test
     void retriedWriteIsAppliedOnce() {
-        KvResult first = rig.apply(put("c", 7, "1"));
+        Reply first = rig.apply(put("c", 7, "1"));
         rig.apply(put("other", 1, "2"));
         String between = value();
 
         assertEquals(first, rig.apply(put("c", 7, "1")));
         assertEquals(between, value());
-        assertEquals(new KvResult.Written(1), first);
+        assertEquals(new Reply.Written(1), first);
     }
 
     @Test
     void acceptsTheHighestSequenceNumber() throws IOException {
-        KvResult last = rig.apply(put("c", Long.MAX_VALUE, "1"));
-        assertEquals(new KvResult.Written(1), last);
-        KvResult before = rig.apply(put("c", Long.MAX_VALUE - 1, "2"));
-        assertEquals(new KvResult.Written(2), before);
+        Reply last = rig.apply(put("c", Long.MAX_VALUE, "1"));
+        assertEquals(new Reply.Written(1), last);
+        Reply before = rig.apply(put("c", Long.MAX_VALUE - 1, "2"));
+        assertEquals(new Reply.Written(2), before);
         rig.apply(put("c", 1, "dropped"));
 
         rig = Rig.restored(rig.snapshot());
@@ -70,49 +71,48 @@ class SessionsTest {
         KvRequest.Del again = new KvRequest.Del(1, KEY, new WriteId("c", 3));
         KvRequest.Cas onNothing = cas(4, text("x"), KEY);
         KvRequest.Cas onSomething = cas(6, text("x"), KEY);
-        assertEquals(new KvResult.NotFound(), rig.apply(del));
+        assertEquals(KvResult.NOT_FOUND, rig.apply(del));
         rig.apply(put("c", 2, "1"));
-        assertEquals(new KvResult.Deleted(), rig.apply(again));
-        assertEquals(new KvResult.CasFailed(new Content.Absent()), rig.apply(onNothing));
+        assertEquals(new Reply.Done(), rig.apply(again));
+        assertEquals(KvResult.casFailed(new Content.Absent()), rig.apply(onNothing));
         rig.apply(put("c", 5, "here"));
-        assertEquals(new KvResult.CasFailed(text("here")), rig.apply(onSomething));
+        assertEquals(KvResult.casFailed(text("here")), rig.apply(onSomething));
         rig.apply(put("c", 7, "x"));
 
-        assertEquals(new KvResult.NotFound(), rig.apply(del));
-        assertEquals(new KvResult.Deleted(), rig.apply(again));
-        assertEquals(new KvResult.CasFailed(new Content.Absent()), rig.apply(onNothing));
-        assertEquals(new KvResult.CasFailed(text("here")), rig.apply(onSomething));
+        assertEquals(KvResult.NOT_FOUND, rig.apply(del));
+        assertEquals(new Reply.Done(), rig.apply(again));
+        assertEquals(KvResult.casFailed(new Content.Absent()), rig.apply(onNothing));
+        assertEquals(KvResult.casFailed(text("here")), rig.apply(onSomething));
     }
 
     @Test
     void failedCasIsRememberedWithoutALongValue() {
         rig.apply(put("c", 1, "v".repeat(ClientSession.MAX_ACTUAL_BYTES + 1)));
         KvRequest.Cas cas = cas(2, text("x"), KEY);
-        assertInstanceOf(KvResult.CasFailed.class, rig.apply(cas));
+        assertInstanceOf(Reply.CasFailed.class, rig.apply(cas));
         rig.apply(put("c", 3, "x"));
 
-        assertEquals(new KvResult.CasFailedWithoutValue(), rig.apply(cas));
+        assertEquals(KvResult.CAS_FAILED_BEFORE, rig.apply(cas));
     }
 
     @Test
     void accepts64WritesInFlightInAnyOrder() {
         for (long seq = 64; seq >= 1; seq--) {
-            assertEquals(new KvResult.Written(65 - seq), rig.apply(put("c", seq, "" + seq)));
+            assertEquals(new Reply.Written(65 - seq), rig.apply(put("c", seq, "" + seq)));
         }
         for (long seq = 1; seq <= 64; seq++) {
-            assertEquals(new KvResult.Written(65 - seq), rig.apply(put("c", seq, "" + seq)));
+            assertEquals(new Reply.Written(65 - seq), rig.apply(put("c", seq, "" + seq)));
         }
     }
 
     @Test
     void rejectsNumbersBeforeTheWindow() {
         rig.apply(put("c", 65, "new"));
-        KvResult.Rejected rejected =
-                assertInstanceOf(KvResult.Rejected.class, rig.apply(put("c", 1, "old")));
+        Reply.Failed rejected = assertInstanceOf(Reply.Failed.class, rig.apply(put("c", 1, "old")));
 
         assertEquals(ErrorCode.INVALID_REQUEST, rejected.code());
         assertTrue(value().contains("new"), value());
-        assertInstanceOf(KvResult.Written.class, rig.apply(put("c", 2, "in the window")));
+        assertInstanceOf(Reply.Written.class, rig.apply(put("c", 2, "in the window")));
     }
 
     @Test
@@ -120,8 +120,8 @@ class SessionsTest {
         rig.apply(put("c", 1, "1"));
         rig.apply(put("c", 1_000_000, "2"));
 
-        assertInstanceOf(KvResult.Rejected.class, rig.apply(put("c", 999_936, "3")));
-        assertEquals(new KvResult.Written(4), rig.apply(put("c", 999_937, "4")));
+        assertInstanceOf(Reply.Failed.class, rig.apply(put("c", 999_936, "3")));
+        assertEquals(new Reply.Written(4), rig.apply(put("c", 999_937, "4")));
     }
 
     @Test
@@ -136,9 +136,9 @@ class SessionsTest {
             clients++;
         }
 
-        assertEquals(new KvResult.Written(1), rig.apply(put("first", 1, "1")));
-        KvResult second = rig.apply(put("second", 2, "1"));
-        assertEquals(ErrorCode.INVALID_REQUEST, ((KvResult.Rejected) second).code());
+        assertEquals(new Reply.Written(1), rig.apply(put("first", 1, "1")));
+        Reply second = rig.apply(put("second", 2, "1"));
+        assertEquals(ErrorCode.INVALID_REQUEST, ((Reply.Failed) second).code());
     }
 
     @Test
@@ -151,10 +151,10 @@ class SessionsTest {
             }
         }
 
-        assertInstanceOf(KvResult.Rejected.class, rig.apply(put("unknown", 5, "1")));
-        assertInstanceOf(KvResult.Written.class, rig.apply(put("unknown", 1, "1")));
+        assertInstanceOf(Reply.Failed.class, rig.apply(put("unknown", 5, "1")));
+        assertInstanceOf(Reply.Written.class, rig.apply(put("unknown", 1, "1")));
         rig = Rig.restored(rig.snapshot());
-        assertInstanceOf(KvResult.Rejected.class, rig.apply(put("stranger2", 5, "1")));
+        assertInstanceOf(Reply.Failed.class, rig.apply(put("stranger2", 5, "1")));
     }
 
     @Test
@@ -163,7 +163,7 @@ class SessionsTest {
         String longest = "v".repeat(ClientSession.MAX_ACTUAL_BYTES);
         for (int client = 0; client < 10; client++) {
             for (int seq = 1; seq <= 200; seq++) {
-                table.record(new WriteId("c" + client, seq), new KvResult.CasFailed(text(longest)));
+                table.record(new WriteId("c" + client, seq), KvResult.casFailed(text(longest)));
                 assertTrue(table.bytes() <= 1 << 17, () -> "bytes " + table.bytes());
             }
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.server.StateMachine;
 import io.neurocache.raft.store.SnapshotException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -125,25 +126,19 @@ class SnapshotTest {
         Rig rig = filled();
         SnapshotMeta meta = rig.meta();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (KvSnapshot snapshot = rig.machine.freeze()) {
+        try (StateMachine.Frozen snapshot = rig.machine.freeze()) {
             rig.ask(
                     "{\"id\":1,\"op\":\"put\",\"key\":\"late\",\"value\":\"\",\"client\":\"c1\",\"seq\":9}");
             rig.ask("{\"id\":1,\"op\":\"del\",\"key\":\"alpha\"}");
-            SnapshotWriter.write(snapshot, meta, out);
+            snapshot.write(meta, out);
         }
 
         assertEquals(TEXT, out.toString(UTF_8));
     }
 
     @Test
-    void restoreReplacesTheWholeState() throws IOException {
-        Rig rig = new Rig();
-        rig.ask(
-                "{\"id\":1,\"op\":\"put\",\"key\":\"zeta\",\"value\":\"\",\"client\":\"z\",\"seq\":1}");
-        rig.machine.restore(stream(TEXT));
-
-        assertEquals(2, rig.machine.keys());
-        assertEquals(3, rig.machine.sessions());
+    void onlyANewStateMachineCanBeRestored() {
+        assertThrows(IllegalStateException.class, () -> filled().machine.restore(stream(TEXT)));
     }
 
     @Test
@@ -204,18 +199,16 @@ class SnapshotTest {
                 "2}}; 2}} {}",
                 "2}}; 2}",
             })
-    void damagedSnapshotLeavesTheStateMachineEmpty(String part, String instead) throws IOException {
+    void damagedSnapshotIsRejected(String part, String instead) throws IOException {
         String text = TEXT.replace(part, instead);
         assertFalse(text.equals(TEXT));
         rejected(stream(text));
     }
 
     private static void rejected(InputStream snapshot) {
-        Rig rig = filled();
+        Rig rig = new Rig();
         assertThrows(SnapshotException.class, () -> rig.machine.restore(snapshot));
         assertEquals(0, rig.machine.appliedIndex());
-        assertEquals(0, rig.machine.keys());
-        assertEquals(0, rig.machine.sessions());
     }
 
     @Test
@@ -245,12 +238,11 @@ class SnapshotTest {
     @Test
     void snapshotMustMatchItsIndex() throws IOException {
         Rig rig = filled();
-        try (KvSnapshot snapshot = rig.machine.freeze()) {
+        try (StateMachine.Frozen snapshot = rig.machine.freeze()) {
             assertThrows(
                     IllegalArgumentException.class,
                     () ->
-                            SnapshotWriter.write(
-                                    snapshot,
+                            snapshot.write(
                                     new SnapshotMeta(5, 3, Rig.THREE),
                                     OutputStream.nullOutputStream()));
         }
@@ -265,16 +257,10 @@ class SnapshotTest {
             table.put(new KvEntry(ByteString.utf8("k" + (1000 + i)), value, 1));
         }
         CountingStream out = new CountingStream();
-        try (KvSnapshot snapshot =
-                new KvSnapshot(
-                        1,
-                        table.view(),
-                        new SessionTable(1 << 20),
-                        new PurgeHistory(table, 1 << 20),
-                        new Catalog(table),
-                        new EdgeTable(),
-                        1)) {
-            SnapshotWriter.write(snapshot, new SnapshotMeta(1, 1, Rig.THREE), out);
+        KvStateMachine machine = new KvStateMachine(table, 1 << 20);
+        machine.skip(1);
+        try (StateMachine.Frozen snapshot = machine.freeze()) {
+            snapshot.write(new SnapshotMeta(1, 1, Rig.THREE), out);
         }
 
         assertTrue(out.bytes > 64 << 20, "bytes " + out.bytes);

@@ -33,8 +33,6 @@ class TreeTableProperties {
         record Scan(String prefix, String after, int limit) implements Step {}
 
         record View() implements Step {}
-
-        record Clear() implements Step {}
     }
 
     @Provide
@@ -65,8 +63,7 @@ class TreeTableProperties {
                                 Combinators.combine(
                                                 parts, parts, Arbitraries.integers().between(1, 20))
                                         .as(Step.Scan::new)),
-                        Tuple.of(1, Arbitraries.create(Step.View::new)),
-                        Tuple.of(1, Arbitraries.create(Step.Clear::new)))
+                        Tuple.of(1, Arbitraries.create(Step.View::new)))
                 .list()
                 .ofMinSize(20)
                 .ofMaxSize(150);
@@ -99,7 +96,7 @@ class TreeTableProperties {
                     case Step.View() -> {
                         if (view != null) {
                             assertEquals(expected, reading.get());
-                            view.close();
+                            view.close().run();
                         }
                         KvTable.View opened = table.view();
                         view = opened;
@@ -108,19 +105,12 @@ class TreeTableProperties {
                         // Reads on another thread while this one continues to write.
                         reading = reader.submit(() -> all(opened));
                     }
-                    case Step.Clear() -> {
-                        // A table is cleared only before it is used, when no view is open.
-                        if (view == null) {
-                            table.clear();
-                            model.clear();
-                        }
-                    }
                 }
                 assertEquals(model.size(), table.size());
             }
             if (view != null) {
                 assertEquals(expected, reading.get());
-                view.close();
+                view.close().run();
             }
             Step.Scan everything = new Step.Scan("", "", Integer.MAX_VALUE);
             assertEquals(page(model, everything), page(table, everything));
@@ -152,7 +142,7 @@ class TreeTableProperties {
 
     private static List<KvEntry> all(KvTable.View view) {
         List<KvEntry> all = new ArrayList<>();
-        view.scan(all::add);
+        view.scan().accept(all::add);
         return all;
     }
 }
