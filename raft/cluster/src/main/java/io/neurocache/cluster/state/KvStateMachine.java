@@ -266,13 +266,15 @@ public final class KvStateMachine {
      */
     private Reply purgeOnce(
             long index, WriteId id, EdgeRequest.Purge purge, Runnable changeCatalog) {
-        if (id.isPresent() && sessions.find(id) instanceof Reply.Written(long first)) {
+        Reply before = id.isPresent() ? sessions.find(id) : null;
+        if (before instanceof Reply.Written(long first)) {
             return new Reply.Purged(first, false, List.of());
         }
         // In this order, as each step may fail on a full disk and be retried.
         changeCatalog.run();
         purges.add(new KvPurge(index, purge));
-        if (id.isPresent()) {
+        // A client may have chosen the same name, and then the session has no room for this result.
+        if (id.isPresent() && before == null) {
             sessions.record(id, new Reply.Written(index));
         }
         // Only edges know whether they held an object. The server asks them before it replies.

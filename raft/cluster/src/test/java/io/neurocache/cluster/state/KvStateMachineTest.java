@@ -81,6 +81,20 @@ class KvStateMachineTest {
         assertNotEquals(rig.ask(purge.formatted(7)), rig.ask(purge.formatted(8)));
     }
 
+    /** Purges and uploads recognize retries by sessions, whose names a client can choose, too. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100})
+    void aClientWithTheNameOfAnUploadCannotStopTheServers(int seq) {
+        rig.ask(
+                "{\"id\":1,\"op\":\"del\",\"key\":\"a\",\"client\":\"upload 2 81\",\"seq\":%d}"
+                        .formatted(seq));
+
+        rig.ask(
+                "{\"id\":2,\"op\":\"supersede\",\"member\":2,\"placed\":[\"a\",7,\"0f0f0f0f\",62,0],\"version\":81}");
+
+        assertNotNull(rig.machine.cacheEntry(ByteString.utf8("a")));
+    }
+
     @Test
     void casOnAMissingKeyReportsAbsence() {
         exchange(
