@@ -4,7 +4,7 @@ import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.protocol.ReplyWriter;
+import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.RequestReader;
 import io.neurocache.cluster.protocol.ServerRequest;
@@ -73,7 +73,7 @@ final class AotTrainingRun {
             Request request = new RequestReader().read(payload, 0, payload.length);
             ByteSink sink = new ByteSink();
             int frame = sink.beginFrame();
-            ReplyWriter.write(request.id(), reply(request), sink);
+            new ReplyFrame(request.id(), reply(request)).write(sink);
             sink.endFrame(frame);
             socket.getOutputStream().write(sink.array(), 0, sink.length());
         }

@@ -15,7 +15,7 @@ import io.neurocache.base.x509.SubjectNames;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.protocol.ReplyWriter;
+import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.RequestReader;
 import io.neurocache.cluster.protocol.ServerRequest;
@@ -156,7 +156,7 @@ class LoginIT {
         Object next = replies.isEmpty() ? reply(request) : replies.remove();
         ByteSink sink = new ByteSink();
         if (next instanceof Reply reply) {
-            ReplyWriter.write(request.id(), reply, sink);
+            new ReplyFrame(request.id(), reply).write(sink);
         }
         int status = next instanceof Integer failure ? failure : 200;
         respond(exchange, status, Arrays.copyOf(sink.array(), sink.length()));

@@ -2,7 +2,7 @@ package io.neurocache.bench.jmh;
 
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.protocol.ReplyWriter;
+import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.RequestReader;
 import io.neurocache.cluster.protocol.WriteId;
@@ -77,7 +77,7 @@ public class RaftCodecBenchmark extends Measured {
     @Benchmark
     public ByteSink writeReplyToGet() {
         sink.reset();
-        ReplyWriter.write(1, found, sink);
+        new ReplyFrame(1, found).write(sink);
         return sink;
     }
 

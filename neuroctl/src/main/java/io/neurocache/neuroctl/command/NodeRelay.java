@@ -5,7 +5,7 @@ import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClientException.Reason;
 import io.neurocache.cluster.client.Relay;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.protocol.ReplyReader;
+import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.wire.ByteSink;
@@ -74,7 +74,7 @@ public final class NodeRelay implements Relay {
             status = response.status();
             byte[] reply = response.require(200).bytes();
             node = via;
-            return ReplyReader.read(reply, 0, reply.length).reply();
+            return ReplyFrame.read(reply, 0, reply.length).reply();
         } catch (CommandException e) {
             String message = String.valueOf(e.getMessage());
             return switch (status) {

@@ -5,7 +5,7 @@ import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.Relay;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.protocol.ReplyWriter;
+import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.access.AccessTokens.Scope;
@@ -98,7 +98,7 @@ final class RelayApi {
                     Endpoint server = raftAddress(query.text("to"), members);
                     Reply reply = Relay.direct(raft.security()).exchange(server, request, timeout);
                     ByteSink sink = new ByteSink();
-                    ReplyWriter.write(request.id(), reply, sink);
+                    new ReplyFrame(request.id(), reply).write(sink);
                     Responses.ok(
                             exchange, Responses.JSON, Arrays.copyOf(sink.array(), sink.length()));
                 });

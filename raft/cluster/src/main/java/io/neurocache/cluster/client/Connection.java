@@ -2,7 +2,6 @@ package io.neurocache.cluster.client;
 
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
-import io.neurocache.cluster.protocol.ReplyReader;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.auth.AuthException;
 import io.neurocache.raft.auth.ClusterTls;
@@ -127,7 +126,7 @@ final class Connection implements AutoCloseable {
      */
     Reply exchange(Request request, long deadlineNanos) throws IOException {
         byte[] payload = until(deadlineNanos, () -> exchange(request::write));
-        ReplyFrame frame = ReplyReader.read(payload, 0, payload.length);
+        ReplyFrame frame = ReplyFrame.read(payload, 0, payload.length);
         if (frame.id() != request.id() && frame.id() != WireException.NO_ID) {
             throw WireException.framingLost(ErrorCode.INTERNAL, "the reply is for another request");
         }

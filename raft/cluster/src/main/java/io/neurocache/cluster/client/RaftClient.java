@@ -58,13 +58,9 @@ public final class RaftClient implements AutoCloseable {
         Reply reply = requestExecutor.call(new KvRequest.Get(nextId(), key, read), true);
         // Not a switch: the first one over types takes a JVM 20 ms of CPU time, as long as the
         // rest of "neuroctl get".
-        if (reply instanceof Reply.Found found) {
-            return Optional.of(found);
-        }
-        if (reply instanceof Reply.Failed failed && failed.code() == ErrorCode.NOT_FOUND) {
-            return Optional.empty();
-        }
-        throw requestExecutor.unexpected(reply);
+        return reply.hasCode(ErrorCode.NOT_FOUND)
+                ? Optional.empty()
+                : Optional.of(expect(Reply.Found.class, reply));
     }
 
     /** Sets a key; returns the index of the write in the log. */
@@ -76,11 +72,11 @@ public final class RaftClient implements AutoCloseable {
     /** Deletes a key; returns whether it existed. */
     public boolean del(ByteString key) throws IOException {
         Reply reply = write(writeId -> new KvRequest.Del(nextId(), key, writeId));
-        return switch (reply) {
-            case Reply.Done _ -> true;
-            case Reply.Failed(ErrorCode code, String _) when code == ErrorCode.NOT_FOUND -> false;
-            default -> throw requestExecutor.unexpected(reply);
-        };
+        if (reply.hasCode(ErrorCode.NOT_FOUND)) {
+            return false;
+        }
+        expect(Reply.Done.class, reply);
+        return true;
     }
 
     /** Sets a key if it has the expected value. */
@@ -184,9 +180,7 @@ public final class RaftClient implements AutoCloseable {
         Request add = create(id -> new MemberRequest.AddMember(id, member, raft, edge, false));
         Reply reply = requestExecutor.call(add, false);
         // Servers wait for a few seconds only.
-        while (reply instanceof Reply.Failed(ErrorCode code, String _)
-                && code == ErrorCode.TIMEOUT
-                && System.nanoTime() - end < 0) {
+        while (reply.hasCode(ErrorCode.TIMEOUT) && System.nanoTime() - end < 0) {
             Request promote = new MemberRequest.PromoteMember(nextId(), member);
             reply = requestExecutor.call(promote, false);
         }
@@ -274,7 +268,11 @@ public final class RaftClient implements AutoCloseable {
         boolean hasResult = false;
         try {
             Reply reply = requestExecutor.call(request.apply(new WriteId(name, lastSeq)), true);
-            hasResult = isResult(reply);
+            // Whether the server stores the reply under the sequence number.
+            hasResult =
+                    !(reply instanceof Reply.Failed)
+                            || reply.hasCode(ErrorCode.NOT_FOUND)
+                            || reply.hasCode(ErrorCode.CAS_FAILED);
             return reply;
         } finally {
             if (!hasResult) {
@@ -284,15 +282,6 @@ public final class RaftClient implements AutoCloseable {
                 lastSeq = 0;
             }
         }
-    }
-
-    /** Returns whether the reply is a result that the server stores under the sequence number. */
-    private static boolean isResult(Reply reply) {
-        return switch (reply) {
-            case Reply.Failed(ErrorCode code, String _) ->
-                    code == ErrorCode.NOT_FOUND || code == ErrorCode.CAS_FAILED;
-            default -> true;
-        };
     }
 
     private long nextId() {

@@ -1,12 +1,8 @@
 package io.neurocache.cluster.client;
 
 import io.neurocache.cluster.client.RaftClientException.Reason;
-import io.neurocache.cluster.protocol.KvRequest;
-import io.neurocache.cluster.protocol.LeaseRequest;
-import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
-import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.raft.auth.AuthException;
 import io.neurocache.raft.auth.ClusterTls;
 import io.neurocache.raft.wire.ErrorCode;
@@ -203,7 +199,9 @@ final class RequestExecutor implements AutoCloseable {
                             RaftClientException.of(
                                     ErrorCode.NOT_LEADER, message, endpoint, mayHaveHappened);
                     hops = followRedirect(leader, hops);
-                } else if (reply != null && isFinal(endpoint, reply)) {
+                } else if (reply instanceof Reply.Failed failed
+                        ? isFinal(endpoint, failed)
+                        : reply != null) {
                     return reply;
                 }
             }
@@ -250,7 +248,10 @@ final class RequestExecutor implements AutoCloseable {
 
         private void failed(Endpoint endpoint, IOException e) throws RaftClientException {
             // A server that rejects the handshake has not read the request.
-            mayHaveHappened |= sent && !isRead() && !(e instanceof SSLHandshakeException);
+            mayHaveHappened |=
+                    sent
+                            && !(request instanceof Request.Read)
+                            && !(e instanceof SSLHandshakeException);
             Reason kind =
                     switch (e) {
                         case Relay.NotSentException notSent -> notSent.reason;
@@ -278,56 +279,18 @@ final class RequestExecutor implements AutoCloseable {
             }
         }
 
-        private boolean isRead() {
-            return switch (request) {
-                case KvRequest.Get _,
-                        KvRequest.Scan _,
-                        LeaseRequest.Pending _,
-                        ServerRequest.Status _,
-                        ServerRequest.Members _,
-                        ServerRequest.ReadSnapshot _ ->
-                        true;
-                case Request.Write _,
-                        LeaseRequest.Renew _,
-                        MemberRequest.Join _,
-                        MemberRequest.AddMember _,
-                        MemberRequest.PromoteMember _,
-                        MemberRequest.RemoveMember _,
-                        MemberRequest.TransferLeader _,
-                        ServerRequest.Finalize _,
-                        ServerRequest.Snapshot _ ->
-                        false;
-            };
-        }
-
-        /** Returns whether a reply is final; otherwise stores it as the last failure. */
-        private boolean isFinal(Endpoint endpoint, Reply reply) {
-            return !(reply instanceof Reply.Failed failed) || isFinal(endpoint, failed);
-        }
-
+        /** Returns whether an error is final; otherwise stores it as the last failure. */
         private boolean isFinal(Endpoint endpoint, Reply.Failed failed) {
             ErrorCode code = failed.code();
-            boolean retry =
-                    switch (code) {
-                        case NO_LEADER, OVERLOADED -> true;
-                        case TIMEOUT, INTERNAL -> isRetryable;
-                        case NOT_FOUND,
-                                INVALID_KEY,
-                                INVALID_REQUEST,
-                                TOO_LARGE,
-                                NOT_LEADER,
-                                CAS_FAILED,
-                                UNAUTHORIZED ->
-                                false;
-                    };
-            mayHaveHappened |= code.mayHaveHappened() && !isRead();
+            boolean isBusy = code == ErrorCode.NO_LEADER || code == ErrorCode.OVERLOADED;
+            mayHaveHappened |= code.mayHaveHappened() && !(request instanceof Request.Read);
             lastFailure = RaftClientException.of(code, failed.message(), endpoint, mayHaveHappened);
             if (code == ErrorCode.NO_LEADER) {
                 clearServerFailure(endpoint);
             } else {
                 serverFailure = lastFailure;
             }
-            return !retry;
+            return !isBusy && !(isRetryable && code.mayHaveHappened());
         }
 
         private void clearServerFailure(Endpoint endpoint) {

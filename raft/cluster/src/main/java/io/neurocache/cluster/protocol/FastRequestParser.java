@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * escapes.
  *
  * <p>It finds all fields in a single pass and leaves them in the frame's array. It never rejects a
- * frame but leaves everything unusual, valid or not, to {@link JacksonRequestParser}. So it needs
- * no error messages and no rare cases.
+ * frame but leaves everything unusual, valid or not, to {@link RequestReader#parse}. So it needs no
+ * error messages and no rare cases.
  */
 final class FastRequestParser {
     private static final int ID = 0;
@@ -57,7 +57,7 @@ final class FastRequestParser {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Returns the request, or null if the frame needs {@link JacksonRequestParser}. */
+    /** Returns the request, or null if the frame needs {@link RequestReader#parse}. */
     @Nullable Request read(byte[] frame, int offset, int length) {
         bytes = frame;
         position = offset;

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.Default;
-import io.neurocache.raft.wire.JsonText;
 
 /** A request to the key-value store. */
 public sealed interface KvRequest extends Request {
@@ -24,9 +23,8 @@ public sealed interface KvRequest extends Request {
 
         @Override
         public void write(ByteSink sink) {
-            RequestText.begin(sink, "put", id, key);
-            JsonText.value(sink, "value", "encoding", value);
-            RequestText.end(sink, writeId);
+            begin(sink, "put", id, key).value("value", "encoding", value);
+            end(sink, writeId);
         }
     }
 
@@ -36,8 +34,8 @@ public sealed interface KvRequest extends Request {
 
         @Override
         public void write(ByteSink sink) {
-            RequestText.begin(sink, "del", id, key);
-            RequestText.end(sink, writeId);
+            begin(sink, "del", id, key);
+            end(sink, writeId);
         }
     }
 
@@ -48,25 +46,20 @@ public sealed interface KvRequest extends Request {
 
         @Override
         public void write(ByteSink sink) {
-            RequestText.begin(sink, "cas", id, key);
-            switch (expect) {
-                case Content.Absent() -> sink.ascii(",\"expect\":null");
-                case Content.Value(var bytes) ->
-                        JsonText.value(sink, "expect", "expectEncoding", bytes);
-            }
-            JsonText.value(sink, "value", "encoding", value);
-            RequestText.end(sink, writeId);
+            begin(sink, "cas", id, key);
+            expect.write("expect", "expectEncoding", sink);
+            sink.value("value", "encoding", value);
+            end(sink, writeId);
         }
     }
 
     /** Reads a key. */
     @JsonTypeName("get")
-    record Get(long id, ByteString key, Consistency read) implements KvRequest {
-
+    record Get(long id, ByteString key, Consistency read) implements KvRequest, Request.Read {
         @Override
         public void write(ByteSink sink) {
-            RequestText.begin(sink, "get", id, key);
-            sink.ascii(read == Consistency.STALE ? ",\"read\":\"stale\"}" : "}");
+            begin(sink, "get", id, key)
+                    .ascii(read == Consistency.STALE ? ",\"read\":\"stale\"}" : "}");
         }
     }
 
@@ -86,9 +79,21 @@ public sealed interface KvRequest extends Request {
             @Default("" + Limits.DEFAULT_SCAN_ITEMS) int limit,
             @Default boolean keysOnly,
             @Default("\"linearizable\"") Consistency read)
-            implements KvRequest {
+            implements KvRequest, Request.Read {
         public Scan {
             Limits.checkPage(prefix, after, limit);
         }
+    }
+
+    private static ByteSink begin(ByteSink sink, String op, long id, ByteString key) {
+        sink.ascii("{\"id\":").number(id).ascii(",\"op\":\"").ascii(op).write('"');
+        return sink.field("key").string(key);
+    }
+
+    private static void end(ByteSink sink, WriteId writeId) {
+        if (writeId.isPresent()) {
+            sink.field("client").string(writeId.client()).field("seq", writeId.seq());
+        }
+        sink.write('}');
     }
 }

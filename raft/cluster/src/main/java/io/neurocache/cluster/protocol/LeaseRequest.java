@@ -69,7 +69,7 @@ public sealed interface LeaseRequest extends Request {
 
     /** Asks which nodes may still serve what the purges up to a log index cover. */
     @JsonTypeName("pending")
-    record Pending(long id, long index) implements LeaseRequest {
+    record Pending(long id, long index) implements LeaseRequest, Request.Read {
         public Pending {
             Limits.checkNotNegative("index", index);
         }

@@ -46,13 +46,12 @@ public final class Limits {
 
     /** Returns whether a key is valid: 1 to 1024 bytes of UTF-8 without control characters. */
     public static boolean isKey(ByteString key) {
-        return isKey(key.backing(), key.offset(), key.offset() + key.length());
+        return isKey(key.backing(), key.offset(), key.end());
     }
 
     /** Returns whether a cache key, prefix or tag is valid: like a key, but up to 16 KiB. */
     public static boolean isPurgeName(ByteString name) {
-        int from = name.offset();
-        return Utf8.isName(name.backing(), from, from + name.length(), MAX_PURGE_NAME_BYTES);
+        return Utf8.isName(name.backing(), name.offset(), name.end(), MAX_PURGE_NAME_BYTES);
     }
 
     /** Returns whether a client's name is valid: like a key, but up to 128 bytes. */
@@ -91,8 +90,7 @@ public final class Limits {
 
     static void checkRange(String field, long value, long min, long max) {
         if (value < min || value > max) {
-            throw new IllegalArgumentException(
-                    '"' + field + "\" must be from " + min + " to " + max + ", not " + value);
+            throw invalid(field, "be from " + min + " to " + max + ", not " + value);
         }
     }
 
@@ -107,15 +105,7 @@ public final class Limits {
     /** Checks the size of a list and each item, and returns a copy. */
     static <T> List<T> checkList(String field, List<T> items, int min, int max, Consumer<T> check) {
         if (items.size() < min || items.size() > max) {
-            throw new IllegalArgumentException(
-                    '"'
-                            + field
-                            + "\" must have "
-                            + min
-                            + " to "
-                            + max
-                            + " items, not "
-                            + items.size());
+            throw invalid(field, "have " + min + " to " + max + " items, not " + items.size());
         }
         items.forEach(check);
         return List.copyOf(items);
@@ -137,19 +127,18 @@ public final class Limits {
         boolean matches = address.length() <= MAX_ADDRESS_CHARS && address.matches(ADDRESS);
         int port = matches ? Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)) : 0;
         if (port < 1 || port > 65_535) {
-            throw new IllegalArgumentException(
-                    '"' + field + "\" must be an address like 127.0.0.1:7000 or [::1]:7000");
+            throw invalid(field, "be an address like 127.0.0.1:7000 or [::1]:7000");
         }
     }
 
     private static void checkReachableAddress(String field, String address) {
         checkAddress(field, address);
         if (address.startsWith("0.0.0.0:") || address.startsWith("[::]:")) {
-            throw new IllegalArgumentException(
-                    '"'
-                            + field
-                            + "\" must be an address that other nodes can reach, not "
-                            + address);
+            throw invalid(field, "be an address that other nodes can reach, not " + address);
         }
+    }
+
+    private static IllegalArgumentException invalid(String field, String rule) {
+        return new IllegalArgumentException('"' + field + "\" must " + rule);
     }
 }

@@ -22,6 +22,11 @@ public sealed interface Reply {
                 : new NotLeader(error.leader(), error.message());
     }
 
+    /** Returns whether this is a {@link Failed} with this code. */
+    default boolean hasCode(ErrorCode code) {
+        return this instanceof Failed failed && failed.code() == code;
+    }
+
     /** Success without a result. */
     record Done() implements Reply {}
 

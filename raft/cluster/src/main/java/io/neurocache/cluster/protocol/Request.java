@@ -2,6 +2,7 @@ package io.neurocache.cluster.protocol;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.JsonRecords;
 
@@ -21,9 +22,19 @@ public sealed interface Request
 
     /** Writes the request as a JSON object, without the length prefix. */
     default void write(ByteSink sink) {
-        JsonRecords.endWith(
-                this, RequestText.begin(sink, JacksonRequestParser.op(getClass()), id()));
+        sink.ascii("{\"id\":").number(id()).field("op").string(RequestReader.op(getClass()));
+        JsonRecords.endWith(this, sink);
     }
+
+    /** Returns what {@link #write} writes. */
+    default ByteString encoded() {
+        ByteSink sink = new ByteSink();
+        write(sink);
+        return sink.copy();
+    }
+
+    /** A request that changes nothing. */
+    interface Read {}
 
     /** A request that goes through the log. */
     interface Write {}

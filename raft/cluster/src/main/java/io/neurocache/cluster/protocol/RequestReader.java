@@ -1,43 +1,165 @@
 package io.neurocache.cluster.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.neurocache.base.Check;
+import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.raft.wire.Fields;
 import io.neurocache.raft.wire.Frames;
+import io.neurocache.raft.wire.InvalidKeyException;
+import io.neurocache.raft.wire.Json;
+import io.neurocache.raft.wire.JsonRecords;
 import io.neurocache.raft.wire.WireException;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads requests: common ones with {@link FastRequestParser}, all others with Jackson.
  *
- * <p>{@link JacksonRequestParser} defines the result. The fast parser either returns the same or
- * nothing. Confined to one thread; a reader can be reused for any number of frames.
+ * <p>{@link #parse} defines the result. The fast parser either returns the same or nothing.
  */
 public final class RequestReader {
+    private static final Set<String> KNOWN =
+            Set.of(
+                    "id",
+                    "op",
+                    "key",
+                    "value",
+                    "encoding",
+                    "client",
+                    "seq",
+                    "read",
+                    "expect",
+                    "expectEncoding");
+
+    private static final Map<String, Class<? extends Request>> TYPES =
+            records(Request.class)
+                    .distinct()
+                    .collect(Collectors.toUnmodifiableMap(RequestReader::op, type -> type));
+
     private final FastRequestParser fast = new FastRequestParser();
 
     public RequestReader() {}
+
+    private static Stream<Class<? extends Request>> records(Class<?> type) {
+        return type.isRecord()
+                ? Stream.of(type.asSubclass(Request.class))
+                : Stream.of(type.getPermittedSubclasses()).flatMap(RequestReader::records);
+    }
+
+    static String op(Class<? extends Request> type) {
+        return type.getAnnotation(JsonTypeName.class).value();
+    }
 
     /**
      * Reads a frame. The request may refer to parts of the array, which must not be modified
      * afterwards.
      *
-     * @param offset the start of the payload
-     * @param length the size of the payload
      * @throws WireException if the frame is not a valid request; it contains the request's id if
      *     that could be read
      */
     public Request read(byte[] bytes, int offset, int length) throws WireException {
         Request request = fast.read(bytes, offset, length);
         if (request == null) {
-            request = JacksonRequestParser.read(bytes, offset, length);
+            request = parse(bytes, offset, length);
         }
         if (request instanceof Request.Write && length > Frames.MAX_COMMAND_BYTES) {
-            throw WireException.rejected(
-                    ErrorCode.TOO_LARGE,
-                    "a write of "
-                            + length
-                            + " bytes exceeds the limit of "
-                            + Frames.MAX_COMMAND_BYTES,
-                    request.id());
+            String sizes = length + " bytes exceeds the limit of " + Frames.MAX_COMMAND_BYTES;
+            throw WireException.rejected(ErrorCode.TOO_LARGE, "a write of " + sizes, request.id());
         }
         return request;
+    }
+
+    /**
+     * Parses any request, and reports every error.
+     *
+     * <p>The first pass checks that the frame is JSON, and finds the id and the operation, which
+     * may come last. It is enough for put, get, cas and del. A second pass maps any other request
+     * to its record, so nothing is buffered for an operation that is not known yet.
+     */
+    static Request parse(byte[] bytes, int offset, int length) throws WireException {
+        ByteString frame = ByteString.wrap(bytes, offset, length);
+        Fields fields = Fields.of(frame, KNOWN, ErrorCode.INVALID_REQUEST);
+        long id = fields.number("id");
+        try {
+            return switch (fields.string("op")) {
+                case "put" ->
+                        new KvRequest.Put(
+                                id,
+                                key(fields),
+                                value(fields, "value", "encoding"),
+                                writeId(fields));
+                case "del" -> new KvRequest.Del(id, key(fields), writeId(fields));
+                case "cas" ->
+                        new KvRequest.Cas(
+                                id,
+                                key(fields),
+                                expect(fields),
+                                value(fields, "value", "encoding"),
+                                writeId(fields));
+                case "get" -> new KvRequest.Get(id, key(fields), consistency(fields));
+                case String op -> {
+                    Class<? extends Request> type = TYPES.get(op);
+                    if (type == null) {
+                        throw fields.invalid("unknown \"op\"");
+                    }
+                    yield JsonRecords.readBounded(frame, type);
+                }
+            };
+        } catch (InvalidKeyException e) {
+            throw WireException.rejected(ErrorCode.INVALID_KEY, String.valueOf(e.getMessage()), id);
+        } catch (IllegalArgumentException e) {
+            throw fields.invalid(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static ByteString key(Fields fields) throws WireException {
+        String text = fields.string("key");
+        ByteString key = Json.isUnicode(text) ? ByteString.utf8(text) : ByteString.EMPTY;
+        Limits.checkKey(key);
+        return key;
+    }
+
+    private static Content expect(Fields fields) throws WireException {
+        return fields.isNull("expect")
+                ? new Content.Absent()
+                : new Content.Value(value(fields, "expect", "expectEncoding"));
+    }
+
+    private static ByteString value(Fields fields, String name, String encodingName)
+            throws WireException {
+        ByteString value = fields.bytes(name, encodingName);
+        if (value.length() > Limits.MAX_VALUE_BYTES) {
+            String sizes = value.length() + " bytes, but the limit is " + Limits.MAX_VALUE_BYTES;
+            throw WireException.rejected(
+                    ErrorCode.TOO_LARGE, '"' + name + "\" has " + sizes, fields.id());
+        }
+        return value;
+    }
+
+    private static WriteId writeId(Fields fields) throws WireException {
+        if (!fields.has("client") && !fields.has("seq")) {
+            return WriteId.NONE;
+        }
+        String client = fields.string("client");
+        Check.argument(
+                Json.isUnicode(client) && Limits.isClient(client),
+                "\"client\" must be 1 to "
+                        + Limits.MAX_CLIENT_BYTES
+                        + " bytes without control characters");
+        long seq = fields.number("seq");
+        Check.argument(seq >= 1, "\"seq\" must be an integer from 1 to 2^63-1");
+        return new WriteId(client, seq);
+    }
+
+    private static Consistency consistency(Fields fields) throws WireException {
+        if (!fields.has("read") || fields.is("read", Consistency.LINEARIZABLE.text())) {
+            return Consistency.LINEARIZABLE;
+        } else if (fields.is("read", Consistency.STALE.text())) {
+            return Consistency.STALE;
+        }
+        throw fields.invalid("read", "must be \"linearizable\" or \"stale\"");
     }
 }

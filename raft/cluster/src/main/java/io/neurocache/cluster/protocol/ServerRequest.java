@@ -8,11 +8,11 @@ public sealed interface ServerRequest extends Request {
 
     /** Reads the status of the contacted server. */
     @JsonTypeName("status")
-    record Status(long id) implements ServerRequest {}
+    record Status(long id) implements ServerRequest, Request.Read {}
 
     /** Lists the members of the cluster. */
     @JsonTypeName("members")
-    record Members(long id) implements ServerRequest {}
+    record Members(long id) implements ServerRequest, Request.Read {}
 
     /** Raises the cluster version. The leader proposes it only if all members support it. */
     @JsonTypeName("finalize")
@@ -33,7 +33,7 @@ public sealed interface ServerRequest extends Request {
      * @param offset the position of the chunk in the file, from 0
      */
     @JsonTypeName("readSnapshot")
-    record ReadSnapshot(long id, long index, long offset) implements ServerRequest {
+    record ReadSnapshot(long id, long index, long offset) implements ServerRequest, Request.Read {
         public ReadSnapshot {
             Limits.checkNotNegative("index", index);
             Limits.checkNotNegative("offset", offset);

@@ -1,5 +1,7 @@
 package io.neurocache.cluster.protocol;
 
+import io.neurocache.base.Check;
+
 /**
  * Identifies a write by client and sequence number, so that a retry is applied only once.
  *
@@ -11,11 +13,9 @@ public record WriteId(String client, long seq) {
     /** Marks a write that is applied every time it is sent. */
     public static final WriteId NONE = new WriteId("", 0);
 
-    /** Checks that both are present or both absent. */
     public WriteId {
-        if (seq < 0 || client.isEmpty() != (seq == 0)) {
-            throw new IllegalArgumentException("client and seq must be used together");
-        }
+        Check.argument(
+                seq >= 0 && client.isEmpty() == (seq == 0), "client and seq must be used together");
     }
 
     /** Returns whether the write has an id. */

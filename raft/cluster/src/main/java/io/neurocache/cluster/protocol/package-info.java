@@ -3,7 +3,7 @@
  *
  * <pre>{@code
  * Request request = reader.read(bytes, offset, length);
- * ReplyWriter.write(request.id(), handle(request), sink);
+ * new ReplyFrame(request.id(), handle(request)).write(sink);
  * }</pre>
  *
  * <p>Records, enums and classes without state are safe from any thread. Any other class is confined

@@ -4,7 +4,6 @@ import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.cluster.state.TreeTable;
-import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.HardState;
@@ -17,7 +16,6 @@ import io.neurocache.raft.store.SnapshotStore.SnapshotOutput;
 import io.neurocache.raft.store.StorageConfig;
 import io.neurocache.raft.store.StorageListener;
 import io.neurocache.raft.store.StorageStatus;
-import io.neurocache.raft.wire.ByteSink;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -172,10 +170,8 @@ public final class ClusterRecovery {
         // Without members first, so that the new one does not inherit the edge of an old one.
         machine.reconfigure(machine.appliedIndex() + 1, Configuration.EMPTY);
         machine.reconfigure(machine.appliedIndex() + 1, members);
-        ByteSink purge = new ByteSink();
-        new EdgeRequest.Purge(0, EdgeRequest.Purge.Target.ALL, List.of(), false).write(purge);
-        machine.apply(
-                machine.appliedIndex() + 1, ByteString.wrap(purge.array(), 0, purge.length()));
+        var purge = new EdgeRequest.Purge(0, EdgeRequest.Purge.Target.ALL, List.of(), false);
+        machine.apply(machine.appliedIndex() + 1, purge.encoded());
         try (RaftStorage storage =
                         RaftStorage.open(
                                 directory, StorageConfig.of(id), IGNORED, System::nanoTime);

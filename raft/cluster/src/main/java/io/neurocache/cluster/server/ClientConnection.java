@@ -2,7 +2,7 @@ package io.neurocache.cluster.server;
 
 import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.protocol.ReplyWriter;
+import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.raft.server.ClientReceiver;
@@ -119,7 +119,7 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
 
     private void send(long id, Reply reply) {
         sink.reset();
-        ReplyWriter.write(id, reply, sink);
+        new ReplyFrame(id, reply).write(sink);
         connection.write(sink);
     }
 

@@ -8,11 +8,9 @@ import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.HardState;
-import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,15 +39,15 @@ final class LeaderRequests {
     private static final long RETRY_NANOS = 2_000_000_000L;
 
     private static final Reply.Failed TOO_MANY =
-            failed(ErrorCode.OVERLOADED, "too many requests to the leader are in flight");
+            new Reply.Failed(ErrorCode.OVERLOADED, "too many requests to the leader are in flight");
 
     private static final Reply.Failed TIMED_OUT =
-            failed(ErrorCode.TIMEOUT, "the leader did not reply in time");
+            new Reply.Failed(ErrorCode.TIMEOUT, "the leader did not reply in time");
 
-    private static final Reply.Failed NO_LEADER = failed(ErrorCode.NO_LEADER, "no leader is known");
+    private static final Reply.Failed NO_LEADER =
+            new Reply.Failed(ErrorCode.NO_LEADER, "no leader is known");
 
     private final Transport transport;
-    private final ByteSink sink = new ByteSink();
     private final Map<Long, Call> inFlight = new LinkedHashMap<>();
     private long bytesInFlight;
     private long nextId;
@@ -119,7 +117,8 @@ final class LeaderRequests {
             withId = request.apply(nextId++);
         } catch (IllegalArgumentException e) {
             // The content comes from clients and is over a limit.
-            callback.accept(failed(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage())));
+            callback.accept(
+                    new Reply.Failed(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage())));
             return;
         }
         // Purges wait for the renewals, of which few are in flight, so they must not crowd them
@@ -130,9 +129,9 @@ final class LeaderRequests {
             callback.accept(TOO_MANY);
             return;
         }
-        ByteString command = encoded(withId);
+        ByteString command = withId.encoded();
         if (command.length() > Frames.MAX_COMMAND_BYTES) {
-            callback.accept(failed(ErrorCode.TOO_LARGE, "the request is too large"));
+            callback.accept(new Reply.Failed(ErrorCode.TOO_LARGE, "the request is too large"));
             return;
         }
         Call call = new Call(withId, command, callback, deadlineNanos, isRetryable);
@@ -148,16 +147,6 @@ final class LeaderRequests {
     void guessLeader(SortedSet<Integer> voters) {
         SortedSet<Integer> later = voters.tailSet(guess + 1);
         guess = voters.isEmpty() ? HardState.NONE : (later.isEmpty() ? voters : later).first();
-    }
-
-    private static Reply.Failed failed(ErrorCode code, String message) {
-        return new Reply.Failed(code, message);
-    }
-
-    private ByteString encoded(Request request) {
-        sink.reset();
-        request.write(sink);
-        return ByteString.wrap(Arrays.copyOf(sink.array(), sink.length()));
     }
 
     private void send(Call call, long nowNanos) {
@@ -194,7 +183,7 @@ final class LeaderRequests {
                 && frame.reply() instanceof Reply.Failed(ErrorCode code, String message)
                 && (code == ErrorCode.OVERLOADED || call.request instanceof EdgeRequest)) {
             // This attempt was refused, but another one may be committed.
-            end(call, failed(ErrorCode.TIMEOUT, message));
+            end(call, new Reply.Failed(ErrorCode.TIMEOUT, message));
         } else {
             end(call, frame.reply());
         }
@@ -202,15 +191,11 @@ final class LeaderRequests {
 
     /** A removal waits for other changes of the members, such as the leader's own. */
     private static boolean shouldRetry(Request request, Reply reply) {
-        return switch (reply) {
-            case Reply.NotLeader _ -> true;
-            case Reply.Failed(ErrorCode code, String _) ->
-                    code == ErrorCode.NO_LEADER
-                            || code == ErrorCode.TIMEOUT
-                            || (code == ErrorCode.OVERLOADED
-                                    && request instanceof MemberRequest.RemoveMember);
-            default -> false;
-        };
+        boolean isRemoval = request instanceof MemberRequest.RemoveMember;
+        return reply instanceof Reply.NotLeader
+                || reply.hasCode(ErrorCode.NO_LEADER)
+                || reply.hasCode(ErrorCode.TIMEOUT)
+                || (isRemoval && reply.hasCode(ErrorCode.OVERLOADED));
     }
 
     /** Sends retryable requests to the new leader, if there is one. */

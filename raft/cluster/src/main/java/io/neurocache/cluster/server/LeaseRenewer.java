@@ -262,7 +262,7 @@ final class LeaseRenewer {
             return;
         }
         registering = null;
-        if (reply instanceof Reply.Written || has(reply, ErrorCode.NOT_FOUND)) {
+        if (reply instanceof Reply.Written || reply.hasCode(ErrorCode.NOT_FOUND)) {
             isRemoved = false;
         } else {
             requests.guessLeader(node.configuration().voters());
@@ -302,7 +302,7 @@ final class LeaseRenewer {
                 waiting.removeFirst();
             }
             waiting.addLast(new Lease(askedNanos + leaseNanos, ownStaleNanos, index));
-        } else if (has(reply, ErrorCode.UNAUTHORIZED)) {
+        } else if (reply.hasCode(ErrorCode.UNAUTHORIZED)) {
             isRemoved = true;
             if (!isKnownRemoved) {
                 log.warn("n{} was removed from the cluster", node.id());
@@ -311,9 +311,5 @@ final class LeaseRenewer {
             cache.removed(true);
             isDue = true;
         }
-    }
-
-    private static boolean has(Reply reply, ErrorCode code) {
-        return reply instanceof Reply.Failed failed && failed.code() == code;
     }
 }

@@ -8,8 +8,6 @@ import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
-import io.neurocache.cluster.protocol.ReplyReader;
-import io.neurocache.cluster.protocol.ReplyWriter;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.RequestReader;
 import io.neurocache.cluster.protocol.ServerRequest;
@@ -221,7 +219,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         }
         String obstacle = version.obstacle(request.version());
         if (obstacle.isEmpty()) {
-            driver.propose(command(request), pendingRequest);
+            driver.propose(request.encoded(), pendingRequest);
         } else {
             pendingRequest.reject(ErrorCode.INVALID_REQUEST, obstacle);
         }
@@ -333,18 +331,15 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
             caches.handleReply(new ReplyFrame(id, reply));
         } else {
             ByteSink encoded = new ByteSink();
-            ReplyWriter.write(id, reply, encoded);
-            driver.send(
-                    to,
-                    new PeerFrame.ForwardedReply(
-                            ByteString.wrap(encoded.array(), 0, encoded.length())));
+            new ReplyFrame(id, reply).write(encoded);
+            driver.send(to, new PeerFrame.ForwardedReply(encoded.copy()));
         }
     }
 
     @Override
     public void receivedReply(ByteString reply) throws WireException {
         if (!driver.isStopped()) {
-            caches.handleReply(ReplyReader.read(reply.backing(), reply.offset(), reply.length()));
+            caches.handleReply(ReplyFrame.read(reply.backing(), reply.offset(), reply.length()));
         }
     }
 
@@ -363,8 +358,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
                 now + 4 * driver.requestTimeoutNanos(timeoutNanos),
                 now,
                 reply -> {
-                    if (reply instanceof Reply.Failed failed
-                            && failed.code() != ErrorCode.NOT_FOUND) {
+                    if (reply instanceof Reply.Failed && !reply.hasCode(ErrorCode.NOT_FOUND)) {
                         callback.accept(reply);
                     } else {
                         caches.left(callback, driver.nanoTime());
@@ -374,13 +368,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
 
     /** Proposes an entry of this leader, which does not need to know the result. */
     private void propose(Request request) {
-        driver.propose(command(request), pending(request, (_, _) -> {}));
-    }
-
-    private static ByteString command(Request request) {
-        ByteSink command = new ByteSink();
-        request.write(command);
-        return ByteString.wrap(command.array(), 0, command.length());
+        driver.propose(request.encoded(), pending(request, (_, _) -> {}));
     }
 
     /** Delivers requests to the leader, which may be this server. */

@@ -16,7 +16,6 @@ import io.neurocache.raft.wire.Default;
 import io.neurocache.raft.wire.Encoded;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.JsonRecords;
-import io.neurocache.raft.wire.JsonText;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -113,8 +112,8 @@ public final class SnapshotWriter implements StateMachine.Frozen {
 
     private void document(SnapshotMeta meta) {
         line.ascii("{\"format\":\"").ascii(FORMAT).ascii("\",\"version\":").number(VERSION);
-        line.ascii(",\"lastIncludedIndex\":").number(meta.lastIncludedIndex());
-        line.ascii(",\"lastIncludedTerm\":").number(meta.lastIncludedTerm());
+        line.field("lastIncludedIndex", meta.lastIncludedIndex());
+        line.field("lastIncludedTerm", meta.lastIncludedTerm());
         JsonRecords.write(meta.configuration(), line.ascii(",\"configuration\":"));
         line.ascii(",\n\"droppedSessions\":").number(sessions.dropped());
         beginList(",\n\"sessions\":[");
@@ -171,9 +170,9 @@ public final class SnapshotWriter implements StateMachine.Frozen {
     /** Keys and sessions are written by hand: they are most of the file, and may be binary. */
     private void key(KvEntry entry) {
         next();
-        JsonText.string(line.ascii("{\"key\":"), entry.key());
-        JsonText.value(line, "value", "encoding", entry.value());
-        line.ascii(",\"index\":").number(entry.index()).write('}');
+        line.ascii("{\"key\":").string(entry.key());
+        line.value("value", "encoding", entry.value());
+        line.field("index", entry.index()).write('}');
     }
 
     /** Writes the next cell of the table if it is a purge. Returns whether it is. */
@@ -187,7 +186,7 @@ public final class SnapshotWriter implements StateMachine.Frozen {
 
     private void session(String client, ClientSession session) {
         next();
-        JsonText.string(line.ascii("{\"client\":"), client);
+        line.ascii("{\"client\":").string(client);
         line.ascii(",\"results\":[");
         boolean first = true;
         // Counts back from the highest number, which may be 2^63-1 and have no successor.
@@ -206,13 +205,11 @@ public final class SnapshotWriter implements StateMachine.Frozen {
 
     private void result(Reply result) {
         switch (result) {
-            case Reply.Written(long at) -> line.ascii(",\"written\":").number(at);
+            case Reply.Written(long at) -> line.field("written", at);
             case Reply.Done() -> line.ascii(",\"deleted\":true");
             case Reply.Failed(var code, var _) when code == ErrorCode.NOT_FOUND ->
                     line.ascii(",\"deleted\":false");
-            case Reply.CasFailed(Content.Absent(), var _) -> line.ascii(",\"actual\":null");
-            case Reply.CasFailed(Content.Value(var actual), var _) ->
-                    JsonText.value(line, "actual", "encoding", actual);
+            case Reply.CasFailed(Content actual, var _) -> actual.write("actual", "encoding", line);
             default -> line.ascii(",\"casFailed\":true");
         }
     }

@@ -1,7 +1,7 @@
 package io.neurocache.cluster.client;
 
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.protocol.ReplyWriter;
+import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.RequestReader;
 import io.neurocache.raft.wire.ByteSink;
@@ -65,7 +65,7 @@ public final class FakeServer implements AutoCloseable {
                 }
                 ByteSink sink = new ByteSink();
                 int frame = sink.beginFrame();
-                ReplyWriter.write(request.id(), reply.get(), sink);
+                new ReplyFrame(request.id(), reply.get()).write(sink);
                 sink.endFrame(frame);
                 socket.getOutputStream().write(sink.array(), 0, sink.length());
             }

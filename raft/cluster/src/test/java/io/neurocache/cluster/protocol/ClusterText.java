@@ -23,12 +23,12 @@ public final class ClusterText {
 
     public static ReplyFrame reply(String json) throws WireException {
         byte[] bytes = json.getBytes(UTF_8);
-        return ReplyReader.read(bytes, 0, bytes.length);
+        return ReplyFrame.read(bytes, 0, bytes.length);
     }
 
     public static String text(long id, Reply reply) {
         ByteSink sink = new ByteSink();
-        ReplyWriter.write(id, reply, sink);
+        new ReplyFrame(id, reply).write(sink);
         return sink.toString();
     }
 

@@ -62,7 +62,7 @@ class RequestProperties {
 
     private static @Nullable Request general(byte[] frame) {
         try {
-            Request request = JacksonRequestParser.read(frame, 0, frame.length);
+            Request request = RequestReader.parse(frame, 0, frame.length);
             assertTrue(request.id() >= 0);
             return request;
         } catch (WireException e) {

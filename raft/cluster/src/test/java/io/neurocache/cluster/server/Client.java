@@ -4,7 +4,6 @@ import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
-import io.neurocache.cluster.protocol.ReplyReader;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.raft.ByteString;
@@ -102,7 +101,7 @@ final class Client implements AutoCloseable {
 
     ReplyFrame receiveFrame() throws IOException {
         byte[] bytes = in.readNBytes(Frames.checked(in.readInt()));
-        return ReplyReader.read(bytes, 0, bytes.length);
+        return ReplyFrame.read(bytes, 0, bytes.length);
     }
 
     /** Closes the output; replies still arrive. */

@@ -10,7 +10,6 @@ import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
-import io.neurocache.cluster.protocol.ReplyReader;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.ByteString;
 import java.io.DataInputStream;
@@ -129,7 +128,7 @@ class RaftPortLoadIT {
             DataInputStream in = new DataInputStream(deaf.socket().getInputStream());
             for (int id = 1; id <= requests; id++) {
                 byte[] frame = in.readNBytes(in.readInt());
-                ReplyFrame reply = ReplyReader.read(frame, 0, frame.length);
+                ReplyFrame reply = ReplyFrame.read(frame, 0, frame.length);
                 assertInstanceOf(Reply.Found.class, reply.reply());
                 assertEquals(id, reply.id());
             }

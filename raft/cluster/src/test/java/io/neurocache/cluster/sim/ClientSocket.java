@@ -1,7 +1,6 @@
 package io.neurocache.cluster.sim;
 
 import io.neurocache.cluster.protocol.ReplyFrame;
-import io.neurocache.cluster.protocol.ReplyReader;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.Frames;
@@ -95,7 +94,7 @@ final class ClientSocket implements Network.Socket {
             int length = Frames.payloadLength(all, at, all.length - at, Frames.MAX_BYTES);
             while (length != Frames.INCOMPLETE && all.length - at - Frames.LENGTH_BYTES >= length) {
                 at += Frames.LENGTH_BYTES;
-                ReplyFrame reply = ReplyReader.read(all, at, length);
+                ReplyFrame reply = ReplyFrame.read(all, at, length);
                 at += length;
                 if (!isClosed) {
                     listener.replied(reply);

@@ -1,8 +1,11 @@
 package io.neurocache.raft.wire;
 
 import io.neurocache.base.Check;
+import io.neurocache.raft.ByteString;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Base64;
 
 /**
  * A growing byte array with methods for writing JSON and frames.
@@ -13,6 +16,7 @@ import java.util.Arrays;
 public final class ByteSink {
     private static final int INITIAL_BYTES = 256;
     private static final int MAX_NUMBER_BYTES = 20;
+    private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
     private byte[] array = new byte[INITIAL_BYTES];
     private int length;
@@ -24,9 +28,13 @@ public final class ByteSink {
         return array;
     }
 
-    /** Returns the number of bytes written. */
     public int length() {
         return length;
+    }
+
+    /** Returns a copy of the bytes written. */
+    public ByteString copy() {
+        return ByteString.wrap(Arrays.copyOf(array, length));
     }
 
     /** Clears the sink but keeps the array. */
@@ -51,7 +59,7 @@ public final class ByteSink {
         int payload = length - start - Frames.LENGTH_BYTES;
         Check.state(payload > 0, "a frame must not be empty");
         Check.state(payload <= Frames.MAX_BYTES, "the frame is too large");
-        Frames.writeLength(array, start, payload);
+        ByteBuffer.wrap(array).putInt(start, payload);
     }
 
     /** Writes one byte. */
@@ -61,12 +69,15 @@ public final class ByteSink {
         return this;
     }
 
-    /** Writes a range of an array. */
     public ByteSink write(byte[] bytes, int offset, int count) {
         ensure(count);
         System.arraycopy(bytes, offset, array, length, count);
         length += count;
         return this;
+    }
+
+    public ByteSink write(ByteString bytes) {
+        return write(bytes.backing(), bytes.offset(), bytes.length());
     }
 
     /** Writes text that consists of ASCII characters only. */
@@ -79,7 +90,6 @@ public final class ByteSink {
         return this;
     }
 
-    /** Writes a decimal number. */
     public ByteSink number(long value) {
         if (value == Long.MIN_VALUE) {
             return ascii("-9223372036854775808");
@@ -106,15 +116,72 @@ public final class ByteSink {
         return digits;
     }
 
-    private void ensure(int more) {
-        if (more > array.length - length) {
-            grow(more);
+    /** Writes a quoted string. */
+    public ByteSink string(String text) {
+        return string(ByteString.utf8(text));
+    }
+
+    /** Writes bytes that are valid UTF-8 as a quoted string. */
+    public ByteSink string(ByteString text) {
+        write('"');
+        int from = text.offset();
+        while (from < text.end()) {
+            int end = Utf8.endOfPlain(text.backing(), from, text.end());
+            write(text.backing(), from, end - from);
+            if (end < text.end()) {
+                escape(text.backing()[end]);
+            }
+            from = end + 1;
+        }
+        return write('"');
+    }
+
+    private void escape(byte b) {
+        switch (b) {
+            case '"' -> ascii("\\\"");
+            case '\\' -> ascii("\\\\");
+            case '\n' -> ascii("\\n");
+            case '\r' -> ascii("\\r");
+            case '\t' -> ascii("\\t");
+            default -> ascii("\\u00").write(HEX[b >> 4]).write(HEX[b & 0xF]);
         }
     }
 
-    private void grow(int more) {
-        long wanted = Math.max(2L * array.length, (long) length + more);
-        array = Arrays.copyOf(array, Math.toIntExact(wanted));
+    /** Writes bytes as a quoted base64 string. */
+    ByteSink base64(ByteString bytes) {
+        return write('"')
+                .write(ByteString.wrap(Base64.getEncoder().encode(bytes.array())))
+                .write('"');
+    }
+
+    /** Starts a field that is not the first of its object. */
+    public ByteSink field(String name) {
+        return ascii(",\"").ascii(name).ascii("\":");
+    }
+
+    public ByteSink field(String name, long value) {
+        return field(name).number(value);
+    }
+
+    public ByteSink field(String name, boolean value) {
+        return field(name).ascii(value ? "true" : "false");
+    }
+
+    /**
+     * Writes a field of any bytes: as a string if they are valid UTF-8, else in base64 and followed
+     * by a field that says so.
+     */
+    public ByteSink value(String name, String encodingName, ByteString value) {
+        return Utf8.isValid(value.backing(), value.offset(), value.end())
+                ? field(name).string(value)
+                : field(name).base64(value).field(encodingName).ascii("\"base64\"");
+    }
+
+    private void ensure(int more) {
+        if (more > array.length - length) {
+            long wanted = Math.max(2L * array.length, (long) length + more);
+            array = Arrays.copyOf(array, Math.toIntExact(wanted));
+        }
     }
 
     @Override

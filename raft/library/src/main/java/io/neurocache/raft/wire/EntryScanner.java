@@ -23,6 +23,7 @@ import java.util.List;
  */
 final class EntryScanner {
     private static final int MAX_DIGITS = 18;
+    private static final String SPACES = " \n\r\t";
 
     private final byte[] bytes;
     private final int end;
@@ -166,7 +167,7 @@ final class EntryScanner {
     }
 
     private void skipSpaces() {
-        while (position < end && Json.isSpace(bytes[position])) {
+        while (position < end && SPACES.indexOf(bytes[position]) >= 0) {
             position++;
         }
     }

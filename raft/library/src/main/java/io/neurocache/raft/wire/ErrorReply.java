@@ -30,26 +30,20 @@ public record ErrorReply(ErrorCode code, String message, String leader) {
     public void write(long id, ByteSink sink) {
         begin(id, code, sink);
         if (!leader.isEmpty()) {
-            JsonText.string(sink.ascii(",\"leader\":"), leader);
+            sink.field("leader").string(leader);
         }
         end(message, sink);
     }
 
     /** Writes the start of an error reply; more fields of the error may follow. */
     public static void begin(long id, ErrorCode code, ByteSink sink) {
-        sink.ascii("{\"id\":");
-        if (id == WireException.NO_ID) {
-            sink.ascii("null");
-        } else {
-            sink.number(id);
-        }
+        sink.ascii("{\"id\":").ascii(id == WireException.NO_ID ? "null" : Long.toString(id));
         sink.ascii(",\"ok\":false,\"error\":{\"code\":\"").ascii(code.text()).write('"');
     }
 
     /** Writes the end of an error reply. */
     public static void end(String message, ByteSink sink) {
-        JsonText.string(sink.ascii(",\"message\":"), message);
-        sink.ascii("}}");
+        sink.field("message").string(message).ascii("}}");
     }
 
     /**

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +25,16 @@ public final class Fields {
         UNSUPPORTED
     }
 
-    private final Set<String> known;
+    /** More than twice as many as any frame of a server has. */
+    private static final int MAX_FIELDS = 64;
+
+    private final Predicate<String> known;
     private final ErrorCode code;
     private final Map<String, Object> values = new HashMap<>();
     private @Nullable String duplicate;
 
-    /** Creates an empty set of fields, whose errors have this code. */
-    Fields(Set<String> known, ErrorCode code) {
+    /** Creates an empty set of at most {@link #MAX_FIELDS} fields, whose errors have this code. */
+    Fields(Predicate<String> known, ErrorCode code) {
         this.known = known;
         this.code = code;
     }
@@ -43,9 +47,8 @@ public final class Fields {
      */
     public static Fields of(ByteString frame, Set<String> known, ErrorCode code)
             throws WireException {
-        Fields fields = new Fields(known, code);
-        try (JsonParser parser = Json.parser(frame.backing(), frame.offset(), frame.length())) {
-            parser.nextToken();
+        Fields fields = new Fields(known::contains, code);
+        try (JsonParser parser = Json.parser(frame)) {
             fields.read(parser);
             if (parser.nextToken() != null) {
                 throw new IOException("data after the object");
@@ -66,7 +69,8 @@ public final class Fields {
 
     /** Stores the value at the parser's position if the field is known, and skips the value. */
     void add(String name, JsonParser parser, @Nullable JsonToken token) throws IOException {
-        if (known.contains(name)
+        if (known.test(name)
+                && values.size() < MAX_FIELDS
                 && values.putIfAbsent(name, value(name, parser, token)) != null
                 && duplicate == null) {
             duplicate = name;
@@ -87,7 +91,7 @@ public final class Fields {
             case VALUE_NULL -> Special.NULL;
             case START_OBJECT ->
                     name.equals("error")
-                            ? new Fields(ErrorReply.FIELDS, code).read(parser)
+                            ? new Fields(ErrorReply.FIELDS::contains, code).read(parser)
                             : Special.UNSUPPORTED;
             case null -> throw new IOException("missing value");
             default -> Special.UNSUPPORTED;
@@ -133,12 +137,9 @@ public final class Fields {
         throw invalid(name, "must be a string");
     }
 
-    /** Returns the bytes of a value that {@link JsonText#value} has written. */
+    /** Returns the bytes of a value that {@link ByteSink#value} has written. */
     public ByteString bytes(String name, String encodingName) throws WireException {
-        return decode(name, has(encodingName) ? string(encodingName) : null);
-    }
-
-    ByteString decode(String name, @Nullable String encoding) throws WireException {
+        String encoding = has(encodingName) ? string(encodingName) : null;
         try {
             return Json.decode(string(name), encoding);
         } catch (IllegalArgumentException e) {

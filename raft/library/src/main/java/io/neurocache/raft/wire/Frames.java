@@ -60,15 +60,9 @@ public final class Frames {
         if (length < 0 || length > maxBytes) {
             throw WireException.framingLost(
                     ErrorCode.TOO_LARGE,
-                    "a frame of "
-                            + Integer.toUnsignedLong(length)
-                            + " bytes exceeds the limit of "
-                            + maxBytes);
+                    "a frame of %s bytes exceeds the limit of %s"
+                            .formatted(Integer.toUnsignedLong(length), maxBytes));
         }
         return length;
-    }
-
-    static void writeLength(byte[] bytes, int offset, int length) {
-        INTS.set(bytes, offset, length);
     }
 }

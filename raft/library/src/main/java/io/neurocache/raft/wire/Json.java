@@ -2,6 +2,7 @@ package io.neurocache.raft.wire;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
@@ -44,31 +45,26 @@ public final class Json {
         return JsonFactory.builder()
                 // Field names come from clients, and interned strings would fill a JVM table.
                 .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                // Jackson would otherwise accept UTF-16 and UTF-32.
+                .disable(JsonFactory.Feature.CHARSET_DETECTION)
                 .streamReadConstraints(limits.rebuild().maxNameLength(MAX_NAME_BYTES).build())
                 .build();
     }
 
     /**
-     * Creates a parser for a client's frame.
+     * Creates a parser at the start of a client's frame.
      *
      * @throws IOException if the bytes are not UTF-8 or do not start with an object. Jackson alone
-     *     would also accept UTF-16, UTF-32 and overlong encodings
+     *     would accept overlong encodings
      */
-    static JsonParser parser(byte[] bytes, int offset, int length) throws IOException {
-        int end = offset + length;
-        int first = offset;
-        while (first < end && isSpace(bytes[first])) {
-            first++;
-        }
-        // Zero bytes near the start mean UTF-16 or UTF-32.
-        boolean plain =
-                first < end
-                        && bytes[first] == '{'
-                        && (first + 1 == end || zeroFree(bytes, first, end));
-        if (!plain || !Utf8.isValid(bytes, offset, end)) {
+    static JsonParser parser(ByteString json) throws IOException {
+        JsonParser parser = peerParser(json.backing(), json.offset(), json.length());
+        if (!Utf8.isValid(json.backing(), json.offset(), json.end())
+                || parser.nextToken() != JsonToken.START_OBJECT) {
+            parser.close();
             throw new IOException("not a JSON object in UTF-8");
         }
-        return FACTORY.createParser(bytes, first, end - first);
+        return parser;
     }
 
     /**
@@ -84,41 +80,24 @@ public final class Json {
         return STRICT.createParser(json.backing(), json.offset(), json.length());
     }
 
-    private static boolean zeroFree(byte[] bytes, int from, int end) {
-        for (int i = from; i < Math.min(from + 4, end); i++) {
-            if (bytes[i] == 0) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Returns whether JSON allows the byte between tokens. */
-    public static boolean isSpace(byte b) {
-        return b == ' ' || b == '\n' || b == '\r' || b == '\t';
-    }
-
     /**
      * Returns whether all surrogates in a string are paired. JSON can escape a single surrogate,
      * which has no encoding in UTF-8.
      */
     public static boolean isUnicode(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (Character.isSurrogate(c)) {
-                boolean pair =
-                        i + 1 < text.length() && Character.isSurrogatePair(c, text.charAt(i + 1));
-                if (!pair) {
-                    return false;
-                }
-                i++;
+        int at = 0;
+        while (at < text.length()) {
+            int point = text.codePointAt(at);
+            if (Utf8.isSurrogate(point)) {
+                return false;
             }
+            at += Character.charCount(point);
         }
         return true;
     }
 
     /**
-     * Decodes a value as {@link JsonText#value} writes it.
+     * Decodes a value as {@link ByteSink#value} writes it.
      *
      * @param encoding "base64", or null for UTF-8
      * @throws IllegalArgumentException if the text is not valid in this encoding

@@ -113,8 +113,7 @@ public final class JsonRecords {
 
     /** Writes a value. */
     public static void write(Object value, ByteSink sink) {
-        byte[] json = bytes(value);
-        sink.write(json, 0, json.length);
+        sink.write(ByteString.wrap(bytes(value)));
     }
 
     /** Ends an object that has other fields already with the fields of a record. */
@@ -159,7 +158,7 @@ public final class JsonRecords {
      * @throws IOException if it is not a single JSON object
      */
     public static <T> T read(ByteString object, Class<T> type) throws IOException {
-        try (JsonParser parser = Json.parser(object.backing(), object.offset(), object.length())) {
+        try (JsonParser parser = Json.parser(object)) {
             T value = read(parser, type);
             if (parser.nextToken() != null) {
                 throw new IOException("data after the object");

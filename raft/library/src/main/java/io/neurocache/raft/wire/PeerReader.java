@@ -25,49 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerReader {
     private static final byte[] PREFIX = "{\"rpc\":".getBytes(StandardCharsets.US_ASCII);
-    private static final Set<String> KNOWN =
-            Set.of(
-                    "rpc",
-                    "protocol",
-                    "minProtocol",
-                    "clusterVersion",
-                    "cluster",
-                    "directory",
-                    "clusterId",
-                    "configurationTerm",
-                    "configurationIndex",
-                    "commit",
-                    "toDirectory",
-                    "toCommit",
-                    "code",
-                    "message",
-                    "from",
-                    "to",
-                    "term",
-                    "candidateId",
-                    "leaderId",
-                    "lastLogIndex",
-                    "lastLogTerm",
-                    "transfer",
-                    "voteGranted",
-                    "success",
-                    "prevLogIndex",
-                    "prevLogTerm",
-                    "leaderCommit",
-                    "round",
-                    "matchIndex",
-                    "conflictTerm",
-                    "conflictIndex",
-                    "lastIncludedIndex",
-                    "lastIncludedTerm",
-                    "offset",
-                    "nextOffset",
-                    "done");
 
     /** Objects that are passed on as they are. */
     private static final Set<String> UNPARSED = Set.of("request", "reply", "body");
 
-    private final Fields fields = new Fields(KNOWN, ErrorCode.INVALID_REQUEST);
+    private final Fields fields = new Fields(_ -> true, ErrorCode.INVALID_REQUEST);
     private Configuration configuration = Configuration.EMPTY;
     private @Nullable EntryScanner entries;
     private @Nullable ByteString data;

@@ -20,6 +20,9 @@ public final class Utf8 {
     private static final long BACKSLASHES = EACH * '\\';
     private static final long SPACES = EACH * ' ';
 
+    /** The first code point that needs an encoding of each length. */
+    private static final int[] FIRST_POINTS = {0, 0, 0x80, 0x800, 0x10000};
+
     private Utf8() {}
 
     /** Returns the position of the first quote, backslash or control character, or the end. */
@@ -68,35 +71,24 @@ public final class Utf8 {
 
     /** Returns the length of the multi-byte character at a position; 0 if it is invalid. */
     private static int lengthOfCharacter(byte[] bytes, int at, int to) {
-        int first = bytes[at] & 0xFF;
-        if (first >= 0xC2 && first <= 0xDF) {
-            return follow(bytes, at, to, 2) ? 2 : 0;
+        // The number of ones that the first byte starts with.
+        int length = Integer.numberOfLeadingZeros(~bytes[at] << 24);
+        if (length < 2 || length >= FIRST_POINTS.length || at + length > to) {
+            return 0;
         }
-        if (first >= 0xE0 && first <= 0xEF && follow(bytes, at, to, 3)) {
-            int second = bytes[at + 1] & 0xFF;
-            boolean overlong = first == 0xE0 && second < 0xA0;
-            boolean surrogate = first == 0xED && second > 0x9F;
-            return overlong || surrogate ? 0 : 3;
-        }
-        if (first >= 0xF0 && first <= 0xF4 && follow(bytes, at, to, 4)) {
-            int second = bytes[at + 1] & 0xFF;
-            boolean overlong = first == 0xF0 && second < 0x90;
-            boolean tooHigh = first == 0xF4 && second > 0x8F;
-            return overlong || tooHigh ? 0 : 4;
-        }
-        return 0;
-    }
-
-    private static boolean follow(byte[] bytes, int at, int to, int length) {
-        if (at + length > to) {
-            return false;
-        }
+        int point = bytes[at] & (0x7F >> length);
         for (int i = at + 1; i < at + length; i++) {
             if ((bytes[i] & 0xC0) != 0x80) {
-                return false;
+                return 0;
             }
+            point = point << 6 | (bytes[i] & 0x3F);
         }
-        return true;
+        boolean isInRange = point >= FIRST_POINTS[length] && point <= Character.MAX_CODE_POINT;
+        return isInRange && !isSurrogate(point) ? length : 0;
+    }
+
+    static boolean isSurrogate(int point) {
+        return point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE;
     }
 
     /**

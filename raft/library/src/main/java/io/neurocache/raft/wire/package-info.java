@@ -2,17 +2,7 @@
  * The format of the Raft port: frames that contain a length and a JSON object.
  *
  * <p>It works on byte arrays and does not depend on sockets. {@link io.neurocache.raft.wire.Frames}
- * splits the stream, {@link io.neurocache.raft.wire.PeerReader} reads what servers exchange:
- *
- * <pre>{@code
- * int length = Frames.payloadLength(bytes, offset, available);
- * if (length != Frames.INCOMPLETE) {
- *     PeerFrame frame = PeerReader.read(bytes, offset + Frames.LENGTH_BYTES, length);
- *     int start = sink.beginFrame();
- *     PeerWriter.write(handle(frame), sink);
- *     sink.endFrame(start);
- * }
- * }</pre>
+ * splits the stream, {@link io.neurocache.raft.wire.PeerReader} reads what servers exchange.
  *
  * <p>Records, enums and classes without state are safe from any thread. Any other class is confined
  * to one thread, unless it says otherwise.

@@ -25,7 +25,7 @@ class PeerProperties {
     void unparsedObjectsRoundTrip(@ForAll @StringLength(max = 2_000) String text)
             throws WireException {
         ByteSink sink = new ByteSink();
-        JsonText.string(sink.ascii("{\"text\":"), text);
+        sink.ascii("{\"text\":").string(text);
         sink.write('}');
         ByteString object = ByteString.wrap(Arrays.copyOf(sink.array(), sink.length()));
         for (PeerFrame frame :
