@@ -40,7 +40,7 @@ class UnusedMethodsTest {
                     "RaftNode.persistedIndex",
                     "RaftNode.term",
                     "RaftNode.votedFor",
-                    "Replica.isBehind",
+                    "Driver.isBehind",
                     // The simulations run the log writer without its thread.
                     "Disk$Writer.idleNanos",
                     // Audits walk the internal structures, and crash tests skip the clean close.

@@ -1,5 +1,7 @@
 package io.neurocache.raft;
 
+import io.neurocache.base.Check;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -13,11 +15,11 @@ import java.util.Objects;
  */
 public record Entry(long term, long index, Payload payload) {
 
-    /** Checks the term and the index. */
+    private static final int OVERHEAD_BYTES = 32;
+
     public Entry {
-        if (term < 1 || index < 1) {
-            throw new IllegalArgumentException("the term and index of an entry must be at least 1");
-        }
+        Check.argument(
+                term >= 1 && index >= 1, "the term and index of an entry must be at least 1");
         Objects.requireNonNull(payload);
     }
 
@@ -26,5 +28,12 @@ public record Entry(long term, long index, Payload payload) {
         return payload.sizeBytes() + OVERHEAD_BYTES;
     }
 
-    private static final int OVERHEAD_BYTES = 32;
+    /** Returns the size of some entries together. */
+    public static long sizeBytes(List<Entry> entries) {
+        long bytes = 0;
+        for (Entry entry : entries) {
+            bytes += entry.sizeBytes();
+        }
+        return bytes;
+    }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.raft;
 
+import io.neurocache.base.Check;
 import io.neurocache.raft.Effect.Rejection;
 
 /**
@@ -34,22 +35,32 @@ public record RaftConfig(
         int snapshotChunkBytes,
         int keptEntries) {
 
-    /** Defaults for ticks of 10 ms: elections after 150 to 300 ms, a heartbeat every 50 ms. */
+    /**
+     * The limits of a server with ticks of 10 ms.
+     *
+     * <p>Elections start after half a second, because busy hosts pause processes for hundreds of
+     * milliseconds. An unnecessary election costs more than detecting a failed leader earlier would
+     * gain.
+     *
+     * <p>The core caches four messages of its log, which must fit into a young generation of a few
+     * megabytes. Entries that outlive it fill the old generation, and each full collection pauses
+     * the server for a quarter of a second.
+     */
     public static final RaftConfig DEFAULT =
-            new RaftConfig(15, 5, 1 << 20, 64, 64L << 20, 100_000, 256 << 10, 10_000);
+            new RaftConfig(50, 5, 128 << 10, 64, 64L << 20, 100_000, 256 << 10, 10_000);
 
     /** Checks the ranges. */
     public RaftConfig {
-        argument(heartbeatTicks >= 1, "heartbeatTicks must be at least 1");
-        argument(
+        Check.argument(heartbeatTicks >= 1, "heartbeatTicks must be at least 1");
+        Check.argument(
                 electionTimeoutTicks >= 3 * heartbeatTicks,
                 "electionTimeoutTicks must be at least 3 heartbeats");
-        argument(maxAppendBytes >= 1, "maxAppendBytes must be at least 1");
-        argument(maxInflightMessages >= 1, "maxInflightMessages must be at least 1");
-        argument(maxUncommittedBytes >= 1, "maxUncommittedBytes must be at least 1");
-        argument(maxWaitingReads >= 1, "maxWaitingReads must be at least 1");
-        argument(snapshotChunkBytes >= 1, "snapshotChunkBytes must be at least 1");
-        argument(keptEntries >= 0, "keptEntries must be at least 0");
+        Check.argument(maxAppendBytes >= 1, "maxAppendBytes must be at least 1");
+        Check.argument(maxInflightMessages >= 1, "maxInflightMessages must be at least 1");
+        Check.argument(maxUncommittedBytes >= 1, "maxUncommittedBytes must be at least 1");
+        Check.argument(maxWaitingReads >= 1, "maxWaitingReads must be at least 1");
+        Check.argument(snapshotChunkBytes >= 1, "snapshotChunkBytes must be at least 1");
+        Check.argument(keptEntries >= 0, "keptEntries must be at least 0");
     }
 
     /** Returns the interval between heartbeats to a learner, which never campaigns without them. */
@@ -62,11 +73,5 @@ public record RaftConfig(
      */
     int learnerGraceTicks() {
         return 3 * learnerHeartbeatTicks();
-    }
-
-    private static void argument(boolean holds, String message) {
-        if (!holds) {
-            throw new IllegalArgumentException(message);
-        }
     }
 }

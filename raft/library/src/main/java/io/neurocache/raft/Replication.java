@@ -195,12 +195,8 @@ final class Replication {
             serverState.add(new Effect.EntryDamaged(member.nextIndex()));
             return;
         }
-        long bytes = 0;
-        for (Entry entry : entries) {
-            bytes += entry.sizeBytes();
-        }
         send(member, prev, entries, round);
-        member.sentEntries(prev + entries.size(), bytes);
+        member.sentEntries(prev + entries.size(), Entry.sizeBytes(entries));
     }
 
     private List<Entry> entriesFrom(long index) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.raft.sim.LifePlan;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -82,7 +83,8 @@ class RaftRepairTest {
         MemoryLog log = new MemoryLog();
         Configuration members = Configuration.of(List.of(1, 2, 3));
         RaftNode node =
-                new RaftNode(1, RaftConfig.DEFAULT, DAMAGED, log, members, new SplittableRandom(1));
+                new RaftNode(
+                        1, LifePlan.QUICK_RAFT, DAMAGED, log, members, new SplittableRandom(1));
         node.step(new Event.Received(entries(2, 3, 1, 1)));
         SnapshotMeta meta = new SnapshotMeta(1_000, 2, members);
         ByteString data = ByteString.utf8("state");

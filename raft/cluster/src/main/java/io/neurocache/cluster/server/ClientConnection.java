@@ -38,20 +38,13 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
 
     private final RequestHandler handler;
     private final PortConnection connection;
-    private final ByteSink sink;
     private int inFlight;
     private long inFlightBytes;
     private boolean isPaused;
 
-    /**
-     * Creates the receiver of a new connection.
-     *
-     * @param sink shared by all connections of the event loop
-     */
-    ClientConnection(RequestHandler handler, PortConnection connection, ByteSink sink) {
+    ClientConnection(RequestHandler handler, PortConnection connection) {
         this.handler = handler;
         this.connection = connection;
-        this.sink = sink;
     }
 
     // An error in a single request is reported in the reply and stops nothing else.
@@ -118,7 +111,7 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
     }
 
     private void send(long id, Reply reply) {
-        sink.reset();
+        ByteSink sink = connection.sink();
         new ReplyFrame(id, reply).write(sink);
         connection.write(sink);
     }

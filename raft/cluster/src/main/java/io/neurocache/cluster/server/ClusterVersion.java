@@ -36,7 +36,7 @@ final class ClusterVersion {
         this.driver = driver;
         this.node = driver.node();
         this.state = state;
-        driver.setClusterVersion(current(), false);
+        driver.peers().setClusterVersion(current(), false);
     }
 
     /** A cluster that this build has founded starts at its lowest version. */
@@ -48,7 +48,7 @@ final class ClusterVersion {
     void applied() {
         boolean isLatest =
                 node.role() instanceof Leader && state.kv().appliedTerm() == node.currentTerm();
-        driver.setClusterVersion(current(), isLatest);
+        driver.peers().setClusterVersion(current(), isLatest);
         if (current() > own.max()) {
             driver.fail(
                     "the log has cluster version %d, but this build supports %s; upgrade this node"
@@ -99,6 +99,6 @@ final class ClusterVersion {
     }
 
     private int maxOf(int member) {
-        return member == node.id() ? own.max() : driver.maxVersionOf(member);
+        return member == node.id() ? own.max() : driver.peers().maxVersionOf(member);
     }
 }

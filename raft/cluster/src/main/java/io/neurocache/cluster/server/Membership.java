@@ -95,7 +95,7 @@ final class Membership {
             pending.reject(
                     ErrorCode.NOT_FOUND,
                     "n" + id + " was removed; it can join again with an empty data directory");
-        } else if (endpoints.equals(driver.addresses().get(id))) {
+        } else if (endpoints.equals(driver.peers().addresses().get(id))) {
             pending.confirmed(0);
         } else if (changes.change(withAddress(members, id, endpoints), pending)) {
             log.info("n{} moved to {}", id, joining.raft());
@@ -130,7 +130,7 @@ final class Membership {
     }
 
     private boolean hasAddress(int member, JoiningNode joining) {
-        MemberEndpoints known = driver.addresses().get(member);
+        MemberEndpoints known = driver.peers().addresses().get(member);
         return known != null && known.raft().equals(joining.raft());
     }
 
@@ -192,7 +192,8 @@ final class Membership {
 
     /** Sets a member's address. All others are included, as a node that joined knows no other. */
     private Configuration withAddress(Configuration members, int id, MemberEndpoints endpoints) {
-        return members.withAddresses(driver.addresses()).withAddresses(Map.of(id, endpoints));
+        return members.withAddresses(driver.peers().addresses())
+                .withAddresses(Map.of(id, endpoints));
     }
 
     // ---- The autopilot.
@@ -226,7 +227,7 @@ final class Membership {
             long since = before != null && before.state() == now ? before.sinceNanos() : nowNanos;
             Duration duration = Duration.ofNanos(nowNanos - since);
             latest.put(id, new Observation(now, since));
-            peers.put(id, new Autopilot.Peer(now, duration, driver.roundTripNanos(id)));
+            peers.put(id, new Autopilot.Peer(now, duration, driver.peers().roundTripNanos(id)));
         }
         observations = latest;
         observedNanos = nowNanos;

@@ -51,7 +51,6 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     private final RequestMetrics metrics;
     private final Status status;
     private final RequestReader reader = new RequestReader();
-    private final ByteSink sink = new ByteSink();
     private final PendingRequest.ReplySource confirmed = this::replyOrError;
     private final long timeoutNanos;
     private final int maxRequests;
@@ -118,7 +117,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
 
     @Override
     public ClientReceiver connected(PortConnection connection) {
-        return new ClientConnection(this, connection, sink);
+        return new ClientConnection(this, connection);
     }
 
     Request read(byte[] frame) throws WireException {

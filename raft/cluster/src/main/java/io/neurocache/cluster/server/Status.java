@@ -78,10 +78,10 @@ final class Status {
             latest = now();
             rejections =
                     node.configuration().all().stream()
-                            .filter(member -> !driver.rejectionOf(member).isEmpty())
+                            .filter(member -> !driver.peers().rejectionOf(member).isEmpty())
                             .collect(
                                     Collectors.toUnmodifiableMap(
-                                            member -> member, driver::rejectionOf));
+                                            member -> member, driver.peers()::rejectionOf));
         }
     }
 
@@ -115,7 +115,7 @@ final class Status {
     }
 
     private NodeStatus.Peer peer(PeerStatus peer) {
-        long micros = Math.ceilDiv(driver.roundTripNanos(peer.id()), 1000);
+        long micros = Math.ceilDiv(driver.peers().roundTripNanos(peer.id()), 1000);
         return new NodeStatus.Peer(
                 peer.id(), peer.matchIndex(), micros == 0 ? NodeStatus.UNKNOWN : micros);
     }
@@ -142,7 +142,7 @@ final class Status {
         Map<Integer, KnownEdge> edges =
                 state.kv().edges().stream()
                         .collect(Collectors.toMap(KnownEdge::member, edge -> edge));
-        SortedMap<Integer, MemberEndpoints> addresses = driver.addresses();
+        SortedMap<Integer, MemberEndpoints> addresses = driver.peers().addresses();
         List<Reply.Member> members = new ArrayList<>();
         for (int member : node.configuration().all()) {
             MemberEndpoints known = addresses.get(member);

@@ -48,7 +48,7 @@ class CacheCoordinatorTest {
                 1,
                 3,
                 1,
-                io.neurocache.raft.RaftConfig.DEFAULT,
+                LifePlan.QUICK_RAFT,
                 io.neurocache.raft.sim.ChaosNetwork.Weather.FAIR,
                 0,
                 true,

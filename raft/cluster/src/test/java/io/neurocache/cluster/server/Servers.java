@@ -40,7 +40,7 @@ final class Servers implements AutoCloseable {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long POLL_NANOS = 2_000_000;
 
-    private static final RaftConfig USUAL = RaftServerConfig.limits();
+    private static final RaftConfig USUAL = RaftConfig.DEFAULT;
 
     /**
      * Like in production, but with shorter elections and fewer entries after a snapshot, so that a

@@ -112,7 +112,7 @@ public final class SimulatedServer {
 
     /** Returns the limits and timeouts of production. */
     public static RaftConfig productionLimits() {
-        return RaftServerConfig.limits();
+        return RaftConfig.DEFAULT;
     }
 
     /** Returns a configuration with the times of production. */

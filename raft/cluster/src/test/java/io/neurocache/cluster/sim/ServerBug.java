@@ -110,7 +110,7 @@ enum ServerBug implements SimulatedBug {
     LEADER_WITH_A_FULL_DISK(
             17,
             plan -> plan.fillsDisk() && plan.voters() > 2 && !plan.hasProductionLimits(),
-            new Place("raft/server/Replica.java", "[changes.passLeadership(now);]", "")),
+            new Place("raft/server/Driver.java", "[changes.passLeadership(now);]", "")),
     CATALOG_KEEPS_REMOVED_MEMBERS(
             9465,
             plan -> plan.storesObjects() && hasBusyOperator(plan),

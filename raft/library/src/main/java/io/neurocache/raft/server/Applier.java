@@ -24,31 +24,23 @@ final class Applier {
     private final StableLog stored;
     private final long maxBatchBytes;
     private final StateMachine machine;
-    private final Proposals proposals;
+    private final PendingWrites writes;
     private final Consumer<Entry> listener;
     private long committed;
     private boolean isBehind;
     private long notBeforeNanos;
 
-    /**
-     * Creates an applier that has no backlog.
-     *
-     * @param maxBatchBytes the limit for entries that are read from the log and applied at once
-     * @param proposals the requests that entries may come from
-     * @param listener gets each entry after it has been applied
-     */
+    /** The listener gets each entry after it has been applied. */
     Applier(
-            int id,
-            StableLog stored,
-            long maxBatchBytes,
-            StateMachine machine,
-            Proposals proposals,
+            RaftServerConfig config,
+            Driver.Core core,
+            PendingWrites writes,
             Consumer<Entry> listener) {
-        this.id = id;
-        this.stored = stored;
-        this.maxBatchBytes = maxBatchBytes;
-        this.machine = machine;
-        this.proposals = proposals;
+        this.id = config.id();
+        this.stored = core.storage().log();
+        this.maxBatchBytes = config.raft().maxAppendBytes();
+        this.machine = core.machine();
+        this.writes = writes;
         this.listener = listener;
         this.committed = machine.appliedIndex();
     }
@@ -111,8 +103,8 @@ final class Applier {
     private void apply(Entry entry) {
         // After a clean restart, the core replays entries that the state machine has kept.
         if (entry.index() > machine.appliedIndex()) {
-            machine.apply(entry, proposals.of(entry));
-            proposals.applied(entry);
+            machine.apply(entry, writes.of(entry.index(), entry.term()));
+            writes.applied(entry.index());
         }
     }
 }

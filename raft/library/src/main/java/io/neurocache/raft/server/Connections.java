@@ -68,20 +68,10 @@ final class Connections {
      */
     boolean send(int to, PeerFrame frame) {
         PortConnection connection = servers.get(to);
-        if (connection == null) {
-            return false;
+        if (connection != null) {
+            connection.send(frame);
         }
-        connection.send(frame);
-        return true;
-    }
-
-    /** Returns why a server's hello is rejected, or an empty string if it is accepted. */
-    String rejectionOf(PeerFrame.Hello hello) {
-        return peers.rejectionOfIncoming(hello);
-    }
-
-    PeerFrame.Hello helloFor(PeerFrame.Hello hello) {
-        return peers.hello(hello.from());
+        return connection != null;
     }
 
     /**
@@ -175,7 +165,7 @@ final class Connections {
         // A flush may resume a paused connection, which then queues output for the next flush.
         List<PortConnection> flushing = unflushed;
         unflushed = new ArrayList<>();
-        flushing.forEach(PortConnection::flush);
+        flushing.forEach(PortConnection::flushNow);
     }
 
     /** Closes all connections. */

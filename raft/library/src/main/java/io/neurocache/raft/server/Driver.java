@@ -1,19 +1,29 @@
 package io.neurocache.raft.server;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.Effect;
+import io.neurocache.raft.Effect.Rejection;
+import io.neurocache.raft.Entry;
 import io.neurocache.raft.Event;
 import io.neurocache.raft.HardState;
-import io.neurocache.raft.MemberEndpoints;
+import io.neurocache.raft.Leader;
+import io.neurocache.raft.Message;
+import io.neurocache.raft.Payload;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.store.DamagedStateException;
+import io.neurocache.raft.store.RaftStorage;
 import io.neurocache.raft.store.StorageStatus;
 import io.neurocache.raft.transport.PeerLink;
+import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.raft.wire.ErrorReply;
 import io.neurocache.raft.wire.PeerFrame;
 import io.neurocache.raft.wire.WireException;
+import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.SortedMap;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -21,49 +31,85 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a server's {@link Replica} on the event loop, and gives the application access to it. It
- * batches requests and output, and stops the server after an error that it cannot contain.
+ * Runs the Raft core on the event loop: passes events to it, and carries out its effects on
+ * storage, state machine and connections. It gives the application access to the core, and stops
+ * the server after an error that it cannot contain.
  *
  * <p>The event loop also serves the Raft port, so that a request is read, proposed and replied to
  * on a single thread. Requests that arrive in the same event loop iteration share a proposal, a
  * read, a write to the log and one flush per connection.
  */
-public final class Driver {
+public final class Driver implements PeerLink.Listener {
     private static final Logger log = LoggerFactory.getLogger(Driver.class);
+
+    private static final ErrorReply STATE_DISK_FULL =
+            ErrorReply.overloaded("the disk of the state machine is full");
+
+    /** A checkpoint costs two syncs if anything was committed since the last one. */
+    private static final long CHECKPOINT_NANOS = 1_000_000_000L;
 
     private final EventLoop loop;
     private final LongSupplier nanoClock;
     private final RaftNode node;
-    private final long directoryId;
+    private final RaftStorage storage;
+    private final StateMachine machine;
     private final Peers peers;
-    private final Snapshots snapshots;
-    private final Replica replica;
     private final Connections connections;
+    private final Snapshots snapshots;
+    private final PendingWrites writes;
+    private final PendingReads reads = new PendingReads();
+    private final MemberChanges changes;
+    private final TickClock ticks;
+    private final StorageHealth storageHealth;
+    private final Applier applier;
+    private final ElectionLog electionLog;
     private final RaftListener listener;
+
+    /** The last id of a proposal or a read. */
+    private long lastId;
+
+    private long checkpointNanos;
+    private boolean wasRolledBack;
+    private boolean isApplyingStalled;
+    private boolean isStepping;
     private boolean isFlushScheduled;
     private boolean isStopped;
 
-    /**
-     * Creates a driver.
-     *
-     * @param application creates the part that serves requests
-     */
+    /** The Raft core with the storage and the state machine that its effects act on. */
+    record Core(RaftNode node, RaftStorage storage, StateMachine machine) {}
+
     Driver(
             RaftServerConfig config,
             PeerLink.Network network,
-            Replica.Core core,
-            Peers peers,
-            Snapshots snapshots,
+            Core core,
+            Snapshots.Executors executors,
             Function<Driver, RaftListener> application) {
         this.loop = network.loop();
         this.nanoClock = network.nanoClock();
         this.node = core.node();
-        this.directoryId = core.storage().directoryId();
-        this.peers = peers;
-        this.snapshots = snapshots;
-        this.replica = new Replica(config, this, nanoClock, core, peers, snapshots);
+        this.storage = core.storage();
+        this.machine = core.machine();
+        long now = nanoClock.getAsLong();
+        this.peers = new Peers(config, network, this, node, storage.directoryId());
         this.connections = new Connections(config, nanoClock, peers);
+        this.snapshots = new Snapshots(config, core, executors, this::completed, now);
+        this.writes = new PendingWrites(config.raft().maxAppendBytes());
+        this.changes =
+                new MemberChanges(
+                        node, peers::addresses, peers::rejectionOf, () -> ++lastId, this::step);
+        this.ticks = new TickClock(config, now);
+        this.storageHealth = new StorageHealth(ticks, storage);
+        this.applier = new Applier(config, core, writes, this::applied);
+        this.electionLog = new ElectionLog(node, peers, now);
+        this.checkpointNanos = now;
         this.listener = application.apply(this);
+    }
+
+    /** Reports this server to the core, and connects to the others. */
+    void start() {
+        connected(new Event.Connected(node.id(), directoryId(), 0, 0));
+        peers.setConfiguration(node.configuration());
+        listener.membersChanged();
     }
 
     // ---- Requests.
@@ -75,31 +121,50 @@ public final class Driver {
      */
     public void propose(ByteString command, PendingOperation proposal) {
         scheduleFlush();
-        replica.propose(command, proposal);
+        ErrorReply rejection = storageHealth.rejectionOf(command);
+        if (rejection == null && applier.isBehind() && !hasOtherLeader()) {
+            rejection = STATE_DISK_FULL;
+        }
+        if (rejection != null) {
+            proposal.failed(rejection);
+        } else if (writes.add(proposal, command)) {
+            submitWrites();
+        }
+    }
+
+    private boolean hasOtherLeader() {
+        return node.leader() != HardState.NONE && node.leader() != node.id();
     }
 
     /** Confirms that this server leads, so that the state machine can be read. */
     public void read(Confirmation read) {
         scheduleFlush();
-        replica.proposals().read(read);
+        reads.add(read);
     }
 
     /** Like {@link #read}, but causes no messages: it waits for the next heartbeat. */
     public void readLazily(Confirmation read) {
         scheduleFlush();
-        replica.proposals().readLazily(read);
+        reads.addLazily(read);
     }
 
     /**
      * Returns the changes of members if this server leads; else fails the request and returns null.
      */
     public @Nullable MemberChanges changes(Confirmation request) {
-        return replica.changes(request);
+        if (node.role() instanceof Leader) {
+            return changes;
+        }
+        request.failed(redirect());
+        return null;
     }
 
-    /** Returns the snapshots of this server. */
     public Snapshots snapshots() {
         return snapshots;
+    }
+
+    public Peers peers() {
+        return peers;
     }
 
     /** Queues a frame for another server; returns false if there is no connection to it. */
@@ -110,29 +175,19 @@ public final class Driver {
 
     // ---- The state of the server.
 
-    /** Returns the core, to read its state. Only the replica passes events to it. */
+    /** Returns the core, to read its state. Only the driver passes events to it. */
     public RaftNode node() {
         return node;
     }
 
     /** Returns the ID of the data directory. */
     public long directoryId() {
-        return directoryId;
-    }
-
-    /** Returns the known addresses of the members. */
-    public SortedMap<Integer, MemberEndpoints> addresses() {
-        return peers.addresses();
-    }
-
-    /** Returns the round trip to a member; 0 if it is unknown. */
-    public long roundTripNanos(int member) {
-        return peers.roundTripNanos(member);
+        return storage.directoryId();
     }
 
     /** Returns the current election timeout. Safe from any thread. */
     public long electionTimeoutNanos() {
-        return replica.electionTimeout().nanos();
+        return ticks.timeoutNanos();
     }
 
     /**
@@ -142,7 +197,7 @@ public final class Driver {
      * @param leastNanos the timeout while the voters are close to each other
      */
     public long requestTimeoutNanos(long leastNanos) {
-        return leastNanos + 4 * replica.electionTimeout().excessNanos();
+        return leastNanos + 4 * ticks.excessNanos();
     }
 
     /**
@@ -151,29 +206,6 @@ public final class Driver {
      */
     public boolean isDiskLost() {
         return node.leader() == HardState.NONE && connections.isDiskLost();
-    }
-
-    /**
-     * Returns why this server has rejected a member or was rejected by it, for example after the
-     * loss of a disk. Empty if neither has happened since their last successful connection.
-     */
-    public String rejectionOf(int member) {
-        return peers.rejectionOf(member);
-    }
-
-    /** Returns the highest cluster version that a member supports; 0 if it is not connected. */
-    public int maxVersionOf(int member) {
-        return peers.maxVersionOf(member);
-    }
-
-    /**
-     * Sets the cluster version that this server has applied. Servers that do not support it are
-     * rejected.
-     *
-     * @param isLatest whether the log has no higher one
-     */
-    public void setClusterVersion(int version, boolean isLatest) {
-        peers.setClusterVersion(version, isLatest);
     }
 
     /** Returns the time on the server's clock. */
@@ -208,6 +240,7 @@ public final class Driver {
      * Counts and logs an internal error that affects a single request. Only a {@link
      * DamagedStateException} stops the server.
      */
+    @Override
     public void internalError(Throwable cause) {
         if (cause instanceof DamagedStateException) {
             execute(() -> crashed(cause));
@@ -233,24 +266,136 @@ public final class Driver {
         }
     }
 
-    // ---- Events and lifecycle.
+    // ---- Events.
 
-    /** Reports the data directory of a server that this one has accepted. */
-    void connected(PeerFrame.Hello hello) {
-        replica.connected(Peers.connected(hello));
-        replica.completed(new Event.Reported(hello.from(), hello.report()));
+    @Override
+    public void connected(PeerFrame.Hello reply) {
+        connections.acceptedBy(reply);
+        accepted(reply);
     }
 
-    /** Passes on a frame of a server that this one has accepted. */
-    void received(int from, PeerFrame frame) throws WireException {
+    /** Reports the data directory of a server that this one has accepted. */
+    void accepted(PeerFrame.Hello hello) {
+        connected(Peers.connected(hello));
+        completed(new Event.Reported(hello.from(), hello.report()));
+    }
+
+    /** Reports a server that has connected, or this one, and adapts the timeouts. */
+    private void connected(Event.Connected server) {
+        step(
+                new Event.TimeoutChanged(
+                        ticks.updateTimeout(node.configuration(), peers::roundTripNanos)));
+        completed(server);
+    }
+
+    @Override
+    public void received(int from, PeerFrame frame) throws WireException {
         switch (frame) {
-            case PeerFrame.Rpc(var message) -> replica.received(message);
+            case PeerFrame.Rpc(var message) -> received(message);
             case PeerFrame.ForwardedRequest(var request) -> listener.receivedRequest(from, request);
             case PeerFrame.ForwardedReply(var reply) -> listener.receivedReply(reply);
             case PeerFrame.SideChannel(var body) -> listener.receivedSideChannel(from, body);
             case PeerFrame.Hello _, PeerFrame.Refused _ ->
                     throw new IllegalArgumentException("handled by the connection");
         }
+    }
+
+    /**
+     * Handles a peer's message. Entries are dropped while the disk is slow or full; the leader
+     * resends them.
+     */
+    private void received(Message message) {
+        if (isStopped) {
+            return;
+        }
+        if (log.isTraceEnabled()) {
+            log.trace("n{} t{} received {}", node.id(), node.currentTerm(), message);
+        }
+        electionLog.passed(message);
+        if (storageHealth.accepts(message)) {
+            completed(new Event.Received(message));
+        }
+    }
+
+    /** Passes elapsed ticks to the core, and checks deadlines, disks and snapshots. */
+    void tick() {
+        long now = nanoClock.getAsLong();
+        for (int left = ticks.elapsedTicks(now); left > 0; left--) {
+            step(new Event.Ticked());
+        }
+        writes.expire(now);
+        reads.expire(now);
+        changes.expire(now);
+        electionLog.tick(now);
+        if (storageHealth.hasJustStalled()) {
+            log.warn("n{} t{} log writes are stalled", node.id(), node.currentTerm());
+            step(new Event.StorageStalled());
+        }
+        checkApplying(now);
+        checkpointIfDue(now);
+        changes.promoteIfDue(now);
+        snapshots.takeIfDue(now, storageHealth.isDiskFull());
+        if (storageHealth.shouldPassLeadership(node.role() instanceof Leader, now)) {
+            changes.passLeadership(now);
+        }
+        listener.ticked(now);
+        scheduleFlush();
+    }
+
+    /** Returns the time until the next tick is due. */
+    long tickNanos() {
+        return ticks.nextNanos(node);
+    }
+
+    private void checkpointIfDue(long now) {
+        if (now - checkpointNanos >= CHECKPOINT_NANOS) {
+            checkpointNanos = now;
+            step(new Event.CheckpointDue());
+        }
+        if (node.isRolledBack() && !wasRolledBack) {
+            log.warn(
+                    "n{} runs with a copy of its Raft data, which may lack acknowledged writes. It"
+                            + " takes no part until the other voters have told it how far they are",
+                    node.id());
+        }
+        wasRolledBack = node.isRolledBack();
+    }
+
+    /** Retries the backlog, unless a received snapshot is about to replace the state machine. */
+    private void checkApplying(long now) {
+        if (!snapshots.isRestoring()) {
+            applier.retry(now);
+            listener.applied();
+        }
+        boolean stalls = applier.isBehind();
+        if (stalls != isApplyingStalled) {
+            isApplyingStalled = stalls;
+            step(stalls ? new Event.ApplyingStalled() : new Event.ApplyingResumed());
+        }
+    }
+
+    /** Reports to the core that storage has persisted a ticket. */
+    void persisted(long ticket) {
+        storage.settle(ticket);
+        completed(new Event.Persisted(ticket));
+    }
+
+    /** Passes an event to the core, and sends what follows from it. */
+    private void completed(Event event) {
+        step(event);
+        scheduleFlush();
+    }
+
+    /** Continues after the state machine's content was replaced by a received snapshot. */
+    void restored(SnapshotMeta snapshot) {
+        log.info(
+                "n{} installed the leader's snapshot at index {}",
+                node.id(),
+                snapshot.lastIncludedIndex());
+        applier.restored();
+        snapshots.restored(nanoClock.getAsLong());
+        listener.restored(snapshot);
+        completed(new Event.SnapshotRestored(snapshot));
     }
 
     void statusChanged(StorageStatus changed) {
@@ -262,6 +407,160 @@ public final class Driver {
             case StorageStatus.Closed() -> log.debug("n{} storage is closed", node.id());
         }
     }
+
+    /**
+     * Passes an event to the core and carries out all its effects before the next event. Effects
+     * must not call this method but use the event loop. An exception stops the server, because the
+     * core may then hold a wrong state.
+     */
+    // Below the handling of requests, whose own errors stop nothing.
+    @SuppressWarnings("CatchingUnchecked")
+    private void step(Event event) {
+        Check.invariant(!isStepping, "an event was passed to the core during another event");
+        isStepping = true;
+        try {
+            // Not a stream: an effect may stop the server, and then the others are skipped.
+            for (Effect effect : node.step(event)) {
+                if (isStopped) {
+                    return;
+                }
+                perform(effect);
+            }
+        } catch (IOException e) {
+            fail("cannot truncate the log to a snapshot: " + e.getMessage());
+        } catch (RuntimeException | Error e) {
+            crashed(e);
+        } finally {
+            isStepping = false;
+        }
+    }
+
+    // ---- Effects.
+
+    private void perform(Effect effect) throws IOException {
+        switch (effect) {
+            case Effect.Send(Message message) -> {
+                electionLog.passed(message);
+                listener.sent(message);
+                send(message.to(), new PeerFrame.Rpc(message));
+            }
+            case Effect.Persist persist -> storage.persist(persist);
+            case Effect.Apply(List<Entry> entries) -> {
+                applier.apply(entries, nanoClock.getAsLong());
+                listener.applied();
+            }
+            case Effect.Accepted accepted -> {
+                if (!changes.accepted(accepted)) {
+                    writes.accepted(accepted);
+                }
+            }
+            case Effect.Refused refused -> rejected(refused.id(), replyTo(refused.reason()));
+            case Effect.ReadReady ready -> {
+                if (machine.appliedIndex() >= ready.readIndex()) {
+                    reads.ready(ready.readId(), ready.readIndex());
+                } else {
+                    rejected(ready.readId(), STATE_DISK_FULL);
+                }
+            }
+            case Effect.ReadSnapshot wanted -> snapshots.read(wanted);
+            case Effect.WriteSnapshot piece -> snapshots.write(piece);
+            case Effect.Restore(SnapshotMeta snapshot) -> {
+                snapshots.restoring();
+                storage.restore(snapshot);
+            }
+            case Effect.Compact(long upTo) -> storage.compact(upTo);
+            case Effect.EntryDamaged(long index) -> snapshots.logDamaged(index);
+            case Effect.BecameLeader became -> {
+                log.info("n{} t{} became leader", node.id(), became.term());
+                listener.becameLeader(became.term());
+            }
+            case Effect.SteppedDown down -> {
+                log.info("n{} t{} stepped down: {}", node.id(), down.term(), down.cause());
+                listener.steppedDown();
+                changes.steppedDown(down.cause());
+            }
+            case Effect.LeaderChanged changed -> leaderChanged(changed.term(), changed.leader());
+            case Effect.Ignored(Message message, String reason) ->
+                    connections.ignored(message, reason);
+            case Effect.Diverged(int leader) ->
+                    fail(
+                            "the leader n"
+                                    + leader
+                                    + " lacks writes or purges that were acknowledged, probably"
+                                    + " because a node was restored from an older copy. This node"
+                                    + " still has them: keep its data directory, and see \"Restore"
+                                    + " a node\" in the cluster guide");
+            case Effect.ConfigurationChanged changed -> {
+                log.info(
+                        "n{} members changed at index {}: {}",
+                        node.id(),
+                        changed.index(),
+                        changed.configuration().describe());
+                peers.setConfiguration(changed.configuration());
+                listener.membersChanged();
+            }
+        }
+    }
+
+    private void leaderChanged(long term, int leader) {
+        if (leader == HardState.NONE) {
+            log.info("n{} t{} has no leader", node.id(), term);
+        } else if (leader != node.id()) {
+            log.info("n{} t{} follows n{}", node.id(), term, leader);
+        }
+        listener.leaderChanged(term, leader);
+        changes.leaderChanged(leader);
+    }
+
+    private void applied(Entry entry) {
+        if (entry.payload() instanceof Payload.Reconfigure(var configuration)) {
+            changes.applied(entry.index(), configuration);
+        }
+        snapshots.applied(entry.sizeBytes());
+    }
+
+    private void rejected(long id, ErrorReply reason) {
+        if (!changes.rejected(id, reason)) {
+            reads.rejected(id, reason);
+            writes.rejected(id, reason);
+        }
+    }
+
+    /** Translates a rejection by the core into a reply to a client. */
+    private ErrorReply replyTo(Rejection reason) {
+        return switch (reason) {
+            case NOT_LEADER, NO_LEADER -> redirect();
+            case OVERLOADED ->
+                    ErrorReply.overloaded("too many uncommitted entries or pending reads");
+            // Not carried out, and soon there is a leader again: callers retry.
+            case TRANSFERRING ->
+                    new ErrorReply(ErrorCode.NO_LEADER, "leadership is changing; try again");
+            case CHANGE_IN_PROGRESS -> MemberChanges.BUSY;
+            case NOT_CAUGHT_UP ->
+                    ErrorReply.overloaded("the new voter's log has not caught up yet");
+            case NO_MAJORITY ->
+                    new ErrorReply(
+                            ErrorCode.INVALID_REQUEST,
+                            "a majority of the remaining voters does not respond; start them"
+                                    + " first");
+            case INVALID_TARGET ->
+                    new ErrorReply(ErrorCode.INVALID_REQUEST, "invalid membership change");
+        };
+    }
+
+    private ErrorReply redirect() {
+        int leader = node.leader();
+        if (!hasOtherLeader()) {
+            return new ErrorReply(ErrorCode.NO_LEADER, "no leader is known");
+        }
+        String address = peers.raftAddress(leader);
+        return address.isEmpty()
+                ? new ErrorReply(
+                        ErrorCode.NO_LEADER, "the address of the leader n" + leader + " is unknown")
+                : new ErrorReply(ErrorCode.NOT_LEADER, "the leader is n" + leader, address);
+    }
+
+    // ---- The end.
 
     /** Stops the server after an unexpected exception. */
     void crashed(Throwable cause) {
@@ -292,12 +591,13 @@ public final class Driver {
     }
 
     /**
-     * Persists a last checkpoint, and returns the position from which the next start may resume.
-     * Call it before {@link #close}.
+     * Persists a last checkpoint, closes, and returns the position that the next start may resume.
      */
-    SnapshotMeta resumableState() {
-        runGuarded(() -> replica.completed(new Event.CheckpointDue()));
-        return isStopped ? SnapshotMeta.NONE : snapshots.resumableState();
+    SnapshotMeta closeResumably() {
+        runGuarded(() -> completed(new Event.CheckpointDue()));
+        SnapshotMeta kept = isStopped ? SnapshotMeta.NONE : snapshots.resumableState();
+        close();
+        return kept;
     }
 
     /** Stops all work and closes all connections. */
@@ -320,17 +620,24 @@ public final class Driver {
 
     private void flush() {
         listener.iterationEnding(nanoClock.getAsLong());
-        replica.proposals().submit();
+        submitWrites();
+        if (reads.hasBatch()) {
+            step(reads.submit(++lastId));
+        }
         peers.flush();
         isFlushScheduled = false;
         connections.flush();
     }
 
-    // ---- The parts.
-
-    Replica replica() {
-        return replica;
+    private void submitWrites() {
+        if (writes.hasBatch()) {
+            Event.Proposed batch = writes.batch(lastId + 1);
+            lastId += batch.commands().size();
+            step(batch);
+        }
     }
+
+    // ---- The parts.
 
     RaftListener listener() {
         return listener;
@@ -338,5 +645,10 @@ public final class Driver {
 
     Connections connections() {
         return connections;
+    }
+
+    /** Returns whether committed entries wait for disk space in the state machine. */
+    boolean isBehind() {
+        return applier.isBehind();
     }
 }

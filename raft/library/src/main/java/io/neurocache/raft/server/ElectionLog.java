@@ -44,12 +44,7 @@ final class ElectionLog {
                     case Message.RequestVoteReply reply ->
                             reply.voteGranted() ? "grants its vote to" : "denies its vote to";
                     case Message.TimeoutNow _ -> "transfers leadership to";
-                    case Message.AppendEntries _,
-                            Message.AppendEntriesReply _,
-                            Message.AppendEntriesRejected _,
-                            Message.InstallSnapshot _,
-                            Message.InstallSnapshotReply _ ->
-                            "";
+                    default -> "";
                 };
         if (!action.isEmpty()) {
             log.debug("n{} t{} {} n{}", message.from(), message.term(), action, message.to());

@@ -7,7 +7,6 @@ import io.neurocache.raft.Effect.StepDownCause;
 import io.neurocache.raft.Event;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.MemberEndpoints;
-import io.neurocache.raft.PeerStatus;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
@@ -15,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
@@ -39,7 +38,7 @@ public final class MemberChanges {
 
     /** The reply to a change that has to wait for another one. */
     public static final ErrorReply BUSY =
-            new ErrorReply(ErrorCode.OVERLOADED, "another membership change is in progress");
+            ErrorReply.overloaded("another membership change is in progress");
 
     /** The reply to a request for one member too many. */
     public static final ErrorReply FULL =
@@ -71,24 +70,24 @@ public final class MemberChanges {
     private @Nullable Transfer transfer;
     private int passed;
 
-    /** The progress of a change. */
-    private enum Stage {
-        /** Proposed to the core, or in the log. */
-        CHANGING,
-        /** The new learner is catching up and will be promoted. */
-        CATCHING_UP
-    }
+    /** A change in progress. */
+    private static final class Change {
+        final Confirmation request;
+        final long proposalId;
 
-    /**
-     * A change in progress.
-     *
-     * @param newVoter the learner to promote next, or {@link HardState#NONE}
-     * @param fromIndex the index of the change in the log; 0 before it is appended
-     */
-    private record Change(
-            Confirmation request, long proposalId, Stage stage, int newVoter, long fromIndex) {
-        Change catchingUp() {
-            return new Change(request, proposalId, Stage.CATCHING_UP, newVoter, fromIndex);
+        /** The learner to promote next, or {@link HardState#NONE}. */
+        final int newVoter;
+
+        /** The index of the change in the log; 0 before it is appended. */
+        long fromIndex;
+
+        /** Whether the new learner has been added, and waits for its promotion. */
+        boolean isCatchingUp;
+
+        Change(Confirmation request, long proposalId, int newVoter) {
+            this.request = request;
+            this.proposalId = proposalId;
+            this.newVoter = newVoter;
         }
     }
 
@@ -202,7 +201,7 @@ public final class MemberChanges {
         Configuration now = members();
         if (!now.contains(member)) {
             request.failed(new ErrorReply(ErrorCode.NOT_FOUND, "n" + member + " is not a member"));
-        } else if (now.voters().equals(new TreeSet<>(List.of(member)))) {
+        } else if (now.voters().equals(Set.of(member))) {
             reject(request, "n" + member + " is the last voter");
         } else {
             begin(request, HardState.NONE, now.without(member));
@@ -261,9 +260,12 @@ public final class MemberChanges {
             reject(request, "the addresses of all members exceed 48 KiB; use shorter host names");
             return;
         }
-        long id = nextId.getAsLong();
-        change = new Change(request, id, Stage.CHANGING, newVoter, 0);
-        core.accept(new Event.MembersRequested(id, target));
+        propose(request, newVoter, target);
+    }
+
+    private void propose(Confirmation request, int newVoter, Configuration target) {
+        change = new Change(request, nextId.getAsLong(), newVoter);
+        core.accept(new Event.MembersRequested(change.proposalId, target));
     }
 
     private static void reject(Confirmation request, String message) {
@@ -275,14 +277,8 @@ public final class MemberChanges {
     /** Returns whether the accepted proposal is a change or transfer of this object. */
     boolean accepted(Effect.Accepted accepted) {
         Change pending = change;
-        if (pending != null && pending.proposalId() == accepted.proposalId()) {
-            change =
-                    new Change(
-                            pending.request(),
-                            pending.proposalId(),
-                            pending.stage(),
-                            pending.newVoter(),
-                            accepted.firstIndex());
+        if (pending != null && pending.proposalId == accepted.proposalId()) {
+            pending.fromIndex = accepted.firstIndex();
             return true;
         }
         return transfer != null && transfer.proposalId() == accepted.proposalId();
@@ -294,15 +290,15 @@ public final class MemberChanges {
      */
     boolean rejected(long proposalId, ErrorReply reason) {
         Change pending = change;
-        if (pending != null && pending.proposalId() == proposalId) {
-            boolean isPromotion = members().learners().contains(pending.newVoter());
+        if (pending != null && pending.proposalId == proposalId) {
+            boolean isPromotion = members().learners().contains(pending.newVoter);
             boolean isRetryable =
                     reason.code() == ErrorCode.OVERLOADED || reason.code() == ErrorCode.NO_LEADER;
             if (isPromotion && isRetryable) {
-                change = pending.catchingUp();
+                pending.isCatchingUp = true;
             } else {
                 change = null;
-                pending.request().failed(reason);
+                pending.request.failed(reason);
             }
             return true;
         }
@@ -319,53 +315,39 @@ public final class MemberChanges {
     void applied(long index, Configuration configuration) {
         Change pending = change;
         if (pending == null
-                || pending.fromIndex() == 0
-                || index < pending.fromIndex()
+                || pending.fromIndex == 0
+                || index < pending.fromIndex
                 || configuration.isJoint()) {
             return;
         }
-        if (configuration.learners().contains(pending.newVoter())) {
-            change = pending.catchingUp();
+        if (configuration.learners().contains(pending.newVoter)) {
+            pending.isCatchingUp = true;
         } else {
             change = null;
-            pending.request().confirmed(0);
+            pending.request.confirmed(0);
         }
     }
 
     /** Promotes the new learner if it has caught up, or removes it again if it cannot join. */
     void promoteIfDue(long nowNanos) {
         Change pending = change;
-        if (pending == null || pending.stage() != Stage.CATCHING_UP) {
+        if (pending == null || !pending.isCatchingUp) {
             return;
         }
-        int member = pending.newVoter();
+        int member = pending.newVoter;
         String rejection = rejections.apply(member);
         if (!rejection.isEmpty()) {
             change = null;
-            reject(pending.request(), "n" + member + " cannot join: " + rejection);
+            reject(pending.request, "n" + member + " cannot join: " + rejection);
             String what = "removing n" + member + " again";
             begin(
                     new OwnRequest(what, nowNanos + OWN_NANOS),
                     HardState.NONE,
                     members().without(member));
-            return;
+        } else if (node.peers().stream()
+                .anyMatch(peer -> peer.id() == member && peer.matchIndex() >= node.commitIndex())) {
+            propose(pending.request, member, members().withVoter(member));
         }
-        if (!hasCaughtUp(member)) {
-            return;
-        }
-        long proposalId = nextId.getAsLong();
-        change = new Change(pending.request(), proposalId, Stage.CHANGING, pending.newVoter(), 0);
-        Configuration target = members().withVoter(member);
-        core.accept(new Event.MembersRequested(proposalId, target));
-    }
-
-    private boolean hasCaughtUp(int member) {
-        for (PeerStatus peer : node.peers()) {
-            if (peer.id() == member) {
-                return peer.matchIndex() >= node.commitIndex();
-            }
-        }
-        return false;
     }
 
     /**
@@ -376,17 +358,17 @@ public final class MemberChanges {
         Change pending = change;
         if (pending != null) {
             change = null;
-            end(pending.request(), cause == StepDownCause.REMOVED);
+            end(pending.request, cause == StepDownCause.REMOVED);
         }
     }
 
     /** Completes a transfer. It has failed if another server than the requested one leads. */
     void leaderChanged(int leader) {
-        Transfer pending = transfer;
-        if (pending != null && leader != HardState.NONE) {
+        Transfer ended = transfer;
+        if (ended != null && leader != HardState.NONE) {
             transfer = null;
-            boolean isAny = pending.to() == HardState.NONE && leader != node.id();
-            end(pending.request(), isAny || leader == pending.to());
+            boolean isAny = ended.to() == HardState.NONE && leader != node.id();
+            end(ended.request(), isAny || leader == ended.to());
         }
     }
 
@@ -400,10 +382,9 @@ public final class MemberChanges {
 
     void expire(long nowNanos) {
         Change pending = change;
-        if (pending != null && pending.request().deadlineNanos() - nowNanos <= 0) {
+        if (pending != null && pending.request.deadlineNanos() - nowNanos <= 0) {
             change = null;
-            pending.request()
-                    .failed(pending.stage() == Stage.CATCHING_UP ? NOT_CAUGHT_UP : NOT_CONFIRMED);
+            pending.request.failed(pending.isCatchingUp ? NOT_CAUGHT_UP : NOT_CONFIRMED);
         }
         Transfer pendingTransfer = transfer;
         if (pendingTransfer != null && pendingTransfer.request().deadlineNanos() - nowNanos <= 0) {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * to non-members (servers that were removed, or whose addition is not known here yet). Replies to
  * them use the connection that they made.
  */
-final class Peers {
+public final class Peers {
     private static final Logger log = LoggerFactory.getLogger(Peers.class);
 
     /** Marks the rejection of a server that has lost its disk, in the message that it receives. */
@@ -38,12 +38,6 @@ final class Peers {
     private int clusterVersion;
     private boolean isVersionLatest;
 
-    /**
-     * Creates an instance without connections.
-     *
-     * @param node decides which servers have lost their disks
-     * @param directoryId the ID of this server's data directory
-     */
     Peers(
             RaftServerConfig config,
             PeerLink.Network network,
@@ -189,16 +183,20 @@ final class Peers {
         return "";
     }
 
-    /** See {@link Driver#setClusterVersion}. */
-    void setClusterVersion(int version, boolean isLatest) {
+    /**
+     * Sets the cluster version that this server has applied. Servers that do not support it are
+     * rejected.
+     *
+     * @param isLatest whether the log has no higher one
+     */
+    public void setClusterVersion(int version, boolean isLatest) {
         clusterVersion = version;
         isVersionLatest = isLatest;
     }
 
-    /** See {@link Driver#maxVersionOf}. */
-    int maxVersionOf(int member) {
-        PeerLink link = links.get(member);
-        PeerFrame.Hello hello = link == null ? null : link.accepted();
+    /** Returns the highest cluster version that a member supports; 0 if it is not connected. */
+    public int maxVersionOf(int member) {
+        PeerFrame.Hello hello = accepted(member);
         return hello == null ? 0 : hello.protocol();
     }
 
@@ -207,16 +205,15 @@ final class Peers {
      * have the same id while one replaces the other. The one at the member's address counts.
      */
     String rejectionOfIncoming(PeerFrame.Hello hello) {
-        PeerLink link = links.get(hello.from());
-        PeerFrame.Hello member = link == null ? null : link.accepted();
+        PeerFrame.Hello member = accepted(hello.from());
         if (member != null && member.directoryId() != hello.directoryId()) {
             return "another server with this id runs at " + raftAddress(hello.from());
         }
         return rejectionOf(hello);
     }
 
-    /** Returns why a member and this server cannot work together; empty if nothing is known. */
-    String rejectionOf(int member) {
+    /** Returns why this server has rejected a member or was rejected by it; empty if neither. */
+    public String rejectionOf(int member) {
         PeerLink link = links.get(member);
         return link == null ? "" : link.rejection();
     }
@@ -226,14 +223,17 @@ final class Peers {
         return configuration.contains(config.id()) && configuration.all().size() == 1;
     }
 
-    /** Returns whether the connection to a member is open. */
     boolean isConnected(int member) {
+        return accepted(member) != null;
+    }
+
+    private PeerFrame.@Nullable Hello accepted(int member) {
         PeerLink link = links.get(member);
-        return link != null && link.isOpen();
+        return link == null ? null : link.accepted();
     }
 
     /** See {@link PeerLink#roundTripNanos}. */
-    long roundTripNanos(int member) {
+    public long roundTripNanos(int member) {
         PeerLink link = links.get(member);
         return link == null ? 0 : link.roundTripNanos();
     }
@@ -246,11 +246,7 @@ final class Peers {
     /** Queues a frame for a server; false if there is no connection to it. */
     boolean send(int to, PeerFrame frame) {
         PeerLink link = links.get(to);
-        if (link == null || !link.isOpen()) {
-            return false;
-        }
-        link.send(frame);
-        return true;
+        return link != null && link.send(frame);
     }
 
     void flush() {
@@ -258,7 +254,7 @@ final class Peers {
     }
 
     /** Returns the known addresses of the members. */
-    SortedMap<Integer, MemberEndpoints> addresses() {
+    public SortedMap<Integer, MemberEndpoints> addresses() {
         SortedMap<Integer, MemberEndpoints> addresses = new TreeMap<>();
         for (int id : configuration.all()) {
             MemberEndpoints memberEndpoints = addressOf(id);

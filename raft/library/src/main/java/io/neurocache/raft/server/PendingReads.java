@@ -1,6 +1,7 @@
 package io.neurocache.raft.server;
 
 import io.neurocache.base.Check;
+import io.neurocache.raft.Event;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
 import java.util.ArrayDeque;
@@ -20,9 +21,17 @@ final class PendingReads {
     private List<Confirmation> batch = new ArrayList<>();
     private final Deque<Batch> submitted = new ArrayDeque<>();
 
+    private boolean hasUrgentRead;
+
     private record Batch(long readId, List<Confirmation> reads) {}
 
     void add(Confirmation read) {
+        batch.add(read);
+        hasUrgentRead = true;
+    }
+
+    /** Adds a read that can wait for the next heartbeat. */
+    void addLazily(Confirmation read) {
         batch.add(read);
     }
 
@@ -31,9 +40,12 @@ final class PendingReads {
     }
 
     /** Starts a batch with all reads added so far; {@link #ready} or {@link #rejected} ends it. */
-    void submit(long readId) {
-        submitted.addLast(new Batch(readId, batch));
+    Event submit(long id) {
+        Event read = hasUrgentRead ? new Event.ReadRequested(id) : new Event.LazyReadRequested(id);
+        submitted.addLast(new Batch(id, batch));
         batch = new ArrayList<>();
+        hasUrgentRead = false;
+        return read;
     }
 
     /** Confirms all reads of a batch, as the state machine has reached their read index. */

@@ -1,54 +1,47 @@
 package io.neurocache.raft.server;
 
+import io.netty.channel.Channel;
 import io.neurocache.raft.HardState;
-import io.neurocache.raft.transport.ConnectionMemory;
 import io.neurocache.raft.transport.FrameConnection;
-import io.neurocache.raft.transport.FrameReceiver;
+import io.neurocache.raft.transport.LoopBuffers;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.PeerFrame;
 import io.neurocache.raft.wire.PeerReader;
-import io.neurocache.raft.wire.PeerWriter;
 import io.neurocache.raft.wire.WireException;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An incoming connection of the Raft port, from a client or, after its hello, from another server.
  * Frames of clients go to a {@link ClientReceiver}. A client that closes its output still receives
  * the replies to its requests.
  */
-public final class PortConnection implements FrameReceiver {
+public final class PortConnection extends FrameConnection {
     private static final String HELLO_FIRST = "expected Hello as the first frame from a peer";
 
     /** Messages to a server are dropped when more bytes are waiting for its socket. */
     private static final int MAX_PEER_PENDING_BYTES = 16 << 20;
 
     private final Driver driver;
-    private final ByteSink sink;
     private final ClientReceiver client;
-    private @Nullable FrameConnection connection;
     private int peer = HardState.NONE;
     private long directoryId;
     private boolean isInputClosed;
-    private boolean isClosed;
     private boolean isFlushScheduled;
 
-    PortConnection(Driver driver, ByteSink sink) {
+    PortConnection(Channel channel, LoopBuffers buffers, Driver driver) {
+        super(channel, buffers);
         this.driver = driver;
-        this.sink = sink;
         this.client = driver.listener().connected(this);
     }
 
     @Override
-    public void opened(FrameConnection opened) {
-        connection = opened;
+    protected void opened() {
         driver.connections().opened(this);
-        opened.startCharging();
+        startCharging();
     }
 
     @Override
-    public void frame(byte[] bytes, int offset, int length) {
+    protected void frame(byte[] bytes, int offset, int length) {
         if (driver.isStopped()) {
             return;
         }
@@ -93,15 +86,15 @@ public final class PortConnection implements FrameReceiver {
         switch (frame) {
             case PeerFrame.Hello hello -> {
                 String rejection =
-                        connection().mayBeServer()
-                                ? driver.connections().rejectionOf(hello)
+                        mayBeServer()
+                                ? driver.peers().rejectionOfIncoming(hello)
                                 : "its certificate is for clients only (no serverAuth)";
                 if (rejection.isEmpty()) {
                     peer = hello.from();
                     directoryId = hello.directoryId();
-                    write(driver.connections().helloFor(hello));
+                    write(driver.peers().hello(hello.from()));
                     driver.connections().addServer(this);
-                    driver.connected(hello);
+                    driver.accepted(hello);
                 } else {
                     rejectPeer(ErrorCode.UNAUTHORIZED, rejection);
                 }
@@ -110,7 +103,7 @@ public final class PortConnection implements FrameReceiver {
                 if (isPeer()) {
                     driver.connections().rejectedBy(peer, message);
                 }
-                connection().close();
+                close();
             }
             case PeerFrame _ when !isPeer() -> rejectPeer(ErrorCode.UNAUTHORIZED, HELLO_FIRST);
             case PeerFrame.Rpc(var message) when message.from() != peer ->
@@ -120,119 +113,80 @@ public final class PortConnection implements FrameReceiver {
     }
 
     private void rejectPeer(ErrorCode code, String message) {
-        driver.connections().rejectedPeer(connection().toString(), message);
+        driver.connections().rejectedPeer(toString(), message);
         write(new PeerFrame.Refused(code, message));
-        connection().close();
+        close();
     }
 
     /** Queues a frame for the server at the other end, or drops it if too much is queued. */
     void send(PeerFrame frame) {
-        if (!isClosed && connection().pendingBytes() <= MAX_PEER_PENDING_BYTES) {
+        if (!isClosed() && pendingBytes() <= MAX_PEER_PENDING_BYTES) {
             write(frame);
         }
     }
 
-    private void write(PeerFrame frame) {
-        sink.reset();
-        PeerWriter.write(frame, sink);
-        write(sink);
-    }
-
     // ---- Output and flow control.
 
-    /** Queues the sink's content as a frame; does nothing if the connection is closed. */
+    /** Also schedules a flush. */
+    @Override
     public void write(ByteSink payload) {
-        if (!isClosed) {
-            connection().write(payload);
-            if (!isFlushScheduled) {
-                isFlushScheduled = true;
-                driver.connections().flushLater(this);
-                driver.scheduleFlush();
-            }
+        super.write(payload);
+        if (!isFlushScheduled && !isClosed()) {
+            isFlushScheduled = true;
+            driver.connections().flushLater(this);
+            driver.scheduleFlush();
         }
     }
 
-    /** Flushes the queued output. */
-    void flush() {
+    /** Carries out the flush that was scheduled. */
+    void flushNow() {
         isFlushScheduled = false;
-        if (!isClosed) {
-            connection().flush();
+        if (!isClosed()) {
+            flush();
             client.sent();
             closeIfDone();
         }
     }
 
-    /** Returns the number of bytes that the socket has not accepted yet. */
-    public long pendingBytes() {
-        return connection().pendingBytes();
-    }
-
-    /** Returns what the connection holds. */
-    public ConnectionMemory memory() {
-        return connection().memory();
-    }
-
-    /** Returns whether the connection is closed, or is closing to free its memory. */
-    public boolean isClosed() {
-        return isClosed || connection().isClosed();
-    }
-
     /** Returns whether more frames can arrive. */
     public boolean isReadable() {
-        return !isClosed && !isInputClosed;
-    }
-
-    /** Pauses or resumes reading. */
-    public void setReading(boolean reading) {
-        connection().setReading(reading);
+        return !isClosed() && !isInputClosed;
     }
 
     @Override
-    public void writable() {
+    protected void writable() {
         client.sent();
     }
 
     // ---- Errors and closing.
 
     @Override
-    public void malformed(WireException malformed) {
+    protected void malformed(WireException malformed) {
         client.malformed(malformed);
     }
 
     @Override
-    public void inputClosed() {
+    protected void inputClosed() {
         isInputClosed = true;
         // Requests that were received while reading was paused get replies too.
-        connection().deliverAll();
+        deliverAll();
         closeIfDone();
     }
 
     private void closeIfDone() {
         if (isInputClosed && client.isIdle() && !isFlushScheduled) {
-            connection().close();
-        }
-    }
-
-    /** Closes the connection after flushing the queued output. */
-    public void close() {
-        if (!isClosed && connection != null) {
-            connection().close();
+            close();
         }
     }
 
     @Override
-    public void internalError(Throwable cause) {
+    protected void internalError(Throwable cause) {
         driver.internalError(cause);
         close();
     }
 
     @Override
-    public void closed() {
-        isClosed = true;
+    protected void closed() {
         driver.connections().closed(this);
-    }
-
-    private FrameConnection connection() {
-        return Objects.requireNonNull(connection, "the connection is not open yet");
     }
 }

@@ -6,15 +6,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.NetUtil;
+import io.netty.util.concurrent.Future;
 import io.neurocache.base.Check;
-import io.neurocache.raft.Event;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
-import io.neurocache.raft.StableLog;
 import io.neurocache.raft.auth.GuestHandler;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.store.BootstrapRecord;
@@ -25,17 +23,14 @@ import io.neurocache.raft.store.StorageStatus;
 import io.neurocache.raft.transport.LoopBuffers;
 import io.neurocache.raft.transport.PeerLink;
 import io.neurocache.raft.transport.PortPipelines;
-import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.JsonRecords;
-import io.neurocache.raft.wire.PeerFrame;
-import io.neurocache.raft.wire.WireException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,12 +40,15 @@ import org.slf4j.LoggerFactory;
  * A Raft server: storage, core, state machine and port. Until it is {@linkplain #start started} it
  * holds no resources.
  *
- * <p>It runs on its own {@linkplain ServerThreads threads}. {@link #start} and {@link #close} block
- * and must be called from the same thread; all other methods are safe from any thread.
+ * <p>It has its own threads: {@code raft-<id>} is the event loop that drives the core and serves
+ * the port, {@code raft-<id>-files} takes and loads snapshots, and {@code raft-<id>-tls} runs the
+ * cryptography of TLS handshakes. {@link #start} and {@link #close} block and must be called from
+ * the same thread; all other methods are safe from any thread.
  */
 public final class RaftServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RaftServer.class);
     private static final int BACKLOG = 4096;
+    private static final long TIMEOUT_SECONDS = 15;
     private static final long RETRY_LOAD_SECONDS = 2;
     private static final long RETRY_CHUNK_SECONDS = 1;
     private static final WriteBufferWaterMark WATER_MARK =
@@ -58,13 +56,15 @@ public final class RaftServer implements AutoCloseable {
 
     private final RaftServerConfig config;
     private final Environment environment;
-    private final ServerThreads threads;
+    private final ExecutorService files;
+    private final ExecutorService handshakes;
     private final StateMachine machine;
     private final PortPipelines pipelines;
     private volatile PortSecurity security;
     private @Nullable RaftStorage storage;
     private boolean isClosed;
 
+    private volatile @Nullable EventLoopGroup loop;
     private volatile @Nullable Driver driver;
     private volatile @Nullable Channel port;
 
@@ -73,13 +73,12 @@ public final class RaftServer implements AutoCloseable {
         this.config = config;
         this.machine = machine;
         this.environment = environment;
-        this.threads = new ServerThreads(config.id(), environment);
+        this.files = environment.workers().apply("raft-" + config.id() + "-files");
+        this.handshakes = environment.workers().apply("raft-" + config.id() + "-tls");
         this.security = config.security();
         this.pipelines =
                 new PortPipelines(
-                        () -> security,
-                        new LoopBuffers(config.memoryBytes()),
-                        threads.handshakes());
+                        () -> security, new LoopBuffers(config.memoryBytes()), handshakes);
     }
 
     /**
@@ -92,10 +91,10 @@ public final class RaftServer implements AutoCloseable {
      * @throws IOException if the port is in use, or a file cannot be read or created
      */
     public void start(Function<Driver, RaftListener> application) throws IOException {
-        Check.state(!threads.isStarted(), "the server has been started before");
+        Check.state(loop == null, "the server has been started before");
         boolean isStarted = false;
         try {
-            threads.start();
+            loop = environment.loops().apply("raft-" + config.id());
             open(application);
             isStarted = true;
         } finally {
@@ -109,40 +108,23 @@ public final class RaftServer implements AutoCloseable {
         JsonRecords.load();
         RaftStorage opened = new ServerFiles(config, environment, machine).open(new OnLoop());
         storage = opened;
-        EventLoopGroup loop = threads.loop();
-        var assembling =
-                loop.submit(() -> {
-                    driver = assemble(opened, application);
-                    if (!(opened.status() instanceof StorageStatus.Ready)) {
-                        // Storage may have reported this before there was a driver.
-                        driver().statusChanged(opened.status());
-                    }
-                    return true;
-                });
-        Check.state(threads.await(assembling), "the server was not assembled");
+        var _ = await(loop().submit(() -> assemble(opened, application)));
         port = bind();
         int boundPort = address().getPort();
-        var publishing =
-                loop.submit(() -> {
-                    driver().setPort(boundPort);
-                    return true;
-                });
-        Check.state(threads.await(publishing), "the event loop did not run");
-        loop.execute(this::tick);
+        var _ = await(loop().submit(() -> driver().setPort(boundPort)));
+        loop().execute(this::tick);
         log.info("n{} raft listens on {}", config.id(), NetUtil.toSocketAddressString(address()));
     }
 
     private Driver assemble(RaftStorage opened, Function<Driver, RaftListener> application)
             throws IOException {
-        EventLoop loop = threads.loop().next();
         RandomGenerator random = environment.random().get();
-        StableLog stored = opened.log();
         RaftNode node =
                 new RaftNode(
                         config.id(),
                         config.raft(),
                         opened.hardState(),
-                        stored,
+                        opened.log(),
                         config.initialMembers(),
                         random);
         BootstrapRecord.check(
@@ -152,32 +134,34 @@ public final class RaftServer implements AutoCloseable {
                 config.initialMembers(),
                 node);
         Bootstrap sockets = new Bootstrap().channelFactory(environment.sockets());
-        LongSupplier clock = environment.nanoClock();
         var network =
                 new PeerLink.Network(
-                        sockets, loop, pipelines, random, environment.resolver(), clock);
-
-        Peers peers = new Peers(config, network, new PeerDispatcher(), node, opened.directoryId());
-        var core = new Replica.Core(node, opened, machine);
+                        sockets,
+                        loop().next(),
+                        pipelines,
+                        random,
+                        environment.resolver(),
+                        environment.nanoClock());
         var executors =
                 new Snapshots.Executors(
                         this::onFiles,
                         this::onLoop,
                         task -> onLoopAfter(RETRY_CHUNK_SECONDS, task));
-        Consumer<Event> finished = event -> driver().replica().completed(event);
-        Snapshots snapshots = new Snapshots(config, core, executors, finished, clock.getAsLong());
-        Driver assembled = new Driver(config, network, core, peers, snapshots, application);
-        assembled.replica().connected(new Event.Connected(config.id(), opened.directoryId(), 0, 0));
-        peers.setConfiguration(node.configuration());
-        assembled.listener().membersChanged();
+        var core = new Driver.Core(node, opened, machine);
+        Driver assembled = new Driver(config, network, core, executors, application);
+        assembled.start();
+        driver = assembled;
+        if (!(opened.status() instanceof StorageStatus.Ready)) {
+            // Storage may have reported this before there was a driver.
+            assembled.statusChanged(opened.status());
+        }
         return assembled;
     }
 
     private Channel bind() throws IOException {
-        ByteSink sink = new ByteSink();
         ChannelFuture binding =
                 new ServerBootstrap()
-                        .group(threads.loop())
+                        .group(loop())
                         .channelFactory(environment.ports())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
@@ -188,34 +172,33 @@ public final class RaftServer implements AutoCloseable {
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
-                                        accept(channel, sink);
+                                        accept(channel);
                                     }
                                 })
                         .bind(config.listen());
-        threads.await(binding);
+        await(binding);
         return binding.channel();
     }
 
-    private void accept(Channel channel, ByteSink sink) {
+    private void accept(Channel channel) {
         pipelines.initServer(
                 channel,
-                () -> new PortConnection(driver(), sink),
+                buffers -> new PortConnection(channel, buffers, driver()),
                 reason ->
                         driver().connections()
                                 .rejectedPeer(String.valueOf(channel.remoteAddress()), reason));
     }
 
     private void tick() {
-        Replica replica = driver().replica();
-        driver().runGuarded(replica::tick);
+        driver().runGuarded(driver()::tick);
         if (!driver().isStopped()) {
-            var _ = threads.loop().schedule(this::tick, replica.tickNanos(), TimeUnit.NANOSECONDS);
+            var _ = loop().schedule(this::tick, driver().tickNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
     /** Runs a task on the event loop, or drops it during shutdown. Safe from any thread. */
     private void onLoop(Runnable task) {
-        if (!threads.submit(() -> driver().runGuarded(task))) {
+        if (!submit(() -> driver().runGuarded(task))) {
             log.debug("n{} is shutting down, dropped a task", config.id());
         }
     }
@@ -223,38 +206,71 @@ public final class RaftServer implements AutoCloseable {
     /** Runs a task on the event loop after a delay, or drops it during shutdown. */
     private void onLoopAfter(long seconds, Runnable task) {
         onLoop(() -> {
-            var _ = threads.loop().schedule(() -> onLoop(task), seconds, TimeUnit.SECONDS);
+            var _ = loop().schedule(() -> onLoop(task), seconds, TimeUnit.SECONDS);
         });
     }
 
     /** Runs a task on the event loop. Returns false if the server is not running. */
     public boolean execute(Runnable task) {
-        return driver != null && threads.submit(task);
+        return driver != null && submit(task);
     }
 
     /** Runs a task that may block on a disk. An exception stops the server. */
     // The top of what runs on that thread.
     @SuppressWarnings("CatchingUnchecked")
     private void onFiles(Runnable task) {
-        threads.files()
-                .execute(() -> {
-                    try {
-                        task.run();
-                    } catch (RuntimeException | Error e) {
-                        onLoop(() -> driver().crashed(e));
-                    }
-                });
+        files.execute(() -> {
+            try {
+                task.run();
+            } catch (RuntimeException | Error e) {
+                onLoop(() -> driver().crashed(e));
+            }
+        });
     }
 
     private Driver driver() {
         return Objects.requireNonNull(driver, "the server is not assembled yet");
     }
 
+    private EventLoopGroup loop() {
+        return Objects.requireNonNull(loop, "the server is not started yet");
+    }
+
+    /** Runs a task on the event loop. Returns false if the loop has shut down. */
+    private boolean submit(Runnable task) {
+        try {
+            loop().execute(task);
+            return true;
+        } catch (RejectedExecutionException _) {
+            return false;
+        }
+    }
+
+    /** Waits for a future of the event loop, and returns its result or throws its failure. */
+    private <T extends @Nullable Object> T await(Future<T> future) throws IOException {
+        if (!isDone(future)) {
+            throw new IOException("the event loop did not respond");
+        }
+        Throwable cause = future.cause();
+        return switch (cause) {
+            case null -> future.getNow();
+            case IOException failure -> throw failure;
+            case RuntimeException failure -> throw failure;
+            case Error failure -> throw failure;
+            default -> throw new IOException(cause);
+        };
+    }
+
+    /** Waits for a future of the event loop; returns false after the timeout. */
+    private boolean isDone(Future<?> future) {
+        return environment.waiting().await(future, TIMEOUT_SECONDS);
+    }
+
     /** Forwards events from storage's writer thread to the event loop. */
     private final class OnLoop implements StorageListener {
         @Override
         public void persisted(long ticket) {
-            onLoop(() -> driver().replica().persisted(ticket));
+            onLoop(() -> driver().persisted(ticket));
         }
 
         @Override
@@ -280,7 +296,7 @@ public final class RaftServer implements AutoCloseable {
             Runnable loaded = machine.load(open.snapshots());
             onLoop(() -> {
                 loaded.run();
-                driver().replica().restored(snapshot);
+                driver().restored(snapshot);
                 // Runs after pending writes of the old state machine, its last use.
                 onFiles(() -> onLoop(machine::releaseReplaced));
             });
@@ -321,29 +337,23 @@ public final class RaftServer implements AutoCloseable {
     /** Closes all connections, finishes pending writes and closes the files; 15 s each at most. */
     @Override
     public void close() throws IOException {
-        if (isClosed || !threads.isStarted()) {
+        if (isClosed || loop == null) {
             return;
         }
         isClosed = true;
         Channel bound = port;
         if (bound != null) {
-            threads.isDone(bound.close());
+            isDone(bound.close());
         }
         Driver assembled = driver;
         SnapshotMeta kept = SnapshotMeta.NONE;
         if (assembled != null) {
-            EventLoopGroup loop = threads.loop();
-            var closing =
-                    loop.submit(() -> {
-                        SnapshotMeta meta = assembled.resumableState();
-                        assembled.close();
-                        return meta;
-                    });
-            if (threads.isDone(closing)) {
-                kept = threads.await(closing);
+            var closing = loop().submit(assembled::closeResumably);
+            if (isDone(closing)) {
+                kept = await(closing);
             }
         }
-        boolean isQuiet = threads.stop();
+        boolean isQuiet = stopThreads();
         try {
             machine.close(isQuiet ? kept : SnapshotMeta.NONE);
         } finally {
@@ -353,22 +363,22 @@ public final class RaftServer implements AutoCloseable {
         }
     }
 
-    /** Passes the frames of connections that this server has made to the driver. */
-    private final class PeerDispatcher implements PeerLink.Listener {
-        @Override
-        public void connected(PeerFrame.Hello reply) {
-            driver().connections().acceptedBy(reply);
-            driver().connected(reply);
+    /** Returns whether the event loop and the file thread have finished their tasks. */
+    private boolean stopThreads() {
+        isDone(loop().shutdownGracefully(0, TIMEOUT_SECONDS, TimeUnit.SECONDS));
+        handshakes.shutdownNow();
+        if (!loop().isTerminated()) {
+            return false;
         }
-
-        @Override
-        public void received(int from, PeerFrame frame) throws WireException {
-            driver().received(from, frame);
+        files.shutdown();
+        try {
+            if (files.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                return true;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
-
-        @Override
-        public void internalError(Throwable cause) {
-            driver().internalError(cause);
-        }
+        files.shutdownNow();
+        return false;
     }
 }

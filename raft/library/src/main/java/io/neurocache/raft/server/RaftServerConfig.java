@@ -56,21 +56,8 @@ public record RaftServerConfig(
 
     private static final long DEFAULT_SNAPSHOT_BYTES = 256L << 20;
 
-    /**
-     * Busy hosts pause processes for hundreds of milliseconds. An unnecessary election costs more
-     * than detecting a failed leader earlier would gain.
-     */
-    private static final int ELECTION_TIMEOUT_TICKS = 50;
-
     /** By default, clients may use this part of the heap. */
     private static final int HEAP_DIVISOR = 8;
-
-    /**
-     * The size of a message with entries. The core caches four times as much of its log, which must
-     * fit into a young generation of a few megabytes. Entries that outlive it fill the old
-     * generation, and each full collection pauses the server for a quarter of a second.
-     */
-    private static final int MAX_APPEND_BYTES = 128 << 10;
 
     public RaftServerConfig {
         members = List.copyOf(members);
@@ -102,7 +89,7 @@ public record RaftServerConfig(
                 listen,
                 members,
                 directory,
-                limits(),
+                RaftConfig.DEFAULT,
                 StorageConfig.of(id),
                 Duration.ofMillis(10),
                 Duration.ZERO,
@@ -140,19 +127,5 @@ public record RaftServerConfig(
                 memoryBytes,
                 otherSecurity,
                 versions);
-    }
-
-    /** Returns the default limits and timeouts of the core. */
-    public static RaftConfig limits() {
-        RaftConfig raft = RaftConfig.DEFAULT;
-        return new RaftConfig(
-                ELECTION_TIMEOUT_TICKS,
-                raft.heartbeatTicks(),
-                MAX_APPEND_BYTES,
-                raft.maxInflightMessages(),
-                raft.maxUncommittedBytes(),
-                raft.maxWaitingReads(),
-                raft.snapshotChunkBytes(),
-                raft.keptEntries());
     }
 }

@@ -41,9 +41,7 @@ public final class Snapshots {
     private final RaftNode node;
     private final StateMachine machine;
     private final SnapshotStore store;
-    private final Executor worker;
-    private final Executor loop;
-    private final Executor later;
+    private final Executors on;
     private final Consumer<Event> finished;
     private final List<Confirmation> waiting = new ArrayList<>();
     private StateMachine.@Nullable Frozen inFlight;
@@ -66,7 +64,7 @@ public final class Snapshots {
     /** Creates an instance that passes events for the core to {@code finished}. */
     Snapshots(
             RaftServerConfig config,
-            Replica.Core core,
+            Driver.Core core,
             Executors executors,
             Consumer<Event> finished,
             long nowNanos) {
@@ -74,9 +72,7 @@ public final class Snapshots {
         this.node = core.node();
         this.machine = core.machine();
         this.store = core.storage().snapshots();
-        this.worker = executors.worker();
-        this.loop = executors.loop();
-        this.later = executors.later();
+        this.on = executors;
         this.finished = finished;
         this.sinceNanos = nowNanos;
         this.notBeforeNanos = nowNanos;
@@ -181,25 +177,27 @@ public final class Snapshots {
         inFlight = frozen;
         long bytes = bytesSince;
         long entries = entriesSince;
-        worker.execute(() -> {
-            String failure = write(frozen, meta);
-            loop.execute(() -> {
-                frozen.close();
-                inFlight = null;
-                if (failure.isEmpty()) {
-                    // Loading a received snapshot in the meantime has reset both to
-                    // 0.
-                    bytesSince = Math.max(0, bytesSince - bytes);
-                    entriesSince = Math.max(0, entriesSince - entries);
-                    sinceNanos = nowNanos;
-                    taken(meta);
-                } else {
-                    isLogDamaged |= wasLogDamaged;
-                    notBeforeNanos = nowNanos + RETRY_NANOS;
-                    failed(failure);
-                }
-            });
-        });
+        on.worker()
+                .execute(() -> {
+                    String failure = write(frozen, meta);
+                    on.loop()
+                            .execute(() -> {
+                                frozen.close();
+                                inFlight = null;
+                                if (failure.isEmpty()) {
+                                    // Loading a received snapshot in the meantime has reset both to
+                                    // 0.
+                                    bytesSince = Math.max(0, bytesSince - bytes);
+                                    entriesSince = Math.max(0, entriesSince - entries);
+                                    sinceNanos = nowNanos;
+                                    taken(meta);
+                                } else {
+                                    isLogDamaged |= wasLogDamaged;
+                                    notBeforeNanos = nowNanos + RETRY_NANOS;
+                                    failed(failure);
+                                }
+                            });
+                });
     }
 
     // The top of a task on the worker.
@@ -212,9 +210,10 @@ public final class Snapshots {
             return String.valueOf(e.getMessage());
         } catch (RuntimeException | InvariantViolation e) {
             // The state is wrong. On the event loop, this stops the server.
-            loop.execute(() -> {
-                throw e;
-            });
+            on.loop()
+                    .execute(() -> {
+                        throw e;
+                    });
             return "the state machine cannot be read";
         }
     }
@@ -269,32 +268,39 @@ public final class Snapshots {
             Consumer<Event.SnapshotRead> onRead,
             Consumer<ErrorReply> onFailure) {
         var wanted = new Effect.ReadSnapshot(config.id(), index, offset, maxBytes);
-        worker.execute(() -> {
-            try {
-                if (store.read(wanted) instanceof Event.SnapshotRead read) {
-                    loop.execute(() -> onRead.accept(read));
-                } else {
-                    loop.execute(() -> onFailure.accept(GONE));
-                }
-            } catch (IOException e) {
-                String message = "cannot read the snapshot: " + e.getMessage();
-                loop.execute(() -> onFailure.accept(new ErrorReply(ErrorCode.INTERNAL, message)));
-            }
-        });
+        on.worker()
+                .execute(() -> {
+                    try {
+                        if (store.read(wanted) instanceof Event.SnapshotRead read) {
+                            on.loop().execute(() -> onRead.accept(read));
+                        } else {
+                            on.loop().execute(() -> onFailure.accept(GONE));
+                        }
+                    } catch (IOException e) {
+                        String message = "cannot read the snapshot: " + e.getMessage();
+                        on.loop()
+                                .execute(() ->
+                                        onFailure.accept(
+                                                new ErrorReply(ErrorCode.INTERNAL, message)));
+                    }
+                });
     }
 
     /** Reads a chunk for a follower. */
     void read(Effect.ReadSnapshot request) {
-        worker.execute(() -> {
-            Event read;
-            try {
-                read = store.read(request);
-            } catch (IOException e) {
-                log.warn("n{} cannot read its snapshot: {}", config.id(), e.getMessage());
-                read = new Event.SnapshotUnreadable(request.to(), request.lastIncludedIndex());
-            }
-            post(read);
-        });
+        on.worker()
+                .execute(() -> {
+                    Event read;
+                    try {
+                        read = store.read(request);
+                    } catch (IOException e) {
+                        log.warn("n{} cannot read its snapshot: {}", config.id(), e.getMessage());
+                        read =
+                                new Event.SnapshotUnreadable(
+                                        request.to(), request.lastIncludedIndex());
+                    }
+                    post(read);
+                });
     }
 
     /**
@@ -302,18 +308,23 @@ public final class Snapshots {
      * the leader is asked a second later to start over, and storage reports how much it has.
      */
     void write(Effect.WriteSnapshot piece) {
-        worker.execute(() -> {
-            try {
-                post(store.write(piece));
-            } catch (IOException e) {
-                log.warn("n{} cannot store a leader's snapshot: {}", config.id(), e.getMessage());
-                Event retry = new Event.SnapshotWritten(piece.snapshot().lastIncludedIndex(), 0);
-                later.execute(() -> finished.accept(retry));
-            }
-        });
+        on.worker()
+                .execute(() -> {
+                    try {
+                        post(store.write(piece));
+                    } catch (IOException e) {
+                        log.warn(
+                                "n{} cannot store a leader's snapshot: {}",
+                                config.id(),
+                                e.getMessage());
+                        Event retry =
+                                new Event.SnapshotWritten(piece.snapshot().lastIncludedIndex(), 0);
+                        on.later().execute(() -> finished.accept(retry));
+                    }
+                });
     }
 
     private void post(Event event) {
-        loop.execute(() -> finished.accept(event));
+        on.loop().execute(() -> finished.accept(event));
     }
 }

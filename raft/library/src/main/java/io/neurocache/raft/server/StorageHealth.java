@@ -22,22 +22,22 @@ final class StorageHealth {
     private static final long MAX_FULL_NANOS = 5_000_000_000L;
 
     private final RaftStorage storage;
-    private final ElectionTimeout electionTimeout;
+    private final TickClock clock;
     private boolean isStalled;
     private long leadUntilNanos;
 
     /** Whether this leader has rejected a write because its disk is full. */
     private boolean hasRejected;
 
-    StorageHealth(ElectionTimeout electionTimeout, RaftStorage storage) {
-        this.electionTimeout = electionTimeout;
+    StorageHealth(TickClock clock, RaftStorage storage) {
+        this.clock = clock;
         this.storage = storage;
     }
 
     /** Returns true once when log writes stall. */
     boolean hasJustStalled() {
         boolean wasStalled = isStalled;
-        isStalled = storage.oldestWaitNanos() > STALLED_ELECTION_TIMEOUTS * electionTimeout.nanos();
+        isStalled = storage.oldestWaitNanos() > STALLED_ELECTION_TIMEOUTS * clock.timeoutNanos();
         return isStalled && !wasStalled;
     }
 
@@ -59,26 +59,10 @@ final class StorageHealth {
 
     /** Returns whether there is space for the data of a peer's message. */
     boolean accepts(Message message) {
-        return switch (message) {
-            case Message.InstallSnapshot _ -> storage.hasRoom();
-            case Message.AppendEntries append when !append.entries().isEmpty() -> {
-                long bytes = 0;
-                for (Entry entry : append.entries()) {
-                    bytes += entry.sizeBytes();
-                }
-                yield storage.hasRoom() && !storage.isFull(bytes);
-            }
-            case Message.AppendEntries _,
-                    Message.AppendEntriesReply _,
-                    Message.AppendEntriesRejected _,
-                    Message.InstallSnapshotReply _,
-                    Message.PreVote _,
-                    Message.PreVoteReply _,
-                    Message.RequestVote _,
-                    Message.RequestVoteReply _,
-                    Message.TimeoutNow _ ->
-                    true;
-        };
+        if (message instanceof Message.AppendEntries append && !append.entries().isEmpty()) {
+            return storage.hasRoom() && !storage.isFull(Entry.sizeBytes(append.entries()));
+        }
+        return !(message instanceof Message.InstallSnapshot) || storage.hasRoom();
     }
 
     /** Returns why a write is rejected now, or null if it is accepted. */

@@ -184,7 +184,7 @@ final class WriteQueue {
         PersistRequest(Effect.Persist persist, long sinceNanos) {
             this.persist = persist;
             this.sinceNanos = sinceNanos;
-            this.bytes = persist.entries().stream().mapToLong(Entry::sizeBytes).sum();
+            this.bytes = Entry.sizeBytes(persist.entries());
         }
 
         long ticket() {

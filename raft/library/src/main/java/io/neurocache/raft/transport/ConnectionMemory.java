@@ -27,8 +27,8 @@ public final class ConnectionMemory {
      * @param onRevoked closes the connection
      */
     void open(Channel channel, Runnable onRevoked) {
-        account = buffers.budget().open(LoopBuffers.clientOf(channel), onRevoked);
-        if (!hold(Math.max(PortPipelines.bytesOf(channel), buffers.minConnectionBytes()))) {
+        account = buffers.budget.open(LoopBuffers.clientOf(channel), onRevoked);
+        if (!hold(Math.max(PortPipelines.bytesOf(channel), buffers.minConnectionBytes))) {
             onRevoked.run();
         }
     }
@@ -49,13 +49,13 @@ public final class ConnectionMemory {
     /** Charges a request until {@link #releaseRequest}; false if it must be rejected. */
     public boolean holdRequest(long bytes) {
         boolean isHeld = buffers.fitsRequest(bytes) && hold(bytes);
-        buffers.addRequestBytes(isHeld ? bytes : 0);
+        buffers.requestBytes += isHeld ? bytes : 0;
         return isHeld;
     }
 
     /** Releases a request that has its reply, even after the connection was closed. */
     public void releaseRequest(long bytes) {
-        buffers.addRequestBytes(-bytes);
+        buffers.requestBytes -= bytes;
         release(bytes);
     }
 

@@ -3,14 +3,12 @@ package io.neurocache.raft.transport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,10 +24,8 @@ final class Dialer {
     private static final long MIN_WAIT_MILLIS = 50;
     private static final long MAX_WAIT_MILLIS = 1000;
 
+    private final PeerLink.Network network;
     private final Bootstrap bootstrap;
-    private final EventLoop loop;
-    private final RandomGenerator random;
-    private final Executor resolver;
     private final int from;
     private final int to;
     private String host = "";
@@ -41,30 +37,17 @@ final class Dialer {
     private boolean isStopped;
     private boolean isFailureLogged;
 
-    /**
-     * Creates a dialer without an address.
-     *
-     * @param bootstrap configured with the event loop and the link's handler; owned by the dialer
-     * @param resolver runs lookups of host names, which may block for seconds
-     * @param from the id of this server, for the log
-     * @param to the id of the other server, for the log
-     */
-    Dialer(
-            Bootstrap bootstrap,
-            EventLoop loop,
-            RandomGenerator random,
-            Executor resolver,
-            int from,
-            int to) {
-        this.bootstrap = bootstrap;
-        this.loop = loop;
-        this.random = random;
-        this.resolver = resolver;
+    /** The ids of this server and the other one are for the log. */
+    Dialer(PeerLink.Network network, ChannelHandler handler, int from, int to) {
+        this.network = network;
         this.from = from;
         this.to = to;
-        bootstrap
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
+        this.bootstrap =
+                network.bootstrap()
+                        .clone(network.loop())
+                        .handler(handler)
+                        .option(ChannelOption.TCP_NODELAY, true)
+                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
     }
 
     /**
@@ -93,22 +76,23 @@ final class Dialer {
         isResolving = true;
         String name = host;
         int number = port;
-        resolver.execute(() -> {
-            InetSocketAddress address = new InetSocketAddress(name, number);
-            // The address may change during the lookup.
-            runOnLoop(() -> {
-                if (name.equals(host) && number == port) {
-                    resolved(address);
-                } else {
-                    resolve();
-                }
-            });
-        });
+        network.resolver()
+                .execute(() -> {
+                    InetSocketAddress address = new InetSocketAddress(name, number);
+                    // The address may change during the lookup.
+                    runOnLoop(() -> {
+                        if (name.equals(host) && number == port) {
+                            resolved(address);
+                        } else {
+                            resolve();
+                        }
+                    });
+                });
     }
 
     private void runOnLoop(Runnable task) {
         try {
-            loop.execute(task);
+            network.loop().execute(task);
         } catch (RejectedExecutionException e) {
             log.debug("n{} is shutting down, stopped connecting to n{}", from, to);
         }
@@ -147,9 +131,9 @@ final class Dialer {
         if (isStopped || isResolving || reconnect != null || connecting != null) {
             return;
         }
-        long wait = waitMillis / 2 + random.nextLong(waitMillis);
+        long wait = waitMillis / 2 + network.random().nextLong(waitMillis);
         waitMillis = Math.min(2 * waitMillis, MAX_WAIT_MILLIS);
-        reconnect = loop.schedule(this::resolve, wait, TimeUnit.MILLISECONDS);
+        reconnect = network.loop().schedule(this::resolve, wait, TimeUnit.MILLISECONDS);
     }
 
     /** Ends the current attempt, whose connection is ready for frames. */
@@ -171,18 +155,16 @@ final class Dialer {
 
     /** Aborts the attempt in progress, if any. */
     void abortAttempt() {
-        Channel trying = connecting;
-        if (trying != null) {
-            var _ = trying.close();
+        if (connecting != null) {
+            var _ = connecting.close();
         }
     }
 
     /** Makes no further attempts. */
     void stop() {
         isStopped = true;
-        Future<?> waiting = reconnect;
-        if (waiting != null) {
-            waiting.cancel(false);
+        if (reconnect != null) {
+            reconnect.cancel(false);
         }
     }
 

@@ -14,11 +14,12 @@ import io.neurocache.base.Check;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
+import io.neurocache.raft.wire.PeerFrame;
+import io.neurocache.raft.wire.PeerWriter;
 import io.neurocache.raft.wire.WireException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,19 +33,18 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The {@link ConnectionMemory} of a client is charged before it is allocated.
  *
- * <p>Event loop only, except {@link #toString}.
+ * <p>A subclass handles the frames and the other events. Event loop only.
  */
-public final class FrameConnection extends ChannelInboundHandlerAdapter {
+public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(FrameConnection.class);
     private static final byte[] EMPTY = {};
     private static final int INITIAL_OUT_BYTES = 1024;
     private static final int MAX_OUT_GROWTH_BYTES = 1 << 20;
     private static final int CLOSE_SECONDS = 5;
 
-    private final FrameReceiver receiver;
+    private final Channel channel;
     private final LoopBuffers buffers;
     private final ConnectionMemory memory;
-    private @Nullable ChannelHandlerContext context;
     private @Nullable ByteBuf out;
     private byte[] partial = EMPTY;
     private int partialLength;
@@ -53,12 +53,34 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
     private boolean isInputClosed;
     private boolean isClosed;
 
-    /** Creates the handler of a channel that is not connected yet. */
-    public FrameConnection(FrameReceiver receiver, LoopBuffers buffers) {
-        this.receiver = receiver;
+    protected FrameConnection(Channel channel, LoopBuffers buffers) {
+        this.channel = channel;
         this.buffers = buffers;
         this.memory = new ConnectionMemory(buffers);
     }
+
+    // ---- Events.
+
+    /** The connection is open, and its TLS handshake has succeeded. */
+    protected abstract void opened();
+
+    /** Handles the payload of a frame. The bytes are valid only during the call. */
+    protected abstract void frame(byte[] bytes, int offset, int length);
+
+    /** Invalid input; {@link WireException#isFramingLost} says whether more frames can follow. */
+    protected abstract void malformed(WireException malformed);
+
+    /** An internal error occurred that is not caused by the network. */
+    protected abstract void internalError(Throwable cause);
+
+    /** The socket accepts output again. */
+    protected void writable() {}
+
+    /** The peer has closed its output but may still wait for replies. */
+    protected void inputClosed() {}
+
+    /** The connection is closed, perhaps without having been open. */
+    protected void closed() {}
 
     /** Sets the maximum frame size, which is small until the peer is authenticated. */
     void limitFrames(int bytes) {
@@ -66,18 +88,17 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Returns whether the peer may be a server by its certificate; always true without TLS. */
-    public boolean mayBeServer() {
-        return PortPipelines.mayBeServer(channel());
+    protected boolean mayBeServer() {
+        return PortPipelines.mayBeServer(channel);
     }
 
     // ---- Memory.
 
     /** Starts to charge the connection to the address of its client. */
-    public void startCharging() {
-        memory.open(channel(), this::revoke);
+    protected void startCharging() {
+        memory.open(channel, this::revoke);
     }
 
-    /** Returns what the connection holds. */
     public ConnectionMemory memory() {
         return memory;
     }
@@ -89,8 +110,8 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
         isClosed = true;
         setPartial(EMPTY, 0);
         dropOutput();
-        if (channel().isOpen()) {
-            var _ = channel().pipeline().firstContext().close();
+        if (channel.isOpen()) {
+            var _ = channel.pipeline().firstContext().close();
         }
     }
 
@@ -98,8 +119,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        context = ctx;
-        receiver.opened(this);
+        opened();
     }
 
     @Override
@@ -149,7 +169,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
             } catch (WireException e) {
                 at += Frames.LENGTH_BYTES;
                 isInputClosed = e.isFramingLost();
-                receiver.malformed(e);
+                malformed(e);
                 continue;
             }
             if (length == Frames.INCOMPLETE || end - at - Frames.LENGTH_BYTES < length) {
@@ -159,7 +179,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
                 log.trace("{} received {} bytes", this, length);
             }
             at += Frames.LENGTH_BYTES + length;
-            receiver.frame(bytes, at - length, length);
+            frame(bytes, at - length, length);
         }
         return isInputClosed ? end : at;
     }
@@ -193,7 +213,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
         isInputClosed = true;
         setPartial(EMPTY, 0);
         memory.setPartial(0);
-        receiver.malformed(
+        malformed(
                 WireException.framingLost(
                         ErrorCode.OVERLOADED, "too many incomplete frames are buffered"));
     }
@@ -206,7 +226,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            receiver.inputClosed();
+            inputClosed();
         }
     }
 
@@ -217,7 +237,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
         setPartial(EMPTY, 0);
         dropOutput();
         memory.close();
-        receiver.closed();
+        closed();
     }
 
     private void dropOutput() {
@@ -234,7 +254,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
         if (cause instanceof IOException) {
             log.debug("{} connection failed: {}", this, cause.getMessage());
         } else {
-            receiver.internalError(cause);
+            internalError(cause);
         }
         var _ = ctx.close();
     }
@@ -245,10 +265,10 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
      */
     public void setReading(boolean reading) {
         isPaused = !reading;
-        channel().config().setAutoRead(reading);
+        channel.config().setAutoRead(reading);
         if (reading && partialLength > 0) {
             // Not now, as the caller may be handling a frame.
-            channel().eventLoop().execute(this::resume);
+            channel.eventLoop().execute(this::resume);
         }
     }
 
@@ -256,19 +276,32 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
         try {
             deliverPartial();
         } catch (RuntimeException | Error e) {
-            receiver.internalError(e);
+            internalError(e);
         }
     }
 
     /** Delivers all complete frames that a pause held back. Must not be called from a frame. */
-    public void deliverAll() {
+    protected void deliverAll() {
         isPaused = false;
         deliverPartial();
     }
 
     // ---- Writing.
 
-    /** Queues the sink's content as a frame. */
+    /** Returns an empty sink for the next {@link #write}. All connections of the loop share it. */
+    public ByteSink sink() {
+        buffers.sink.reset();
+        return buffers.sink;
+    }
+
+    /** Queues a frame for a server. */
+    protected void write(PeerFrame frame) {
+        ByteSink sink = sink();
+        PeerWriter.write(frame, sink);
+        write(sink);
+    }
+
+    /** Queues the sink's content as a frame; does nothing if the connection is closed. */
     public void write(ByteSink payload) {
         int length = payload.length();
         Check.invariant(length > 0 && length <= Frames.MAX_BYTES, "invalid frame size", length);
@@ -296,7 +329,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
         if (!memory.hold(capacity - before)) {
             return null;
         }
-        out = buffer == null ? channel().alloc().directBuffer(capacity) : buffer.capacity(capacity);
+        out = buffer == null ? channel.alloc().directBuffer(capacity) : buffer.capacity(capacity);
         return out;
     }
 
@@ -306,13 +339,13 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
         if (buffer != null) {
             out = null;
             int bytes = buffer.capacity();
-            var _ = channel().writeAndFlush(buffer).addListener(_ -> memory.release(bytes));
+            var _ = channel.writeAndFlush(buffer).addListener(_ -> memory.release(bytes));
         }
     }
 
     /** Returns the number of bytes, queued or flushed, that the socket has not accepted yet. */
     public long pendingBytes() {
-        var pending = channel().unsafe().outboundBuffer();
+        var pending = channel.unsafe().outboundBuffer();
         long flushed = pending == null ? 0 : pending.totalPendingWriteBytes();
         return flushed + (out == null ? 0 : out.readableBytes());
     }
@@ -325,7 +358,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (ctx.channel().isWritable()) {
-            receiver.writable();
+            writable();
         }
     }
 
@@ -333,20 +366,12 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
     public void close() {
         isInputClosed = true;
         flush();
-        Channel channel = channel();
         var _ =
                 channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
                         .addListener(ChannelFutureListener.CLOSE);
         if (channel.isOpen()) {
             // A peer that does not read would keep the connection open forever.
-            Future<?> timeout =
-                    channel.eventLoop()
-                            .schedule(
-                                    () -> {
-                                        var _ = channel.close();
-                                    },
-                                    CLOSE_SECONDS,
-                                    SECONDS);
+            Future<?> timeout = channel.eventLoop().schedule(this::abort, CLOSE_SECONDS, SECONDS);
             var _ = channel.closeFuture().addListener(_ -> timeout.cancel(false));
         }
     }
@@ -354,16 +379,11 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
     /** Closes at once and drops the queued frames, for a peer that does not respond. */
     void abort() {
         isInputClosed = true;
-        var _ = channel().close();
-    }
-
-    private Channel channel() {
-        return Objects.requireNonNull(context, "the connection is not open yet").channel();
+        var _ = channel.close();
     }
 
     @Override
     public String toString() {
-        ChannelHandlerContext open = context;
-        return open == null ? "unopened" : String.valueOf(open.channel().remoteAddress());
+        return String.valueOf(channel.remoteAddress());
     }
 }

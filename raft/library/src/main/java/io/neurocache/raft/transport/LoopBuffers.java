@@ -2,10 +2,11 @@ package io.neurocache.raft.transport;
 
 import io.netty.channel.Channel;
 import io.neurocache.base.Budget;
+import io.neurocache.raft.wire.ByteSink;
 import java.net.InetSocketAddress;
 
 /**
- * Resources that all connections of an event loop share: a buffer for splitting input, and the
+ * Resources that all connections of an event loop share: buffers for input and output, and the
  * memory for clients. When that is short, the address that holds most loses a connection.
  * Connections of members are not charged, and so never lose.
  *
@@ -24,16 +25,26 @@ public final class LoopBuffers {
     /** With less than this part of the memory left, clients wait for their replies. */
     private static final int RESERVE_DIVISOR = 8;
 
-    private final long handshakeBytes;
+    final long handshakeBytes;
+    final long minConnectionBytes;
+    final Budget budget;
+
+    /** For the frame that is being written. */
+    final ByteSink sink = new ByteSink();
+
+    /**
+     * Requests outlive a connection that is closed, and its account, so they have their own sum.
+     */
+    long requestBytes;
+
     private final long clientBytes;
-    private final Budget budget;
     private byte[] array = new byte[READ_BYTES];
-    private long requestBytes;
 
     /** Creates empty buffers, with the given limit for all that clients make a server hold. */
     public LoopBuffers(long memoryBytes) {
         this.handshakeBytes = memoryBytes / HANDSHAKES_DIVISOR;
         this.clientBytes = memoryBytes - handshakeBytes;
+        this.minConnectionBytes = clientBytes / MAX_CONNECTIONS;
         this.budget = new Budget(clientBytes);
     }
 
@@ -51,32 +62,12 @@ public final class LoopBuffers {
         return array;
     }
 
-    Budget budget() {
-        return budget;
-    }
-
-    long handshakeBytes() {
-        return handshakeBytes;
-    }
-
-    long minConnectionBytes() {
-        return clientBytes / MAX_CONNECTIONS;
-    }
-
     /** Requests in flight leave as much as they take, for the frames that wait after them. */
     boolean isShort() {
         return budget.available() < requestBytes + clientBytes / RESERVE_DIVISOR;
     }
 
-    /**
-     * Returns whether there is room for another request in flight. Requests outlive a connection
-     * that is closed, and its account, so they have a sum of their own.
-     */
     boolean fitsRequest(long bytes) {
         return requestBytes + bytes <= clientBytes;
-    }
-
-    void addRequestBytes(long change) {
-        requestBytes += change;
     }
 }

@@ -6,17 +6,14 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.neurocache.raft.Message;
-import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
 import io.neurocache.raft.wire.PeerFrame;
 import io.neurocache.raft.wire.PeerReader;
-import io.neurocache.raft.wire.PeerWriter;
 import io.neurocache.raft.wire.WireException;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -55,9 +52,7 @@ public final class PeerLink {
     /** A node that has just joined runs with its old identity for a moment. */
     private static final long QUIET_NANOS = 5_000_000_000L;
 
-    private final EventLoop loop;
-    private final LongSupplier nanoClock;
-    private final PortPipelines pipelines;
+    private final Network network;
     private final Supplier<PeerFrame.Hello> hello;
     private final long createdNanos;
     private final int from;
@@ -65,20 +60,10 @@ public final class PeerLink {
     private final Function<PeerFrame.Hello, String> rejectionOf;
     private final Listener listener;
     private final Dialer dialer;
-    private final ByteSink sink = new ByteSink();
-    private @Nullable FrameConnection connection;
-    private @Nullable Future<?> nextHello;
-    private int unansweredHellos;
-
-    /**
-     * When the Hellos on this connection were sent that have no reply yet, and the last round
-     * trips.
-     */
-    private final Deque<Long> helloSentNanos = new ArrayDeque<>();
-
     private final Deque<Long> roundTrips = new ArrayDeque<>();
+    private @Nullable Connection connection;
 
-    /** The last valid Hello of the other side. */
+    /** The last valid Hello of the other side; null without a connection. */
     private PeerFrame.@Nullable Hello accepted;
 
     /** Why one side has rejected the other since a valid Hello; empty if none has. */
@@ -118,24 +103,24 @@ public final class PeerLink {
      *
      * @param hello creates the first frame, which is sent again every second
      * @param rejectionOf returns why the other side's Hello is rejected; empty if it is accepted
-     * @param listener receives frames of the other side
      */
     public PeerLink(
             Network network,
             Supplier<PeerFrame.Hello> hello,
             Function<PeerFrame.Hello, String> rejectionOf,
             Listener listener) {
-        this.loop = network.loop();
-        this.nanoClock = network.nanoClock();
-        this.createdNanos = nanoClock.getAsLong();
-        this.pipelines = network.pipelines();
+        this.network = network;
+        this.createdNanos = nanoTime();
         this.hello = hello;
         this.from = hello.get().from();
         this.to = hello.get().to();
         this.rejectionOf = rejectionOf;
         this.listener = listener;
-        Bootstrap own = network.bootstrap().clone(loop).handler(initializer());
-        this.dialer = new Dialer(own, loop, network.random(), network.resolver(), from, to);
+        this.dialer = new Dialer(network, initializer(), from, to);
+    }
+
+    private long nanoTime() {
+        return network.nanoClock().getAsLong();
     }
 
     /** Connects to an address, or reconnects if the address has changed. */
@@ -149,12 +134,13 @@ public final class PeerLink {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                pipelines.initClient(
-                        channel,
-                        dialer.host(),
-                        dialer.port(),
-                        new Receiver(),
-                        PeerLink.this::untrusted);
+                network.pipelines()
+                        .initClient(
+                                channel,
+                                dialer.host(),
+                                dialer.port(),
+                                buffers -> new Connection(channel, buffers),
+                                PeerLink.this::untrusted);
             }
         };
     }
@@ -166,7 +152,7 @@ public final class PeerLink {
 
     /** Logs each reason only once, as connecting is retried forever. */
     private void warnOnce(String format, String reason) {
-        if (nanoClock.getAsLong() - createdNanos < QUIET_NANOS) {
+        if (nanoTime() - createdNanos < QUIET_NANOS) {
             log.debug(format, from, to, dialer.host(), dialer.port(), reason);
         } else if (!lastWarning.equals(reason)) {
             lastWarning = reason;
@@ -174,40 +160,16 @@ public final class PeerLink {
         }
     }
 
-    /** Returns whether frames can be sent. */
-    public boolean isOpen() {
-        return accepted != null;
-    }
-
-    /** Queues a frame, or drops it. */
-    public void send(PeerFrame frame) {
-        FrameConnection open = connection;
-        if (open != null && accepted != null && open.pendingBytes() <= MAX_PENDING_BYTES) {
+    /** Queues a frame, or drops it if too much is queued. Returns false without a connection. */
+    public boolean send(PeerFrame frame) {
+        if (connection == null || accepted == null) {
+            return false;
+        }
+        if (connection.pendingBytes() <= MAX_PENDING_BYTES) {
             log.trace("n{} sends {}", from, frame);
-            write(open, frame);
+            connection.write(frame);
         }
-    }
-
-    private void write(FrameConnection open, PeerFrame frame) {
-        sink.reset();
-        PeerWriter.write(frame, sink);
-        open.write(sink);
-    }
-
-    private void sendHello() {
-        FrameConnection open = connection;
-        if (open == null) {
-            return;
-        }
-        if (unansweredHellos == MAX_UNANSWERED_HELLOS) {
-            log.debug("n{} got no reply from n{}, reconnecting", from, to);
-            open.abort();
-            return;
-        }
-        unansweredHellos++;
-        keepLatest(helloSentNanos, nanoClock.getAsLong());
-        write(open, hello.get());
-        open.flush();
+        return true;
     }
 
     private static void keepLatest(Deque<Long> values, long value) {
@@ -219,7 +181,7 @@ public final class PeerLink {
 
     /**
      * Returns the shortest of the last round trips, also of earlier connections; 0 before the
-     * first. Longer ones indicate a pause or a lost packet, not of the distance.
+     * first. Longer ones indicate a pause or a lost packet, not the distance.
      */
     public long roundTripNanos() {
         return roundTrips.isEmpty() ? 0 : Collections.min(roundTrips);
@@ -237,9 +199,8 @@ public final class PeerLink {
 
     /** Sends the queued frames. */
     public void flush() {
-        FrameConnection open = connection;
-        if (open != null) {
-            open.flush();
+        if (connection != null) {
+            connection.flush();
         }
     }
 
@@ -250,33 +211,53 @@ public final class PeerLink {
     }
 
     private void closeOpen() {
-        FrameConnection open = connection;
-        if (open != null) {
-            open.close();
+        if (connection != null) {
+            connection.close();
         } else {
             dialer.abortAttempt();
         }
     }
 
-    private final class Receiver implements FrameReceiver {
-        @Override
-        public void opened(FrameConnection opened) {
-            connection = opened;
-            dialer.opened();
-            if (dialer.isStopped()) {
-                opened.close();
-                return;
-            }
-            unansweredHellos = 0;
-            helloSentNanos.clear();
-            nextHello =
-                    loop.scheduleWithFixedDelay(
-                            PeerLink.this::sendHello, 0, HELLO_MILLIS, TimeUnit.MILLISECONDS);
-            log.debug("n{} connected to n{} at {}:{}", from, to, dialer.host(), dialer.port());
+    private final class Connection extends FrameConnection {
+        /** When the Hellos were sent that have no reply yet. */
+        private final Deque<Long> helloSentNanos = new ArrayDeque<>();
+
+        private @Nullable Future<?> nextHello;
+        private int unansweredHellos;
+
+        Connection(Channel channel, LoopBuffers buffers) {
+            super(channel, buffers);
         }
 
         @Override
-        public void frame(byte[] bytes, int offset, int length) {
+        protected void opened() {
+            connection = this;
+            dialer.opened();
+            if (dialer.isStopped()) {
+                this.close();
+                return;
+            }
+            nextHello =
+                    network.loop()
+                            .scheduleWithFixedDelay(
+                                    this::sendHello, 0, HELLO_MILLIS, TimeUnit.MILLISECONDS);
+            log.debug("n{} connected to n{} at {}:{}", from, to, dialer.host(), dialer.port());
+        }
+
+        private void sendHello() {
+            if (unansweredHellos == MAX_UNANSWERED_HELLOS) {
+                log.debug("n{} got no reply from n{}, reconnecting", from, to);
+                abort();
+                return;
+            }
+            unansweredHellos++;
+            keepLatest(helloSentNanos, nanoTime());
+            write(hello.get());
+            this.flush();
+        }
+
+        @Override
+        protected void frame(byte[] bytes, int offset, int length) {
             unansweredHellos = 0;
             try {
                 ErrorReply error =
@@ -308,16 +289,15 @@ public final class PeerLink {
             accepted = rejection.isEmpty() ? reply : null;
             if (accepted != null) {
                 if (!helloSentNanos.isEmpty()) {
-                    keepLatest(roundTrips, nanoClock.getAsLong() - helloSentNanos.removeFirst());
+                    keepLatest(roundTrips, nanoTime() - helloSentNanos.removeFirst());
                 }
                 dialer.resetBackoff();
                 lastWarning = "";
                 listener.connected(reply);
             } else {
                 warnOnce("n{} rejected n{} at {}:{}: {}", rejection);
-                FrameConnection open = Objects.requireNonNull(connection);
-                write(open, new PeerFrame.Refused(ErrorCode.UNAUTHORIZED, rejection));
-                open.close();
+                write(new PeerFrame.Refused(ErrorCode.UNAUTHORIZED, rejection));
+                this.close();
             }
         }
 
@@ -327,26 +307,22 @@ public final class PeerLink {
         }
 
         @Override
-        public void internalError(Throwable cause) {
+        protected void internalError(Throwable cause) {
             listener.internalError(cause);
         }
 
         @Override
-        public void malformed(WireException malformed) {
+        protected void malformed(WireException malformed) {
             warnOnce("n{} got an invalid frame from n{} at {}:{}: {}", malformed.getMessage());
-            FrameConnection open = connection;
-            if (open != null) {
-                open.close();
-            }
+            this.close();
         }
 
         @Override
-        public void closed() {
+        protected void closed() {
             connection = null;
             accepted = null;
-            Future<?> hellos = nextHello;
-            if (hellos != null) {
-                hellos.cancel(false);
+            if (nextHello != null) {
+                nextHello.cancel(false);
             }
             dialer.disconnected();
         }

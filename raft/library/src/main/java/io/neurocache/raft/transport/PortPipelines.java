@@ -11,14 +11,15 @@ import io.neurocache.raft.auth.GuestHandler;
 import io.neurocache.raft.auth.PortSecurity;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sets up the pipeline of a connection: TLS if it is configured, then frames. Until the other side
- * has presented its certificate, the connection counts as a pending handshake and its receiver is
- * not notified.
+ * has presented its certificate, the connection counts as a pending handshake and its {@link
+ * FrameConnection} is not opened.
  *
  * <p>The cryptography of TLS handshakes runs on another thread, so that unauthenticated clients do
  * not block the event loop.
@@ -58,8 +59,8 @@ public final class PortPipelines {
             Supplier<PortSecurity> security, LoopBuffers buffers, Executor handshakes) {
         this.security = security;
         this.buffers = buffers;
-        this.incoming = new PendingHandshakes(buffers.handshakeBytes());
-        this.outgoing = new PendingHandshakes(buffers.handshakeBytes());
+        this.incoming = new PendingHandshakes(buffers.handshakeBytes);
+        this.outgoing = new PendingHandshakes(buffers.handshakeBytes);
         this.tasks = new HandshakeTasks(handshakes);
     }
 
@@ -71,31 +72,31 @@ public final class PortPipelines {
     /**
      * Sets up an incoming connection.
      *
-     * @param receiver called when the client is authenticated
+     * @param frames called when the client is authenticated
      * @param onTlsFailure gets the reason if one side rejects the other's certificate
      */
     public void initServer(
-            Channel channel, Supplier<FrameReceiver> receiver, Consumer<String> onTlsFailure) {
+            Channel channel,
+            Function<LoopBuffers, FrameConnection> frames,
+            Consumer<String> onTlsFailure) {
         keepAlive(channel.config());
         ChannelPipeline pipeline = channel.pipeline();
         ClusterTls tls = security.get().tls();
         if (tls == null) {
-            pipeline.addLast(new FrameConnection(receiver.get(), buffers));
+            pipeline.addLast(frames.apply(buffers));
             return;
         }
         incoming.add(channel, TLS_HANDSHAKE_BYTES);
         SSLEngine engine = tls.serverEngine();
         // Every client is a guest until its certificate is known.
-        var guest = new FrameConnection(new GuestReceiver(guests, channel.eventLoop()), buffers);
+        var guest = new GuestConnection(channel, buffers, guests);
         HandshakeInput input = new HandshakeInput();
         TlsHandler handler = new TlsHandler(engine, tasks.of(channel));
         Runnable onOpen =
                 () -> {
                     if (ClusterTls.isAuthenticated(engine.getSession())) {
                         incoming.completed(channel);
-                        pipeline.remove(input)
-                                .remove(guest)
-                                .addLast(new FrameConnection(receiver.get(), buffers));
+                        pipeline.remove(input).remove(guest).addLast(frames.apply(buffers));
                     } else {
                         handler.limitInput(GUEST_BYTES);
                     }
@@ -106,14 +107,13 @@ public final class PortPipelines {
     /**
      * Sets up an outgoing connection.
      *
-     * @param onTlsFailure gets the reason if TLS fails; the receiver is notified that the
-     *     connection closed
+     * @param onTlsFailure gets the reason if TLS fails, before the connection closes
      */
     void initClient(
             Channel channel,
             String host,
             int port,
-            FrameReceiver receiver,
+            Function<LoopBuffers, FrameConnection> frames,
             Consumer<String> onTlsFailure) {
         ClusterTls tls = security.get().tls();
         if (tls != null) {
@@ -122,7 +122,7 @@ public final class PortPipelines {
             channel.pipeline()
                     .addLast(new TlsHandler(tls.clientEngine(host, port), tasks.of(channel)), gate);
         }
-        channel.pipeline().addLast(new FrameConnection(receiver, buffers));
+        channel.pipeline().addLast(frames.apply(buffers));
     }
 
     /** Lets the kernel detect dead peers; the short intervals are supported only on Linux. */

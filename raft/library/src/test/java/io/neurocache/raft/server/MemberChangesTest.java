@@ -10,8 +10,8 @@ import io.neurocache.raft.Event;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.MemoryLog;
-import io.neurocache.raft.RaftConfig;
 import io.neurocache.raft.RaftNode;
+import io.neurocache.raft.sim.LifePlan;
 import io.neurocache.raft.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ class MemberChangesTest {
         RaftNode node =
                 new RaftNode(
                         1,
-                        RaftConfig.DEFAULT,
+                        LifePlan.QUICK_RAFT,
                         HardState.INITIAL,
                         new MemoryLog(),
                         members,

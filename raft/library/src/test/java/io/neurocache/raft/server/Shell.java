@@ -17,7 +17,6 @@ import io.neurocache.raft.store.StorageStatus;
 import io.neurocache.raft.transport.LoopBuffers;
 import io.neurocache.raft.transport.PeerLink;
 import io.neurocache.raft.transport.PortPipelines;
-import io.neurocache.raft.wire.PeerFrame;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -103,45 +102,16 @@ final class Shell implements StorageListener, AutoCloseable {
                         random,
                         Environment.real().resolver(),
                         nowNanos::get);
-        Peers peers = new Peers(config, network, new NoPeers(), node, storage.directoryId());
-        var core = new Replica.Core(node, storage, machine);
-        Snapshots snapshots =
-                new Snapshots(
-                        config,
-                        core,
-                        new Snapshots.Executors(Runnable::run, reported::add, reported::add),
-                        event -> driver().replica().completed(event),
-                        nowNanos.get());
-        return new Driver(config, network, core, peers, snapshots, _ -> new Failures(failures));
-    }
-
-    private Driver driver() {
-        return driver;
-    }
-
-    /** Fails on every call, as there are no other servers. */
-    private static final class NoPeers implements PeerLink.Listener {
-        @Override
-        public void connected(PeerFrame.Hello reply) {
-            throw new AssertionError("unexpected connection to n" + reply.from());
-        }
-
-        @Override
-        public void received(int from, PeerFrame frame) {
-            throw new AssertionError("unexpected frame " + frame);
-        }
-
-        @Override
-        public void internalError(Throwable cause) {
-            throw new AssertionError(cause);
-        }
+        var core = new Driver.Core(node, storage, machine);
+        var executors = new Snapshots.Executors(Runnable::run, reported::add, reported::add);
+        return new Driver(config, network, core, executors, _ -> new Failures(failures));
     }
 
     // ---- Storage, on its own thread.
 
     @Override
     public void persisted(long ticket) {
-        reported.add(() -> driver.replica().persisted(ticket));
+        reported.add(() -> driver.persisted(ticket));
     }
 
     @Override
@@ -160,7 +130,7 @@ final class Shell implements StorageListener, AutoCloseable {
     void advance(Duration time) {
         for (long left = time.toNanos(); left > 0; left -= TICK.toNanos()) {
             nowNanos.addAndGet(TICK.toNanos());
-            driver.runGuarded(driver.replica()::tick);
+            driver.runGuarded(driver::tick);
             runLoop();
         }
     }
@@ -207,7 +177,7 @@ final class Shell implements StorageListener, AutoCloseable {
 
     /** Returns whether committed entries could not be applied. */
     boolean isBehind() {
-        return driver.replica().isBehind();
+        return driver.isBehind();
     }
 
     Snapshots snapshots() {

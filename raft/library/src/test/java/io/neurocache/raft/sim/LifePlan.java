@@ -40,6 +40,10 @@ public record LifePlan(
         int changeEveryMicros,
         int events) {
 
+    /** Elections after 150 to 300 ms, and messages of 1 MiB. */
+    public static final RaftConfig QUICK_RAFT =
+            new RaftConfig(15, 5, 1 << 20, 64, 64L << 20, 100_000, 256 << 10, 10_000);
+
     /** The default number of events in the safety phase. */
     public static final int EVENTS = 2_000;
 

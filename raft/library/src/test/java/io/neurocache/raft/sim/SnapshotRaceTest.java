@@ -11,7 +11,6 @@ import io.neurocache.raft.Event;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.Payload;
-import io.neurocache.raft.RaftConfig;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
 import java.util.ArrayList;
@@ -26,7 +25,7 @@ class SnapshotRaceTest {
 
     private final SimStorage disk = new SimStorage();
     private final RaftNode follower =
-            new RaftNode(2, RaftConfig.DEFAULT, HardState.INITIAL, disk, THREE, new SimRandom(1));
+            new RaftNode(2, LifePlan.QUICK_RAFT, HardState.INITIAL, disk, THREE, new SimRandom(1));
 
     @Test
     void logThatHasCaughtUpIsNotReplacedByASnapshot() {

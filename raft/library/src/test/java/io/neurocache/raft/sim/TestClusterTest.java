@@ -26,7 +26,7 @@ class TestClusterTest {
     void aDeadLeaderIsReplacedWithinTwoElectionTimeoutsAndComesBack() {
         int old = elected();
         cluster.crash(old);
-        RaftConfig config = RaftConfig.DEFAULT;
+        RaftConfig config = LifePlan.QUICK_RAFT;
         long bound = 2L * 2 * config.electionTimeoutTicks() * TimeController.TICK_MICROS;
         assertTrue(cluster.runUntil(() -> cluster.leader() > 0, bound));
         int next = cluster.leader();
@@ -109,7 +109,7 @@ class TestClusterTest {
                 11,
                 voters,
                 0,
-                RaftConfig.DEFAULT,
+                LifePlan.QUICK_RAFT,
                 Weather.FAIR,
                 10,
                 true,

@@ -10,9 +10,9 @@ import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Effect;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.HardState;
-import io.neurocache.raft.RaftConfig;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.sim.LifePlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -162,7 +162,7 @@ class CrashPointsTest {
     private static RaftNode startNode(TestStorage storage) {
         return new RaftNode(
                 1,
-                RaftConfig.DEFAULT,
+                LifePlan.QUICK_RAFT,
                 storage.storage().hardState(),
                 storage.log(),
                 Configuration.of(List.of(1)),

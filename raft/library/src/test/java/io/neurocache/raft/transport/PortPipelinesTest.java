@@ -70,7 +70,8 @@ class PortPipelinesTest {
                 };
         channel.freezeTime();
         channels.add(channel);
-        pipelines.initServer(channel, () -> new GuestReceiver(null, Runnable::run), _ -> {});
+        pipelines.initServer(
+                channel, buffers -> new GuestConnection(channel, buffers, null), _ -> {});
         channel.writeInbound(Unpooled.copiedBuffer(hello));
         return channel;
     }
