@@ -67,7 +67,7 @@ public final class NodeEvents implements AutoCloseable {
             Path directory,
             Clock clock)
             throws IOException {
-        this.self = config.id();
+        this.self = config.server().id();
         this.version = config.version();
         this.clock = clock;
         this.cluster = cluster;

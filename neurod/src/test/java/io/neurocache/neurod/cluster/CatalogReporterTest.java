@@ -75,8 +75,7 @@ class CatalogReporterTest {
         @Override
         public void listCacheEntries(
                 ByteString after, int limit, Consumer<List<CacheEntry>> callback) {
-            List<CacheEntry> page = new ArrayList<>();
-            state.cacheEntries(after, entry -> page.add(entry) && page.size() < limit);
+            List<CacheEntry> page = state.cacheEntries(after, limit);
             afterListing.run();
             callback.accept(page);
         }
@@ -116,7 +115,7 @@ class CatalogReporterTest {
     }
 
     private @Nullable CacheEntry entry(String key) {
-        return state.cacheEntry(ByteString.utf8(key));
+        return state.cacheEntries(List.of(ByteString.utf8(key))).stream().findAny().orElse(null);
     }
 
     private long hits(String key) {
@@ -124,9 +123,7 @@ class CatalogReporterTest {
     }
 
     private int entries() {
-        List<CacheEntry> all = new ArrayList<>();
-        state.cacheEntries(ByteString.EMPTY, all::add);
-        return all.size();
+        return state.cacheEntries(ByteString.EMPTY, Integer.MAX_VALUE).size();
     }
 
     private void fill(String key) throws IOException {

@@ -3,8 +3,6 @@ package io.neurocache.cluster.server;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.protocol.ReplyFrame;
-import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.state.KvPurge;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.raft.Leader;
@@ -13,7 +11,6 @@ import io.neurocache.raft.wire.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +36,6 @@ final class CacheCoordinator {
     private final LeaseTable leases = new LeaseTable();
     private final PendingPurges pendingPurges = new PendingPurges(leases);
     private final @Nullable LeaseRenewer leaseRenewer;
-    private final LeaderRequests leaderRequests;
     private long reportedEdgesVersion;
     private long lastPurgeIndex;
     private volatile int unconfirmedNodes;
@@ -49,35 +45,20 @@ final class CacheCoordinator {
 
     private long leftNanos;
 
-    /**
-     * Creates a coordinator.
-     *
-     * @param cache the local cache, or null if the server has no cache
-     * @param transport delivers requests to the leader
-     */
+    /** The cache is null if the server has none. */
     CacheCoordinator(
             Duration lease,
             RaftNode node,
             @Nullable CacheListener cache,
             LeaseStore store,
-            LeaderRequests.Transport transport,
+            LeaderRequests requests,
             long nowNanos) {
         this.node = node;
         this.cache = cache;
-        this.leaderRequests = new LeaderRequests(transport, firstId(nowNanos));
         this.leaseRenewer =
                 cache == null
                         ? null
-                        : new LeaseRenewer(
-                                node, cache, leaderRequests, store, lease.toNanos(), nowNanos);
-    }
-
-    /**
-     * Returns an id above those of earlier processes, which made less than one request per
-     * nanosecond. It is limited to 52 bits because many JSON parsers read numbers as doubles.
-     */
-    private static long firstId(long nowNanos) {
-        return nowNanos & ((1L << 52) - 1);
+                        : new LeaseRenewer(node, cache, requests, store, lease.toNanos(), nowNanos);
     }
 
     private boolean isLeading() {
@@ -130,20 +111,6 @@ final class CacheCoordinator {
             cache.applied(kv.appliedIndex());
             cache.configChanged(kv.configIndex());
         }
-    }
-
-    /** Sends a request to the leader for the cache. The callback runs exactly once. */
-    void sendToLeader(
-            LongFunction<Request> request,
-            long deadlineNanos,
-            long nowNanos,
-            Consumer<Reply> callback) {
-        leaderRequests.send(request, true, deadlineNanos, nowNanos, callback);
-    }
-
-    /** Handles the leader's reply to one of this server's requests. */
-    void handleReply(ReplyFrame reply) {
-        leaderRequests.handleReply(reply);
     }
 
     /** Keeps the lease. Called at the end of each event loop iteration. */
@@ -204,7 +171,7 @@ final class CacheCoordinator {
             leaseRenewer.purged(index, isFound);
         }
         if (pendingRequest != null && isLeading()) {
-            pendingPurges.add(index, pendingRequest, nowNanos);
+            pendingPurges.add(index, pendingRequest::reply, nowNanos);
         } else if (pendingRequest != null) {
             pendingRequest.reply(PendingPurges.NOT_CONFIRMED);
         }
@@ -236,12 +203,8 @@ final class CacheCoordinator {
         // Members apply only committed entries, and a leader has all of those. If such an index
         // were recorded, no later purge would wait for the member.
         if (request.applied() > node.lastIndex()) {
-            return new Reply.Failed(
-                    ErrorCode.INVALID_REQUEST,
-                    "the applied index is "
-                            + request.applied()
-                            + ", but the log ends at "
-                            + node.lastIndex());
+            String problem = request.applied() + ", but the log ends at " + node.lastIndex();
+            return new Reply.Failed(ErrorCode.INVALID_REQUEST, "the applied index is " + problem);
         }
         boolean isAccepted = leases.renew(request, node.commitIndex(), nowNanos);
         pendingPurges.found(request.found());
@@ -269,11 +232,10 @@ final class CacheCoordinator {
         pendingPurges.steppedDown();
     }
 
-    void leaderChanged(long nowNanos) {
+    void leaderChanged() {
         if (leaseRenewer != null) {
             leaseRenewer.leaderChanged();
         }
-        leaderRequests.leaderChanged(nowNanos);
     }
 
     /** Handles what is due; as the leader, it may propose entries to the log. */
@@ -282,7 +244,6 @@ final class CacheCoordinator {
             leases.countDown(nowNanos, log);
         }
         pendingPurges.complete(nowNanos);
-        leaderRequests.tick(nowNanos);
         if (nowNanos - leftNanos >= LEAVE_NANOS) {
             endLeave(STILL_LEASED);
         }
@@ -295,7 +256,6 @@ final class CacheCoordinator {
     }
 
     void close() {
-        leaderRequests.close();
         endLeave(STILL_LEASED);
     }
 }

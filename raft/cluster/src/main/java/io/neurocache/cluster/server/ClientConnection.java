@@ -5,6 +5,8 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.HardState;
 import io.neurocache.raft.server.ClientReceiver;
 import io.neurocache.raft.server.PortConnection;
 import io.neurocache.raft.wire.ByteSink;
@@ -47,8 +49,6 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
         this.connection = connection;
     }
 
-    // An error in a single request is reported in the reply and stops nothing else.
-    @SuppressWarnings("CatchingUnchecked")
     @Override
     public void request(byte[] bytes, int offset, int length) {
         // The only copy of a request. Commands are slices of it in the log and in messages to
@@ -71,13 +71,25 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
         inFlight++;
         inFlightBytes += held;
         PendingRequest pendingRequest = handler.pending(request, this);
-        pendingRequest.setHeldBytes(held);
-        try {
-            handler.serve(pendingRequest, copy);
-        } catch (RuntimeException | Error e) {
-            handler.requestFailed(pendingRequest, e);
-        }
+        pendingRequest.heldBytes = held;
+        handler.serve(HardState.NONE, pendingRequest, command(copy));
         pauseOrResume();
+    }
+
+    /**
+     * Strips the whitespace that JSON allows around an object, so that the command can be part of
+     * an array of commands.
+     */
+    private static ByteString command(byte[] frame) {
+        int from = 0;
+        int to = frame.length;
+        while (frame[from] != '{') {
+            from++;
+        }
+        while (frame[to - 1] != '}') {
+            to--;
+        }
+        return ByteString.wrap(frame, from, to - from);
     }
 
     private boolean admit(long bytes) {
@@ -102,8 +114,8 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
     @Override
     public void reply(PendingRequest pendingRequest, Reply reply) {
         inFlight--;
-        inFlightBytes -= pendingRequest.heldBytes();
-        connection.memory().releaseRequest(pendingRequest.heldBytes());
+        inFlightBytes -= pendingRequest.heldBytes;
+        connection.memory().releaseRequest(pendingRequest.heldBytes);
         Check.invariant(inFlight >= 0, "a request was answered twice");
         handler.completed(pendingRequest, reply);
         send(pendingRequest.request().id(), reply);

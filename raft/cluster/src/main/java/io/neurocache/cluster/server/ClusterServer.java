@@ -2,19 +2,15 @@ package io.neurocache.cluster.server;
 
 import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.CacheEntry;
-import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.Content;
-import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
-import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.GuestHandler;
 import io.neurocache.raft.auth.PortSecurity;
-import io.neurocache.raft.server.Driver;
 import io.neurocache.raft.server.Environment;
 import io.neurocache.raft.server.RaftCounters;
 import io.neurocache.raft.server.RaftServer;
@@ -25,7 +21,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -105,15 +100,28 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         return Objects.requireNonNull(handler, "the server is not started yet");
     }
 
-    /** Runs a task on the event loop. Returns false if the server is not running. */
-    private boolean execute(Consumer<RequestHandler> task) {
+    /** Runs a task on the event loop; or the other one, if the server is not running. */
+    private void execute(Consumer<RequestHandler> task, Runnable otherwise) {
         RequestHandler started = handler;
-        return started != null && raft.execute(() -> task.accept(started));
+        if (started == null || !raft.execute(() -> run(started, task, otherwise))) {
+            otherwise.run();
+        }
+    }
+
+    private static void run(
+            RequestHandler started, Consumer<RequestHandler> task, Runnable otherwise) {
+        if (started.driver().isStopped()) {
+            otherwise.run();
+        } else {
+            started.driver().isolate(() -> task.accept(started));
+        }
     }
 
     @Override
     public void sendToLeader(LongFunction<Request> request, Consumer<Reply> callback) {
-        request(running -> running.sendToLeader(request, callback), callback);
+        execute(
+                running -> running.sendToLeader(request, callback),
+                () -> callback.accept(NOT_RUNNING));
     }
 
     /**
@@ -123,21 +131,7 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
      * @param callback runs once, with {@link Reply.Done} or {@link Reply.Failed}
      */
     public void leave(Consumer<Reply> callback) {
-        request(running -> running.leave(callback), callback);
-    }
-
-    private void request(Consumer<RequestHandler> task, Consumer<Reply> callback) {
-        boolean isQueued =
-                execute(running -> {
-                    if (running.driver().isStopped()) {
-                        callback.accept(NOT_RUNNING);
-                    } else {
-                        running.driver().isolate(() -> task.accept(running));
-                    }
-                });
-        if (!isQueued) {
-            callback.accept(NOT_RUNNING);
-        }
+        execute(running -> running.leave(callback), () -> callback.accept(NOT_RUNNING));
     }
 
     /**
@@ -148,9 +142,8 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
      */
     public CompletableFuture<Void> returnLease() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        if (!execute(running -> running.caches().returnLease(() -> done.complete(null)))) {
-            done.complete(null);
-        }
+        Runnable finish = () -> done.complete(null);
+        execute(running -> running.caches().returnLease(finish), finish);
         return done;
     }
 
@@ -161,15 +154,7 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
      */
     public Path takeSnapshot() throws IOException, InterruptedException {
         BlockingQueue<Reply> replies = new ArrayBlockingQueue<>(1);
-        execute(running -> {
-            Driver driver = running.driver();
-            PendingRequest request =
-                    running.pending(
-                            new ServerRequest.Snapshot(0), (_, reply) -> replies.add(reply));
-            if (!driver.isStopped()) {
-                driver.isolate(() -> driver.snapshots().take(driver.nanoTime(), request));
-            }
-        });
+        execute(running -> running.takeSnapshot(replies::add), () -> replies.add(NOT_RUNNING));
         Reply reply = replies.poll(SNAPSHOT_MINUTES, TimeUnit.MINUTES);
         if (reply instanceof Reply.Written(long index) && index > 0) {
             return handler().driver().snapshots().path();
@@ -182,73 +167,37 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     public void sendSideChannel(int to, ByteString body) {
         Check.argument(
                 body.length() <= PeerFrame.MAX_SIDE_CHANNEL_BYTES, "body too long", body.length());
-        execute(running -> {
-            if (!running.driver().isStopped()) {
-                running.driver().send(to, new PeerFrame.SideChannel(body));
-            }
-        });
+        execute(running -> running.driver().send(to, new PeerFrame.SideChannel(body)), () -> {});
     }
 
     @Override
     public void findCacheEntries(List<ByteString> keys, Consumer<List<CacheEntry>> callback) {
-        query(
-                kv -> {
-                    List<CacheEntry> found = new ArrayList<>(keys.size());
-                    for (ByteString key : keys) {
-                        CacheEntry entry = kv.cacheEntry(key);
-                        if (entry != null) {
-                            found.add(entry);
-                        }
-                    }
-                    return found;
-                },
-                List.of(),
-                callback);
+        query(kv -> kv.cacheEntries(keys), List.of(), callback);
     }
 
     @Override
     public void listCacheEntries(ByteString after, int limit, Consumer<List<CacheEntry>> callback) {
-        query(
-                kv -> {
-                    List<CacheEntry> found = new ArrayList<>();
-                    kv.cacheEntries(
-                            after,
-                            entry -> {
-                                found.add(entry);
-                                return found.size() < limit;
-                            });
-                    return found;
-                },
-                List.of(),
-                callback);
+        query(kv -> kv.cacheEntries(after, limit), List.of(), callback);
     }
 
     @Override
     public void readValue(ByteString key, Consumer<Optional<Content>> callback) {
-        KvRequest.Get get = new KvRequest.Get(0, key, Consistency.STALE);
-        query(
-                kv ->
-                        Optional.of(
-                                kv.get(get, 0) instanceof Reply.Found found
-                                        ? new Content.Value(found.value())
-                                        : new Content.Absent()),
-                Optional.empty(),
-                callback);
+        query(kv -> Optional.of(kv.content(key)), Optional.empty(), callback);
     }
 
+    /** The callback gets the fallback if the server is not running, or if the query fails. */
     private <T> void query(
             Function<KvStateMachine, T> query, T fallback, Consumer<? super T> callback) {
-        boolean isQueued =
-                execute(running -> {
-                    List<T> found = new ArrayList<>(1);
-                    if (!running.driver().isStopped()) {
-                        running.driver().isolate(() -> found.add(query.apply(running.kv())));
+        execute(
+                running -> {
+                    T result = fallback;
+                    try {
+                        result = query.apply(running.kv());
+                    } finally {
+                        callback.accept(result);
                     }
-                    callback.accept(found.isEmpty() ? fallback : found.getFirst());
-                });
-        if (!isQueued) {
-            callback.accept(fallback);
-        }
+                },
+                () -> callback.accept(fallback));
     }
 
     @Override

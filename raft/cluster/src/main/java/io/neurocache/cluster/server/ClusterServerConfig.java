@@ -52,9 +52,4 @@ public record ClusterServerConfig(
         return new ClusterServerConfig(
                 server, version, requestTimeout, other, maxRequests, maxAbsence);
     }
-
-    /** Returns this server's id. */
-    public int id() {
-        return server.id();
-    }
 }

@@ -10,7 +10,6 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,14 +94,12 @@ final class LeaderRequests {
     }
 
     /**
-     * Creates an instance without requests.
-     *
-     * @param firstId an id that no earlier process of this server has used, whose replies may still
-     *     arrive
+     * Starts with an id above those of earlier processes, whose replies may still arrive. They made
+     * less than one request per nanosecond. It has 52 bits, as many JSON parsers read doubles.
      */
-    LeaderRequests(Transport transport, long firstId) {
+    LeaderRequests(Transport transport, long nowNanos) {
         this.transport = transport;
-        this.nextId = firstId;
+        this.nextId = nowNanos & ((1L << 52) - 1);
     }
 
     /** Sends a request, with retries if it is retryable. The callback runs exactly once. */
@@ -154,12 +151,10 @@ final class LeaderRequests {
         int leader = known == HardState.NONE && !call.isRetryable ? guess : known;
         call.sentNanos = nowNanos;
         call.sentTo = leader;
-        if (leader != HardState.NONE) {
-            if (transport.send(leader, call.request, call.command)) {
-                call.attempts++;
-            } else {
-                call.sentTo = HardState.NONE;
-            }
+        if (leader != HardState.NONE && transport.send(leader, call.request, call.command)) {
+            call.attempts++;
+        } else {
+            call.sentTo = HardState.NONE;
         }
     }
 
@@ -212,10 +207,7 @@ final class LeaderRequests {
 
     /** Sends due retries, and ends requests whose deadline has passed. */
     void tick(long nowNanos) {
-        if (inFlight.isEmpty()) {
-            return;
-        }
-        for (Call call : new ArrayList<>(inFlight.values())) {
+        for (Call call : List.copyOf(inFlight.values())) {
             if (call.deadlineNanos - nowNanos <= 0) {
                 end(call, call.attempts > 0 ? TIMED_OUT : NO_LEADER);
             } else if (call.isRetryDue(nowNanos)) {

@@ -36,34 +36,27 @@ final class PendingPurges {
     /** Edges may report a find before this server applies the purge, and a retry needs it again. */
     private final SequencedSet<Long> found = new LinkedHashSet<>();
 
-    private record Waiting(Consumer<Reply> request, long sinceNanos, boolean isFound) {}
+    private record Waiting(Consumer<Reply> request, long sinceNanos, boolean isFound) {
+        Waiting join(Waiting retry) {
+            return new Waiting(request.andThen(retry.request), sinceNanos, isFound);
+        }
+    }
 
     PendingPurges(LeaseTable leases) {
         this.leases = leases;
     }
 
     /** Adds a purge that was applied and that a client of this server waits for. */
-    void add(long index, PendingRequest pendingRequest, long nowNanos) {
-        Waiting first = waiting.get(index);
-        Consumer<Reply> request = pendingRequest::reply;
-        waiting.put(
-                index,
-                first == null
-                        ? new Waiting(request, nowNanos, found.contains(index))
-                        : new Waiting(
-                                first.request().andThen(request),
-                                first.sinceNanos(),
-                                first.isFound()));
+    void add(long index, Consumer<Reply> request, long nowNanos) {
+        waiting.merge(index, new Waiting(request, nowNanos, found.contains(index)), Waiting::join);
         complete(nowNanos);
     }
 
     /** Records the purges that covered an object of a member. */
     void found(List<Long> indexes) {
         for (long index : indexes) {
-            Waiting pending = waiting.get(index);
-            if (pending != null) {
-                waiting.put(index, new Waiting(pending.request(), pending.sinceNanos(), true));
-            }
+            waiting.computeIfPresent(
+                    index, (_, old) -> new Waiting(old.request, old.sinceNanos, true));
             if (found.add(index) && found.size() > MAX_FOUND) {
                 found.removeFirst();
             }

@@ -17,9 +17,11 @@ final class PendingRequest implements Confirmation {
     private final long receivedNanos;
     private final long deadlineNanos;
     private final ReplySink sink;
-    private final ReplySource source;
-    private long heldBytes;
+    private final RequestHandler handler;
     private boolean hasReplied;
+
+    /** What is charged to its client until the reply. */
+    long heldBytes;
 
     /** Sends replies back to where requests came from. */
     @FunctionalInterface
@@ -33,30 +35,18 @@ final class PendingRequest implements Confirmation {
         }
     }
 
-    /** Creates the replies to requests that the cluster has confirmed. */
-    @FunctionalInterface
-    interface ReplySource {
-        /** Returns the reply; see {@link Confirmation#confirmed} for the index. */
-        Reply replyTo(Request request, long index);
-    }
-
-    /**
-     * Creates a pending request.
-     *
-     * @param deadlineNanos when the request times out
-     * @param sink receives the reply
-     */
+    /** The handler creates the reply once the cluster has confirmed the request. */
     PendingRequest(
             Request request,
             long receivedNanos,
             long deadlineNanos,
             ReplySink sink,
-            ReplySource source) {
+            RequestHandler handler) {
         this.request = request;
         this.receivedNanos = receivedNanos;
         this.deadlineNanos = deadlineNanos;
         this.sink = sink;
-        this.source = source;
+        this.handler = handler;
     }
 
     Request request() {
@@ -67,15 +57,6 @@ final class PendingRequest implements Confirmation {
         return receivedNanos;
     }
 
-    /** Returns what is charged to its client until the reply. */
-    long heldBytes() {
-        return heldBytes;
-    }
-
-    void setHeldBytes(long bytes) {
-        heldBytes = bytes;
-    }
-
     @Override
     public long deadlineNanos() {
         return deadlineNanos;
@@ -84,7 +65,7 @@ final class PendingRequest implements Confirmation {
     @Override
     public void confirmed(long index) {
         boolean isRead = request instanceof KvRequest || request instanceof EdgeRequest;
-        reply(isRead && sink.isFull() ? FULL : source.replyTo(request, index));
+        reply(isRead && sink.isFull() ? FULL : handler.replyOrError(request, index));
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.neurocache.cluster.state.KvResult;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Entry;
+import io.neurocache.raft.HardState;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.server.ClientReceiver;
@@ -45,22 +46,18 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     private final Driver driver;
     private final ReplicatedState state;
     private final ClusterListener listener;
+    private final LeaderRequests leaderRequests;
     private final CacheCoordinator caches;
     private final Membership membership;
     private final ClusterVersion version;
-    private final RequestMetrics metrics;
+    private final RequestMetrics metrics = new RequestMetrics();
     private final Status status;
     private final RequestReader reader = new RequestReader();
-    private final PendingRequest.ReplySource confirmed = this::replyOrError;
     private final long timeoutNanos;
     private final int maxRequests;
     private int inFlight;
 
-    /**
-     * Creates the handler of a server that starts.
-     *
-     * @param cache gets purges and leases; null for a server without an edge
-     */
+    /** The cache is null for a server without an edge. */
     RequestHandler(
             ClusterServerConfig config,
             Driver driver,
@@ -74,8 +71,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         this.timeoutNanos = config.requestTimeout().toNanos();
         this.maxRequests = config.maxRequests();
         this.version = new ClusterVersion(config.server().versions(), driver, state);
-        this.metrics = new RequestMetrics();
-
+        this.leaderRequests = new LeaderRequests(new LeaderTransport(), driver.nanoTime());
         this.membership = new Membership(driver, state, listener, config.maxAbsence());
         this.caches =
                 new CacheCoordinator(
@@ -83,7 +79,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
                         driver.node(),
                         cache,
                         leaseStore,
-                        new LeaderTransport(),
+                        leaderRequests,
                         driver.nanoTime());
         this.status = new Status(config, driver, state, caches);
         state.setListener(this);
@@ -136,7 +132,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     PendingRequest pending(Request request, PendingRequest.ReplySink replies) {
         long now = driver.nanoTime();
         return new PendingRequest(
-                request, now, now + driver.requestTimeoutNanos(timeoutNanos), replies, confirmed);
+                request, now, now + driver.requestTimeoutNanos(timeoutNanos), replies, this);
     }
 
     /** Ends a request that was admitted. Redirects to the leader do not count in the metrics. */
@@ -149,39 +145,36 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         }
     }
 
-    /** Replies with an internal error and keeps the server running. */
-    void requestFailed(PendingRequest pendingRequest, Throwable cause) {
-        driver.internalError(cause);
-        pendingRequest.reply(INTERNAL_ERROR);
+    /**
+     * Serves a request. An error in it is reported in the reply and stops nothing else.
+     *
+     * @param from the server that has sent it to its leader; {@link HardState#NONE} for a client
+     * @param command the request as it was sent, which goes into the log if it is a write
+     */
+    @SuppressWarnings("CatchingUnchecked")
+    void serve(int from, PendingRequest pendingRequest, ByteString command) {
+        try {
+            if (from == HardState.NONE) {
+                serveClient(pendingRequest, command);
+            } else {
+                serveServer(from, pendingRequest, command);
+            }
+        } catch (RuntimeException | Error e) {
+            driver.internalError(e);
+            pendingRequest.reply(INTERNAL_ERROR);
+        }
     }
 
-    /** Serves a client's request. A write goes into the log as it is in the frame. */
-    void serve(PendingRequest pendingRequest, byte[] frame) {
+    private void serveClient(PendingRequest pendingRequest, ByteString command) {
         switch (pendingRequest.request()) {
             case Request.ServerWrite _ ->
                     pendingRequest.reject(
                             ErrorCode.UNAUTHORIZED, "only servers may use this operation");
-            case Request.Write _ -> driver.propose(command(frame), pendingRequest);
+            case Request.Write _ -> driver.propose(command, pendingRequest);
             case LeaseRequest.Renew _ ->
                     pendingRequest.reject(ErrorCode.UNAUTHORIZED, "leases are for servers only");
             default -> serve(pendingRequest);
         }
-    }
-
-    /**
-     * Strips the whitespace that JSON allows around an object, so that the command can be part of
-     * an array of commands.
-     */
-    private static ByteString command(byte[] frame) {
-        int from = 0;
-        int to = frame.length;
-        while (frame[from] != '{') {
-            from++;
-        }
-        while (frame[to - 1] != '}') {
-            to--;
-        }
-        return ByteString.wrap(frame, from, to - from);
     }
 
     private void serve(PendingRequest pendingRequest) {
@@ -190,7 +183,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
             case KvRequest.Scan scan -> read(pendingRequest, scan.read());
 
             case LeaseRequest.Pending _ -> driver.read(pendingRequest);
-            case ServerRequest.Status _ -> pendingRequest.reply(status.reply());
+            case ServerRequest.Status _ -> pendingRequest.reply(new Reply.Status(status.now()));
             case ServerRequest.Members _ ->
                     pendingRequest.reply(new Reply.Members(status.members()));
             case MemberRequest change -> membership.serve(change, pendingRequest);
@@ -250,20 +243,14 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
                             status.members());
             case MemberRequest _ -> new Reply.Done();
             case ServerRequest.Snapshot _ -> new Reply.Written(index);
-            case KvRequest.KeyWrite _,
-                    EdgeRequest _,
-                    LeaseRequest _,
-                    ServerRequest.Status _,
-                    ServerRequest.Members _,
-                    ServerRequest.Finalize _,
-                    ServerRequest.ReadSnapshot _ ->
+            case KvRequest.KeyWrite _, EdgeRequest _, LeaseRequest _, ServerRequest _ ->
                     throw new IllegalArgumentException("nothing to confirm");
         };
     }
 
     // An error in a single request is reported in the reply and stops nothing else.
     @SuppressWarnings("CatchingUnchecked")
-    private Reply replyOrError(Request request, long index) {
+    Reply replyOrError(Request request, long index) {
         try {
             return replyTo(request, index);
         } catch (RuntimeException | Error e) {
@@ -283,19 +270,16 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     }
 
     /** Serves a request that a server, possibly this one, sent to its leader. */
-    // An error in a single request is reported in the reply and stops nothing else.
-    @SuppressWarnings("CatchingUnchecked")
     private void serve(int from, Request request, ByteString command) {
-        PendingRequest pendingRequest =
-                pending(request, (answered, reply) -> sendReply(from, answered, reply));
-        try {
-            serve(from, pendingRequest, command);
-        } catch (RuntimeException | Error e) {
-            requestFailed(pendingRequest, e);
-        }
+        serve(
+                from,
+                pending(
+                        request,
+                        (_, reply) -> sendReply(from, new ReplyFrame(request.id(), reply))),
+                command);
     }
 
-    private void serve(int from, PendingRequest pendingRequest, ByteString command) {
+    private void serveServer(int from, PendingRequest pendingRequest, ByteString command) {
         switch (pendingRequest.request()) {
             case Request.ServerWrite write when write.member() != from ->
                     pendingRequest.reject(ErrorCode.UNAUTHORIZED, "this edge is another server's");
@@ -324,13 +308,12 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         }
     }
 
-    private void sendReply(int to, PendingRequest answered, Reply reply) {
-        long id = answered.request().id();
+    private void sendReply(int to, ReplyFrame reply) {
         if (to == driver.node().id()) {
-            caches.handleReply(new ReplyFrame(id, reply));
+            leaderRequests.handleReply(reply);
         } else {
             ByteSink encoded = new ByteSink();
-            new ReplyFrame(id, reply).write(encoded);
+            reply.write(encoded);
             driver.send(to, new PeerFrame.ForwardedReply(encoded.copy()));
         }
     }
@@ -338,21 +321,24 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     @Override
     public void receivedReply(ByteString reply) throws WireException {
         if (!driver.isStopped()) {
-            caches.handleReply(ReplyFrame.read(reply.backing(), reply.offset(), reply.length()));
+            leaderRequests.handleReply(
+                    ReplyFrame.read(reply.backing(), reply.offset(), reply.length()));
         }
     }
 
     /** Sends a retryable request to the leader. The callback runs once, on the event loop. */
     void sendToLeader(LongFunction<Request> request, Consumer<Reply> callback) {
         long now = driver.nanoTime();
-        caches.sendToLeader(request, now + driver.requestTimeoutNanos(timeoutNanos), now, callback);
+        leaderRequests.send(
+                request, true, now + driver.requestTimeoutNanos(timeoutNanos), now, callback);
     }
 
     /** See {@link ClusterServer#leave}. */
     void leave(Consumer<Reply> callback) {
         long now = driver.nanoTime();
-        caches.sendToLeader(
+        leaderRequests.send(
                 id -> new MemberRequest.RemoveMember(id, driver.node().id()),
+                true,
                 // It may have to wait for other changes of the members.
                 now + 4 * driver.requestTimeoutNanos(timeoutNanos),
                 now,
@@ -363,6 +349,10 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
                         caches.left(callback, driver.nanoTime());
                     }
                 });
+    }
+
+    void takeSnapshot(Consumer<Reply> callback) {
+        serve(pending(new ServerRequest.Snapshot(0), (_, reply) -> callback.accept(reply)));
     }
 
     /** Proposes an entry of this leader, which does not need to know the result. */
@@ -433,6 +423,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     @Override
     public void ticked(long nowNanos) {
         caches.tick(nowNanos, this::propose);
+        leaderRequests.tick(nowNanos);
         membership.tick(nowNanos);
         version.tick(nowNanos, this::propose);
         status.refresh();
@@ -460,7 +451,8 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     @Override
     public void leaderChanged(long term, int leader) {
         listener.leaderChanged(term, leader);
-        caches.leaderChanged(driver.nanoTime());
+        caches.leaderChanged();
+        leaderRequests.leaderChanged(driver.nanoTime());
     }
 
     @Override
@@ -483,6 +475,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
 
     @Override
     public void closed() {
+        leaderRequests.close();
         caches.close();
     }
 

@@ -26,9 +26,7 @@ import java.util.stream.Collectors;
  * <p>Updated on the event loop; {@link #latest} and {@link #rejections} are safe from any thread.
  */
 final class Status {
-    private final int id;
-    private final String version;
-    private final VersionRange versions;
+    private final ClusterServerConfig config;
     private final Driver driver;
     private final RaftNode node;
     private final ReplicatedState state;
@@ -42,9 +40,7 @@ final class Status {
             Driver driver,
             ReplicatedState state,
             CacheCoordinator caches) {
-        this.id = config.id();
-        this.version = config.version();
-        this.versions = config.server().versions();
+        this.config = config;
         this.driver = driver;
         this.node = driver.node();
         this.state = state;
@@ -76,12 +72,7 @@ final class Status {
                         && known.applied() == node.lastApplied();
         if (!isSame) {
             latest = now();
-            rejections =
-                    node.configuration().all().stream()
-                            .filter(member -> !driver.peers().rejectionOf(member).isEmpty())
-                            .collect(
-                                    Collectors.toUnmodifiableMap(
-                                            member -> member, driver.peers()::rejectionOf));
+            rejections = driver.peers().rejections();
         }
     }
 
@@ -89,15 +80,12 @@ final class Status {
         return (driver.nanoTime() - startNanos) / 1_000_000_000L;
     }
 
-    Reply reply() {
-        return new Reply.Status(now());
-    }
-
-    private NodeStatus now() {
+    NodeStatus now() {
         List<NodeStatus.Peer> peers = node.peers().stream().map(this::peer).toList();
+        VersionRange versions = config.server().versions();
         return new NodeStatus(
-                id,
-                version,
+                node.id(),
+                config.version(),
                 uptimeSeconds(),
                 role(),
                 node.currentTerm(),
@@ -133,7 +121,7 @@ final class Status {
             case Candidate _ -> "candidate";
             case PreCandidate _ -> "preCandidate";
             case Follower _ when node.isRepairing() -> NodeStatus.REPAIRING;
-            case Follower _ -> members.learners().contains(id) ? "learner" : "follower";
+            case Follower _ -> members.learners().contains(node.id()) ? "learner" : "follower";
         };
     }
 

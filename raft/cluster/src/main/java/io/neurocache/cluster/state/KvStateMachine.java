@@ -26,8 +26,8 @@ import io.neurocache.raft.wire.WireException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,20 +109,22 @@ public final class KvStateMachine {
         return table.size() - catalog.count() - purges.count();
     }
 
-    /** Returns the catalog entry of a cached object, or null if no edge is listed for it. */
-    public @Nullable CacheEntry cacheEntry(ByteString key) {
-        CacheEntry entry = catalog.get(key);
-        return entry == null || entry.edges().isEmpty() ? null : entry;
+    /** Returns the catalog entries of those keys that at least one edge holds. */
+    public List<CacheEntry> cacheEntries(List<ByteString> keys) {
+        return keys.stream()
+                .map(catalog::get)
+                .filter(entry -> entry != null && !entry.edges().isEmpty())
+                .toList();
     }
 
     /**
-     * Visits catalog entries in key order, also those without edges, until the visitor returns
-     * false.
-     *
-     * @param after only keys after this one; empty for all
+     * Returns a page of the catalog, which may have entries without edges; see {@link
+     * Catalog#scan}.
      */
-    public void cacheEntries(ByteString after, Predicate<CacheEntry> visitor) {
-        catalog.scan(after, visitor);
+    public List<CacheEntry> cacheEntries(ByteString after, int limit) {
+        List<CacheEntry> found = new ArrayList<>();
+        catalog.scan(after, entry -> found.add(entry) && found.size() < limit);
+        return found;
     }
 
     /** Returns the number of client sessions. */
@@ -316,7 +318,8 @@ public final class KvStateMachine {
         return new Reply.Written(index);
     }
 
-    private Content content(ByteString key) {
+    /** Reads a key as far as this server has applied the log. */
+    public Content content(ByteString key) {
         KvEntry entry = table.get(key);
         return entry == null ? new Content.Absent() : new Content.Value(entry.value());
     }

@@ -94,7 +94,7 @@ class CacheCoordinatorTest {
         public void leaseChanged(Lease lease) {}
     }
 
-    private CacheCoordinator coordinator(RaftNode node, long nowNanos) {
+    private LeaderRequests requests(RaftNode node, long nowNanos) {
         LeaderRequests.Transport way =
                 new LeaderRequests.Transport() {
                     @Override
@@ -108,8 +108,17 @@ class CacheCoordinatorTest {
                         return true;
                     }
                 };
+        return new LeaderRequests(way, nowNanos);
+    }
+
+    private CacheCoordinator coordinator(RaftNode node, long nowNanos) {
         return new CacheCoordinator(
-                ClusterServerConfig.LEASE, node, cache, new MemoryLeaseStore(), way, nowNanos);
+                ClusterServerConfig.LEASE,
+                node,
+                cache,
+                new MemoryLeaseStore(),
+                requests(node, nowNanos),
+                nowNanos);
     }
 
     private RaftNode leader() {
@@ -172,10 +181,10 @@ class CacheCoordinatorTest {
     void ignoresRepliesToAnEarlierProcess() {
         RaftNode node = leader();
         List<Reply> replies = new ArrayList<>();
-        CacheCoordinator earlier = coordinator(node, 1_000);
-        earlier.sendToLeader(ServerRequest.Status::new, SECOND_MICROS, 1_000, replies::add);
-        CacheCoordinator later = coordinator(node, 2_000);
-        later.sendToLeader(ServerRequest.Status::new, SECOND_MICROS, 2_000, replies::add);
+        LeaderRequests earlier = requests(node, 1_000);
+        earlier.send(ServerRequest.Status::new, true, SECOND_MICROS, 1_000, replies::add);
+        LeaderRequests later = requests(node, 2_000);
+        later.send(ServerRequest.Status::new, true, SECOND_MICROS, 2_000, replies::add);
         long id = asked.getFirst().id();
         assertNotEquals(id, asked.getLast().id());
         later.handleReply(new ReplyFrame(id, new Reply.Done()));

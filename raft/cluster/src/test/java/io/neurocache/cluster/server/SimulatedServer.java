@@ -28,7 +28,6 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -231,16 +230,8 @@ public final class SimulatedServer {
 
     /** Returns whether the catalog names a member as the holder of an object. */
     public boolean hasObjectOf(int member) {
-        boolean[] found = new boolean[1];
-        server.handler()
-                .kv()
-                .cacheEntries(
-                        ByteString.EMPTY,
-                        entry -> {
-                            found[0] |= entry.isHeldBy(member);
-                            return !found[0];
-                        });
-        return found[0];
+        return server.handler().kv().cacheEntries(ByteString.EMPTY, Integer.MAX_VALUE).stream()
+                .anyMatch(entry -> entry.isHeldBy(member));
     }
 
     /** Returns a checksum of the whole state machine, which is equal on servers that agree. */
@@ -255,8 +246,7 @@ public final class SimulatedServer {
                     out);
         }
         int keys = kv.scan(ALL_KEYS, 0).hashCode();
-        List<CacheEntry> objects = new ArrayList<>();
-        kv.cacheEntries(ByteString.EMPTY, objects::add);
+        List<CacheEntry> objects = kv.cacheEntries(ByteString.EMPTY, Integer.MAX_VALUE);
         return (crc.getValue() * 31 + keys) * 31 + objects.hashCode();
     }
 }

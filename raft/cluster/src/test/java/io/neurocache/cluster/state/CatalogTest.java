@@ -232,7 +232,7 @@ class CatalogTest {
     }
 
     private static List<Integer> edgesOfLogo(Rig rig) {
-        return Objects.requireNonNull(rig.machine.cacheEntry(ByteString.utf8("logo"))).edges();
+        return rig.machine.cacheEntries(List.of(ByteString.utf8("logo"))).getFirst().edges();
     }
 
     @Test
@@ -270,8 +270,7 @@ class CatalogTest {
                 "{\"id\":1,\"op\":\"place\",\"member\":1,\"applied\":99,\"placed\":[[\"c\",1,\"%s\",1,1]],\"removed\":[]}"
                         .formatted("00".repeat(4)));
         assertEquals(1, rig.machine.keys());
-        List<CacheEntry> entries = new ArrayList<>();
-        rig.machine.cacheEntries(ByteString.EMPTY, entries::add);
+        List<CacheEntry> entries = rig.machine.cacheEntries(ByteString.EMPTY, 10);
         assertEquals(1, entries.size());
         Reply all =
                 rig.machine.scan(

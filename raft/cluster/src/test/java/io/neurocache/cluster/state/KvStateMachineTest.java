@@ -2,8 +2,6 @@ package io.neurocache.cluster.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +12,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,10 +68,10 @@ class KvStateMachineTest {
                 "{\"id\":2,\"op\":\"supersede\",\"member\":2,\"placed\":[\"a\",7,\"0f0f0f0f\",62,0],\"version\":81}");
 
         exchange(purge.formatted(7), first);
-        assertNotNull(rig.machine.cacheEntry(ByteString.utf8("a")));
+        assertEquals(1, rig.machine.cacheEntries(List.of(ByteString.utf8("a"))).size());
 
         rig.ask(purge.formatted(7).replace("\"a\"", "\"a\",\"b\""));
-        assertNull(rig.machine.cacheEntry(ByteString.utf8("a")));
+        assertEquals(List.of(), rig.machine.cacheEntries(List.of(ByteString.utf8("a"))));
     }
 
     @Test
@@ -92,7 +91,7 @@ class KvStateMachineTest {
         rig.ask(
                 "{\"id\":2,\"op\":\"supersede\",\"member\":2,\"placed\":[\"a\",7,\"0f0f0f0f\",62,0],\"version\":81}");
 
-        assertNotNull(rig.machine.cacheEntry(ByteString.utf8("a")));
+        assertEquals(1, rig.machine.cacheEntries(List.of(ByteString.utf8("a"))).size());
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -213,9 +214,16 @@ public final class Peers {
     }
 
     /** Returns why this server has rejected a member or was rejected by it; empty if neither. */
-    public String rejectionOf(int member) {
+    String rejectionOf(int member) {
         PeerLink link = links.get(member);
         return link == null ? "" : link.rejection();
+    }
+
+    /** Returns the same for all members that have a reason. */
+    public Map<Integer, String> rejections() {
+        return links.keySet().stream()
+                .filter(member -> !rejectionOf(member).isEmpty())
+                .collect(Collectors.toUnmodifiableMap(member -> member, this::rejectionOf));
     }
 
     /** Returns whether this server is the only member of its cluster. */
