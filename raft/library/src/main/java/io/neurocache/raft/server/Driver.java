@@ -401,7 +401,7 @@ public final class Driver implements PeerLink.Listener {
     void statusChanged(StorageStatus changed) {
         switch (changed) {
             case StorageStatus.Ready() -> log.info("n{} disk space is available again", node.id());
-            case StorageStatus.DiskFull(long _, String message) ->
+            case StorageStatus.DiskFull(String message) ->
                     log.warn("n{} rejecting writes: {}", node.id(), message);
             case StorageStatus.Failed(String message) -> fail(message);
             case StorageStatus.Closed() -> log.debug("n{} storage is closed", node.id());

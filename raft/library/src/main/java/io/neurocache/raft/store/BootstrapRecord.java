@@ -1,15 +1,19 @@
 package io.neurocache.raft.store;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.Crc32c;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.RaftNode;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster that a server's directory belongs to, and its initial members. They are stored in the
@@ -28,6 +32,8 @@ public final class BootstrapRecord {
     private static final String HEAD = KIND + FORMAT_VERSION + "\ncluster ";
     private static final String MEMBERS = "\nmembers ";
     private static final String LEARNERS = "\nlearners ";
+    private static final String CRC = "\ncrc32c ";
+    private static final int MAX_BYTES = 64 << 10;
 
     private BootstrapRecord() {}
 
@@ -37,7 +43,7 @@ public final class BootstrapRecord {
      */
     public static boolean deleteIfDamaged(Disk disk, Path directory) throws IOException {
         Path file = directory.resolve(NAME);
-        boolean isDamaged = disk.exists(file) && CheckedText.read(disk, file) == null;
+        boolean isDamaged = disk.exists(file) && read(disk, file) == null;
         if (isDamaged) {
             disk.delete(file);
         }
@@ -48,9 +54,6 @@ public final class BootstrapRecord {
      * Compares the settings of a server with the record. Creates the record if it is missing and
      * the log is empty.
      *
-     * @param disk has the record
-     * @param directory the existing directory of the server
-     * @param cluster the name of the cluster
      * @param configured the configured initial members; empty if the server waits to be added
      * @param node the node, just started from storage
      * @throws StorageException if the record belongs to another cluster, or names other members
@@ -69,11 +72,11 @@ public final class BootstrapRecord {
                                 : LEARNERS + ids(configured.learners()));
         if (!disk.exists(file)) {
             if (node.lastIndex() == 0 && isConfigured) {
-                CheckedText.write(disk, file, HEAD + cluster + MEMBERS + members);
+                write(disk, file, HEAD + cluster + MEMBERS + members);
             }
             return;
         }
-        String text = CheckedText.read(disk, file);
+        String text = read(disk, file);
         int membersAt = text == null ? -1 : text.lastIndexOf(MEMBERS);
         if (text == null || !text.startsWith(HEAD) || membersAt < HEAD.length()) {
             throw StorageException.corrupt(file, 0, "it is not a list of initial members");
@@ -98,12 +101,50 @@ public final class BootstrapRecord {
     }
 
     static void checkFormat(Disk disk, Path file) throws IOException {
-        String text = Objects.requireNonNullElse(CheckedText.read(disk, file), "");
+        String text = Objects.requireNonNullElse(read(disk, file), "");
         Matcher head = Pattern.compile(KIND + "(\\d{1,9})").matcher(text);
         int version = head.lookingAt() ? Integer.parseInt(head.group(1)) : FORMAT_VERSION;
         if (version != FORMAT_VERSION) {
             throw StorageException.otherVersion(file, "record", version, FORMAT_VERSION);
         }
+    }
+
+    /** Replaces the file atomically. It is on disk when this method returns. */
+    private static void write(Disk disk, Path file, String text) throws IOException {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        String end = CRC + crc(bytes, bytes.length) + "\n";
+        ByteBuffer buffer = ByteBuffer.allocate(bytes.length + end.length());
+        buffer.put(bytes).put(end.getBytes(StandardCharsets.US_ASCII)).flip();
+        Path made = file.resolveSibling(file.getFileName() + ".tmp");
+        // A crash may have left a longer one.
+        disk.delete(made);
+        try (Disk.DiskFile opened = disk.open(made, Disk.Access.WRITE)) {
+            opened.write(buffer, 0);
+            opened.sync();
+        }
+        disk.rename(made, file);
+        disk.syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+    }
+
+    /** Returns the text; null if the file is corrupt. */
+    private static @Nullable String read(Disk disk, Path file) throws IOException {
+        byte[] bytes;
+        try (Disk.DiskFile opened = disk.open(file, Disk.Access.READ)) {
+            if (opened.size() > MAX_BYTES) {
+                return null;
+            }
+            bytes = new byte[(int) opened.size()];
+            opened.read(ByteBuffer.wrap(bytes), 0);
+        }
+        // ISO 8859-1 maps each byte to one character.
+        String found = new String(bytes, StandardCharsets.ISO_8859_1);
+        int end = found.lastIndexOf(CRC);
+        boolean isWhole = end >= 0 && found.substring(end).equals(CRC + crc(bytes, end) + "\n");
+        return isWhole ? new String(bytes, 0, end, StandardCharsets.UTF_8) : null;
+    }
+
+    private static String crc(byte[] bytes, int length) {
+        return "%08x".formatted(Crc32c.of(ByteBuffer.wrap(bytes, 0, length)));
     }
 
     private static String ids(Collection<Integer> ids) {

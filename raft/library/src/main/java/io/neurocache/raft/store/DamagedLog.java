@@ -21,22 +21,16 @@ import java.nio.file.Path;
 final class DamagedLog {
     private static final int WINDOW_BYTES = 1 << 20;
 
-    private final Disk disk;
-    private final Path directory;
+    private final Segments segments;
     private final HardStateFiles.Content state;
     private final SnapshotMeta snapshot;
     private final ByteBuffer window = RecordReader.newWindow(WINDOW_BYTES);
     private HardState hardState;
     private Configuration configuration;
 
-    /**
-     * Creates a log that is not read yet.
-     *
-     * @param snapshot the latest intact snapshot, or {@link SnapshotMeta#NONE}
-     */
-    DamagedLog(Disk disk, Path directory, HardStateFiles.Content state, SnapshotMeta snapshot) {
-        this.disk = disk;
-        this.directory = directory;
+    /** The snapshot is the latest intact one, or {@link SnapshotMeta#NONE}. */
+    DamagedLog(Segments segments, HardStateFiles.Content state, SnapshotMeta snapshot) {
+        this.segments = segments;
         this.state = state;
         this.snapshot = snapshot;
         this.hardState =
@@ -48,9 +42,9 @@ final class DamagedLog {
 
     /** Reads all segments. */
     void read() throws IOException {
-        for (int generation : Segments.generations(disk, directory)) {
-            Path path = Segments.path(directory, generation);
-            try (Disk.DiskFile file = disk.open(path, Disk.Access.READ)) {
+        for (int generation : segments.generations()) {
+            Path path = segments.path(generation);
+            try (Disk.DiskFile file = segments.open(generation, Disk.Access.READ)) {
                 SegmentHeader header = header(path, file, generation);
                 hardState = hardState.repairing(header.firstIndex() - 1, header.termBefore());
                 if (file.size() > SegmentHeader.BYTES) {
@@ -110,7 +104,7 @@ final class DamagedLog {
     LogRecovery.Recovered restarted() throws IOException {
         SparseLogIndex map = new SparseLogIndex();
         map.reset(snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
-        int newest = Segments.generations(disk, directory).getLast();
+        int newest = segments.generations().getLast();
         return new LogRecovery.Recovered(
                 map,
                 new SegmentHeader(state.logId(), newest, 1, 0, 0, false),

@@ -114,22 +114,21 @@ final class HardStateFiles implements Closeable {
     /** Creates both files for a new node. */
     static HardStateFiles create(Disk disk, Path directory, int nodeId, long logId)
             throws IOException {
-        Content content = new Content(logId, 1, HardState.INITIAL, 0, 0, 0);
-        for (int i = 0; i < COUNT; i++) {
-            make(disk, directory, i, nodeId, content);
-        }
-        return opened(disk, directory, nodeId, content);
+        return create(disk, directory, nodeId, new Content(logId, 1, HardState.INITIAL, 0, 0, 0));
     }
 
-    /** Creates a file atomically, under a temporary name. */
-    private static void make(Disk disk, Path directory, int number, int nodeId, Content content)
+    /** Creates each file atomically, under a temporary name. */
+    private static HardStateFiles create(Disk disk, Path directory, int nodeId, Content content)
             throws IOException {
-        Path temporary = directory.resolve("state-" + number + ".tmp");
-        try (Disk.DiskFile file = disk.open(temporary, Disk.Access.WRITE_SYNCED)) {
-            file.write(encoded(newBuffer(), nodeId, disk.fileId(temporary), content), 0);
+        for (int i = 0; i < COUNT; i++) {
+            Path temporary = directory.resolve("state-" + i + ".tmp");
+            try (Disk.DiskFile file = disk.open(temporary, Disk.Access.WRITE_SYNCED)) {
+                file.write(encoded(newBuffer(), nodeId, disk.fileId(temporary), content), 0);
+            }
+            disk.rename(temporary, path(directory, i));
+            disk.syncDirectory(directory);
         }
-        disk.rename(temporary, path(directory, number));
-        disk.syncDirectory(directory);
+        return opened(disk, directory, nodeId, content);
     }
 
     /**
@@ -145,12 +144,9 @@ final class HardStateFiles implements Closeable {
             throw unreadable(disk, path(directory, 0));
         }
         boolean agree = first != null && first.equals(second);
-        if (!agree) {
-            for (int i = 0; i < COUNT; i++) {
-                make(disk, directory, i, nodeId, newest);
-            }
-        }
-        return opened(disk, directory, nodeId, newest);
+        return agree
+                ? opened(disk, directory, nodeId, newest)
+                : create(disk, directory, nodeId, newest);
     }
 
     private static @Nullable Content newer(@Nullable Content first, @Nullable Content second) {
@@ -176,20 +172,14 @@ final class HardStateFiles implements Closeable {
 
     /** Returns the id of the server that the files belong to. */
     static int nodeId(Disk disk, Path directory) throws IOException {
-        return readEither(disk, directory).getInt(NODE_ID_OFFSET);
-    }
-
-    private static ByteBuffer readEither(Disk disk, Path directory) throws IOException {
         for (int i = 0; i < COUNT; i++) {
             ByteBuffer bytes = readValid(disk, path(directory, i));
             if (bytes != null) {
-                return bytes;
+                return bytes.getInt(NODE_ID_OFFSET);
             }
         }
         throw isAbsent(disk, directory)
-                ? new StorageException(
-                        StorageException.Kind.MISSING_FILE,
-                        directory + " is not the directory of a Raft server")
+                ? StorageException.missing(directory + " is not the directory of a Raft server")
                 : unreadable(disk, path(directory, 0));
     }
 

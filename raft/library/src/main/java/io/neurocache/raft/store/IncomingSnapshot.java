@@ -68,7 +68,7 @@ final class IncomingSnapshot implements Closeable {
                     StorageException.Kind.TOO_LARGE,
                     "the leader's snapshot exceeds " + maxBytes + " bytes");
         }
-        Partial known = partialOf(piece.snapshot());
+        Partial known = partial != null && partial.meta().equals(piece.snapshot()) ? partial : null;
         if (piece.offset() == 0 && (known == null || !isStart(known, data))) {
             known = begin(data, piece.snapshot());
         }
@@ -84,11 +84,6 @@ final class IncomingSnapshot implements Closeable {
             return new Event.SnapshotWritten(index, completed(known));
         }
         return new Event.SnapshotWritten(index, known.end());
-    }
-
-    private @Nullable Partial partialOf(SnapshotMeta meta) {
-        Partial known = partial;
-        return known != null && known.meta().equals(meta) ? known : null;
     }
 
     /** Returns whether the stored part starts with the first chunk of the transfer. */
@@ -149,8 +144,7 @@ final class IncomingSnapshot implements Closeable {
     void moveTo(Path target, SnapshotMeta meta) throws IOException {
         Partial received = partial;
         if (received == null || !received.isWhole() || !received.meta().equals(meta)) {
-            throw new StorageException(
-                    StorageException.Kind.MISSING_FILE,
+            throw StorageException.missing(
                     path + " is not a complete snapshot up to entry " + meta.lastIncludedIndex());
         }
         disk.rename(path, target);

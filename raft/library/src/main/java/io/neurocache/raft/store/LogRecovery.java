@@ -39,58 +39,48 @@ final class LogRecovery {
             long lastIndex,
             long lastTerm) {}
 
-    private final Disk disk;
-    private final Path directory;
+    private final Segments segments;
     private final HardStateFiles.Content state;
     private final SnapshotMeta snapshot;
     private final SparseLogIndex map = new SparseLogIndex();
     private final ByteBuffer window;
-    private final int segmentBytes;
 
-    LogRecovery(
-            Disk disk,
-            Path directory,
-            StorageConfig config,
-            HardStateFiles.Content state,
-            SnapshotMeta snapshot) {
-        this.disk = disk;
-        this.directory = directory;
+    LogRecovery(Segments segments, HardStateFiles.Content state, SnapshotMeta snapshot) {
+        this.segments = segments;
         this.state = state;
         this.snapshot = snapshot;
-        this.segmentBytes = config.segmentBytes();
-        int windowBytes = Math.min(MAX_WINDOW_BYTES, config.segmentBytes());
-        this.window = RecordReader.newWindow(windowBytes);
+        this.window =
+                RecordReader.newWindow(
+                        Math.min(MAX_WINDOW_BYTES, segments.config().segmentBytes()));
     }
 
     /** Recovers the log from at least one segment; call {@link #checkNewest} first. */
     Recovered recover() throws IOException {
-        List<Integer> generations = Segments.generations(disk, directory);
-        List<Segment> segments = readHeaders(generations);
-        Segment oldest = segments.getFirst();
+        List<Segment> valid = readHeaders(segments.generations());
+        Segment oldest = valid.getFirst();
         map.reset(oldest.header().firstIndex() - 1, oldest.header().termBefore());
-        for (Segment segment : segments.subList(0, segments.size() - 1)) {
+        for (Segment segment : valid.subList(0, valid.size() - 1)) {
             replay(segment, false);
         }
-        SegmentScan.Scanned scanned = replay(segments.getLast(), true);
+        SegmentScan.Scanned scanned = replay(valid.getLast(), true);
         if (map.baseIndex() > snapshot.lastIncludedIndex()) {
-            throw new StorageException(
-                    StorageException.Kind.MISSING_FILE,
-                    oldest.path()
-                            + " starts with entry "
-                            + (map.baseIndex() + 1)
-                            + ", but earlier ones are missing: the snapshot ends with entry "
-                            + snapshot.lastIncludedIndex());
+            throw StorageException.missing(
+                    "%s starts with entry %s, but earlier ones are missing: the snapshot ends with entry %s"
+                            .formatted(
+                                    oldest.path(),
+                                    map.baseIndex() + 1,
+                                    snapshot.lastIncludedIndex()));
         }
         long lastIndex = map.lastIndex();
         long lastTerm = map.term(lastIndex);
-        checkEnd(segments.getLast(), scanned, lastIndex, lastTerm);
+        checkEnd(valid.getLast(), scanned, lastIndex, lastTerm);
         boolean isSuperseded = isSuperseded();
         if (isSuperseded) {
             map.reset(snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
         } else {
             map.compact(snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
         }
-        SegmentHeader newest = segments.getLast().header();
+        SegmentHeader newest = valid.getLast().header();
         return new Recovered(map, newest, scanned, isSuperseded, lastIndex, lastTerm);
     }
 
@@ -107,11 +97,8 @@ final class LogRecovery {
             throw StorageException.corrupt(
                     newest.path(),
                     scanned.end(),
-                    "the log ends with entry "
-                            + lastIndex
-                            + ", but had entry "
-                            + state.sealedIndex()
-                            + " on disk");
+                    "the log ends with entry %s, but had entry %s on disk"
+                            .formatted(lastIndex, state.sealedIndex()));
         }
     }
 
@@ -120,29 +107,24 @@ final class LogRecovery {
      * server cannot know which entries it has acknowledged, and must not vote.
      */
     void checkNewest() throws IOException {
-        List<Integer> generations = Segments.generations(disk, directory);
+        List<Integer> generations = segments.generations();
         int newest = generations.isEmpty() ? 0 : generations.getLast();
         if (newest < state.generation() || newest == 0) {
-            Path missing = Segments.path(directory, Math.max(1, state.generation()));
-            throw new StorageException(
-                    StorageException.Kind.MISSING_FILE,
-                    missing + " is missing, which has the end of the log");
+            Path missing = segments.path(Math.max(1, state.generation()));
+            throw StorageException.missing(missing + " is missing, which has the end of the log");
         }
         if (newest > state.generation() + 1) {
-            throw new StorageException(
-                    StorageException.Kind.MISSING_FILE,
-                    HardStateFiles.path(directory, 0)
-                            + " is older than the log: it has "
-                            + Segments.path(directory, state.generation()).getFileName()
-                            + " as the newest segment, but there are "
-                            + (newest - state.generation())
-                            + " newer ones");
+            throw StorageException.missing(
+                    "%s is older than the log: it has %s as the newest segment, but there are %s newer ones"
+                            .formatted(
+                                    HardStateFiles.path(segments.directory(), 0),
+                                    segments.path(state.generation()).getFileName(),
+                                    newest - state.generation()));
         }
-        Path path = Segments.path(directory, newest);
-        try (Disk.DiskFile file = disk.open(path, Disk.Access.READ)) {
-            if (file.size() < segmentBytes) {
+        try (Disk.DiskFile file = segments.open(newest, Disk.Access.READ)) {
+            if (file.size() < segments.config().segmentBytes()) {
                 // Throws unless the segment was created with this size.
-                SegmentHeader.read(path, file);
+                SegmentHeader.read(segments.path(newest), file);
             }
         }
     }
@@ -153,11 +135,14 @@ final class LogRecovery {
      * decides whether all needed ones exist.
      */
     private List<Segment> readHeaders(List<Integer> generations) throws IOException {
-        List<Segment> segments = new ArrayList<>();
+        List<Segment> valid = new ArrayList<>();
         int expected = generations.getLast();
         for (int i = generations.size() - 1; i >= 0 && generations.get(i) == expected; i--) {
-            Path path = Segments.path(directory, expected);
-            SegmentHeader header = readHeader(path);
+            Path path = segments.path(expected);
+            SegmentHeader header;
+            try (Disk.DiskFile file = segments.open(expected, Disk.Access.READ)) {
+                header = SegmentHeader.read(path, file);
+            }
             if (header.logId() != state.logId()) {
                 throw new StorageException(
                         StorageException.Kind.FOREIGN_FILE, path + " belongs to a different log");
@@ -167,19 +152,13 @@ final class LogRecovery {
                 throw StorageException.corrupt(
                         path, 0, "it has the header of segment " + header.generation());
             }
-            segments.addFirst(new Segment(path, header));
+            valid.addFirst(new Segment(path, header));
             if (header.isRestart()) {
                 break;
             }
             expected--;
         }
-        return segments;
-    }
-
-    private SegmentHeader readHeader(Path path) throws IOException {
-        try (Disk.DiskFile file = disk.open(path, Disk.Access.READ)) {
-            return SegmentHeader.read(path, file);
-        }
+        return valid;
     }
 
     private SegmentScan.Scanned replay(Segment segment, boolean isLast) throws IOException {
@@ -192,7 +171,7 @@ final class LogRecovery {
                     "it does not continue the previous segment, which ends with entry "
                             + map.lastIndex());
         }
-        try (Disk.DiskFile file = disk.open(segment.path(), Disk.Access.READ)) {
+        try (Disk.DiskFile file = segments.open(header.generation(), Disk.Access.READ)) {
             RecordReader reader = new RecordReader(segment.path(), file, header, window);
             return SegmentScan.scan(
                     reader, isLast, (offset, record) -> replay(segment, offset, record));

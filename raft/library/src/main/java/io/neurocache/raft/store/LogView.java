@@ -33,8 +33,7 @@ final class LogView implements StableLog {
     // Holds an open file, which its owner closes.
     private record OpenSegment(SegmentHeader header, Disk.DiskFile file) {}
 
-    private final Disk disk;
-    private final Path directory;
+    private final Segments segments;
     private final SparseLogIndex map;
     private final ByteBuffer window = RecordReader.newWindow(WINDOW_BYTES);
 
@@ -46,9 +45,8 @@ final class LogView implements StableLog {
     /** Entries that are not added yet are in this segment or a newer one. */
     private int newestGeneration;
 
-    LogView(Disk disk, Path directory, LogRecovery.Recovered found, SnapshotMeta snapshot) {
-        this.disk = disk;
-        this.directory = directory;
+    LogView(Segments segments, LogRecovery.Recovered found, SnapshotMeta snapshot) {
+        this.segments = segments;
         this.map = found.map();
         this.newestGeneration = found.newest().generation();
         this.snapshot = snapshot;
@@ -91,13 +89,12 @@ final class LogView implements StableLog {
                         entries.size() > had || bytes >= maxBytes, "no entry was read at", index);
                 index = from + entries.size();
             }
-        } catch (StorageException e) {
+        } catch (IOException e) {
             // The caller gets the entries before a damaged one.
-            if (e.kind() != StorageException.Kind.CORRUPT) {
+            if (!(e instanceof StorageException known
+                    && known.kind() == StorageException.Kind.CORRUPT)) {
                 throw new UncheckedIOException(e);
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return entries;
     }
@@ -113,7 +110,7 @@ final class LogView implements StableLog {
         OpenSegment segment = segment(place.generation());
         RecordReader reader =
                 new RecordReader(
-                        Segments.path(directory, place.generation()),
+                        segments.path(place.generation()),
                         segment.file(),
                         segment.header(),
                         window);
@@ -153,8 +150,8 @@ final class LogView implements StableLog {
         if (open.size() == MAX_OPEN_SEGMENTS) {
             close(open.keySet().iterator().next());
         }
-        Path path = Segments.path(directory, generation);
-        Disk.DiskFile file = disk.open(path, Disk.Access.READ);
+        Path path = segments.path(generation);
+        Disk.DiskFile file = segments.open(generation, Disk.Access.READ);
         try {
             OpenSegment segment = new OpenSegment(SegmentHeader.read(path, file), file);
             open.put(generation, segment);
@@ -167,16 +164,13 @@ final class LogView implements StableLog {
 
     /** Adds entries that are now on disk. */
     void add(List<Entry> entries, List<Piece> pieces) {
-        if (entries.isEmpty()) {
-            return;
-        }
         int at = 0;
         for (Piece piece : pieces) {
             int offset = piece.offset();
             for (int i = 0; i < piece.entries(); i++) {
                 Entry entry = entries.get(at);
                 map.add(piece.generation(), offset, entry.index(), entry.term());
-                offset += LogRecord.sizeBytes(Payloads.length(entry.payload()));
+                offset += LogRecord.sizeBytes(Payloads.bytes(entry.payload()).length());
                 at++;
             }
             newestGeneration = piece.generation();

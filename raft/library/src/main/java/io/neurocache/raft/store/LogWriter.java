@@ -6,7 +6,6 @@ import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.store.SpareSegments.DiskFullRetry;
 import io.neurocache.raft.store.WriteQueue.PersistRequest;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -42,8 +41,7 @@ final class LogWriter implements Disk.Writer {
     /** How long the log must be idle before a spare segment is filled without need. */
     private static final long QUIET_NANOS = 5_000_000;
 
-    private final Disk disk;
-    private final Path directory;
+    private final Segments segments;
     private final StorageConfig config;
     private final StorageListener listener;
     private final LongSupplier nanoClock;
@@ -77,17 +75,10 @@ final class LogWriter implements Disk.Writer {
             SegmentAppender appender,
             SnapshotStore snapshots) {}
 
-    LogWriter(
-            Disk disk,
-            Path directory,
-            StorageConfig config,
-            StorageListener listener,
-            LongSupplier nanoClock,
-            Files files) {
-        this.disk = disk;
-        this.queue = new WriteQueue(disk);
-        this.directory = directory;
-        this.config = config;
+    LogWriter(Segments segments, StorageListener listener, LongSupplier nanoClock, Files files) {
+        this.segments = segments;
+        this.queue = new WriteQueue(segments.disk());
+        this.config = segments.config();
         this.listener = listener;
         this.nanoClock = nanoClock;
         this.state = files.state();
@@ -100,7 +91,7 @@ final class LogWriter implements Disk.Writer {
 
     void start() {
         appender.use(this::untilSpaceIsAvailable);
-        thread = disk.start("raft-log-" + config.nodeId(), this);
+        thread = segments.disk().start("raft-log-" + config.nodeId(), this);
     }
 
     WriteQueue queue() {
@@ -248,12 +239,12 @@ final class LogWriter implements Disk.Writer {
     private void recycle(int before) throws IOException {
         Check.invariant(
                 before <= appender.generation(), "the newest segment cannot be released", before);
-        for (int old : Segments.generations(disk, directory)) {
+        for (int old : segments.generations()) {
             if (old < before) {
-                spares.recycle(Segments.path(directory, old));
+                spares.recycle(segments.path(old));
             }
         }
-        disk.syncDirectory(directory);
+        segments.syncDirectory();
     }
 
     /** Returns how long the writer may wait for new work. */
@@ -291,11 +282,10 @@ final class LogWriter implements Disk.Writer {
 
     private void untilSpaceIsAvailable(DiskFullRetry.Action action) throws IOException {
         long waitNanos = 0;
-        boolean hasRun = false;
-        while (!hasRun) {
+        while (true) {
             try {
                 action.run();
-                hasRun = true;
+                break;
             } catch (StorageException e) {
                 reportDiskFull(e);
                 waitNanos = nextWait(waitNanos);
@@ -339,9 +329,7 @@ final class LogWriter implements Disk.Writer {
             throw cause;
         }
         if (!(status instanceof StorageStatus.DiskFull)) {
-            setStatus(
-                    new StorageStatus.DiskFull(
-                            nanoClock.getAsLong(), String.valueOf(cause.getMessage())));
+            setStatus(new StorageStatus.DiskFull(String.valueOf(cause.getMessage())));
         }
     }
 

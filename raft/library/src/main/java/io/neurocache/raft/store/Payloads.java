@@ -9,6 +9,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -22,7 +23,10 @@ final class Payloads {
     /** UTF-8 needs up to four bytes for each character. */
     private static final int MAX_ADDRESS_BYTES = 4 * MemberEndpoints.MAX_CHARS;
 
-    private static final int LISTS = 5;
+    /**
+     * More than a configuration takes besides its addresses: 12 bytes for each id of five lists.
+     */
+    private static final int MAX_LIST_BYTES = 5 * 12 * Joins.MAX_DIRECTORIES;
 
     private Payloads() {}
 
@@ -34,25 +38,12 @@ final class Payloads {
         };
     }
 
-    /** Returns the length of the result of {@link #bytes}. */
-    static int length(Payload payload) {
-        return switch (payload) {
-            case Payload.Noop() -> 0;
-            case Payload.Command(ByteString byteString) -> byteString.length();
-            case Payload.Reconfigure(Configuration configuration) -> length(configuration);
-        };
-    }
-
     /** Returns the encoded payload, which must not be written to. */
     static ByteString bytes(Payload payload) {
         return switch (payload) {
             case Payload.Noop() -> ByteString.EMPTY;
             case Payload.Command(ByteString byteString) -> byteString;
-            case Payload.Reconfigure(Configuration configuration) -> {
-                byte[] target = new byte[length(configuration)];
-                put(littleEndian(target), configuration);
-                yield ByteString.wrap(target);
-            }
+            case Payload.Reconfigure(Configuration configuration) -> bytes(configuration);
         };
     }
 
@@ -72,44 +63,23 @@ final class Payloads {
         };
     }
 
-    static int length(Configuration configuration) {
-        int ids =
-                configuration.voters().size()
-                        + configuration.outgoing().size()
-                        + configuration.learners().size();
-        int length =
-                Long.BYTES
-                        + Integer.BYTES * (LISTS + ids)
-                        + (Integer.BYTES + Long.BYTES) * configuration.directoryIds().size();
-        for (MemberEndpoints memberEndpoints : configuration.addresses().values()) {
-            length +=
-                    3 * Integer.BYTES
-                            + utf8(memberEndpoints.raft()).length
-                            + utf8(memberEndpoints.service()).length;
-        }
-        int joins = configuration.joins().directories().size();
-        return configuration.joins().equals(Joins.NONE)
-                ? length
-                : length + 2 * Integer.BYTES + (Integer.BYTES + Long.BYTES) * joins;
-    }
-
-    static void put(ByteBuffer target, Configuration configuration) {
+    static ByteString bytes(Configuration configuration) {
+        int addressBytes = 2 * MAX_ADDRESS_BYTES * configuration.addresses().size();
+        ByteBuffer target = littleEndian(new byte[MAX_LIST_BYTES + addressBytes]);
         put(target, configuration.voters());
         put(target, configuration.outgoing());
         put(target, configuration.learners());
         target.putInt(configuration.addresses().size());
-        configuration
-                .addresses()
-                .forEach((id, memberEndpoints) -> {
-                    target.putInt(id);
-                    put(target, memberEndpoints.raft());
-                    put(target, memberEndpoints.service());
-                });
+        for (Map.Entry<Integer, MemberEndpoints> each : configuration.addresses().entrySet()) {
+            put(target.putInt(each.getKey()), each.getValue().raft());
+            put(target, each.getValue().service());
+        }
         put(target, configuration.directoryIds());
         target.putLong(configuration.clusterId());
         if (!configuration.joins().equals(Joins.NONE)) {
             put(target.putInt(configuration.joins().lastId()), configuration.joins().directories());
         }
+        return ByteString.wrap(target.array(), 0, target.position());
     }
 
     private static void put(ByteBuffer target, SortedMap<Integer, Long> directories) {
@@ -118,12 +88,8 @@ final class Payloads {
     }
 
     private static void put(ByteBuffer target, String text) {
-        byte[] bytes = utf8(text);
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         target.putInt(bytes.length).put(bytes);
-    }
-
-    private static byte[] utf8(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     private static void put(ByteBuffer target, SortedSet<Integer> ids) {
@@ -132,7 +98,7 @@ final class Payloads {
     }
 
     /**
-     * Reads a configuration written by {@link #put}, which must end at the buffer's limit.
+     * Reads a configuration written by {@link #bytes}, which must end at the buffer's limit.
      *
      * @throws IllegalArgumentException if it is invalid
      */
@@ -162,18 +128,16 @@ final class Payloads {
     }
 
     private static SortedSet<Integer> ids(ByteBuffer source) {
-        int count = count(source);
         SortedSet<Integer> ids = new TreeSet<>();
-        for (int i = 0; i < count; i++) {
+        for (int left = count(source); left > 0; left--) {
             ids.add(source.getInt());
         }
         return ids;
     }
 
     private static SortedMap<Integer, MemberEndpoints> addresses(ByteBuffer source) {
-        int count = count(source);
         SortedMap<Integer, MemberEndpoints> addresses = new TreeMap<>();
-        for (int i = 0; i < count; i++) {
+        for (int left = count(source); left > 0; left--) {
             int id = source.getInt();
             addresses.put(id, new MemberEndpoints(text(source), text(source)));
         }
@@ -181,9 +145,8 @@ final class Payloads {
     }
 
     private static SortedMap<Integer, Long> directories(ByteBuffer source) {
-        int count = count(source);
         SortedMap<Integer, Long> directories = new TreeMap<>();
-        for (int i = 0; i < count; i++) {
+        for (int left = count(source); left > 0; left--) {
             directories.put(source.getInt(), source.getLong());
         }
         return directories;

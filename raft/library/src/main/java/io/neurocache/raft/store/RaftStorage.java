@@ -135,10 +135,9 @@ public final class RaftStorage implements AutoCloseable {
                                         StorageException.Kind.IN_USE,
                                         absolute + " is in use by " + user));
         try {
-            StorageOpening.Opened opened =
-                    new StorageOpening(disk, absolute, config, isRepairable).open();
-            LogWriter writer =
-                    new LogWriter(disk, absolute, config, listener, nanoClock, opened.files());
+            Segments segments = new Segments(disk, absolute, config);
+            StorageOpening.Opened opened = new StorageOpening(segments, isRepairable).open();
+            LogWriter writer = new LogWriter(segments, listener, nanoClock, opened.files());
             RaftStorage storage = new RaftStorage(config, nanoClock, lock, opened, writer);
             writer.start();
             return storage;
@@ -265,7 +264,7 @@ public final class RaftStorage implements AutoCloseable {
                     "indexes must be consecutive, but one entry has",
                     entry.index());
             Check.argument(
-                    Payloads.length(entry.payload()) <= maxPayloadBytes,
+                    Payloads.bytes(entry.payload()).length() <= maxPayloadBytes,
                     "the payload does not fit into a segment: entry",
                     entry.index());
             lastQueuedIndex = index;

@@ -1,5 +1,10 @@
 package io.neurocache.raft.store;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.DSYNC;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -54,18 +59,9 @@ final class RealDisk implements Disk {
     public DiskFile open(Path file, Access access) throws IOException {
         Set<StandardOpenOption> options =
                 switch (access) {
-                    case READ -> Set.of(StandardOpenOption.READ);
-                    case WRITE ->
-                            Set.of(
-                                    StandardOpenOption.READ,
-                                    StandardOpenOption.WRITE,
-                                    StandardOpenOption.CREATE);
-                    case WRITE_SYNCED ->
-                            Set.of(
-                                    StandardOpenOption.READ,
-                                    StandardOpenOption.WRITE,
-                                    StandardOpenOption.CREATE,
-                                    StandardOpenOption.DSYNC);
+                    case READ -> Set.of(READ);
+                    case WRITE -> Set.of(READ, WRITE, CREATE);
+                    case WRITE_SYNCED -> Set.of(READ, WRITE, CREATE, DSYNC);
                 };
         try {
             return new RealFile(file, FileChannel.open(file, options));
@@ -101,7 +97,7 @@ final class RealDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+        try (FileChannel channel = FileChannel.open(directory, READ)) {
             channel.force(true);
         }
     }
@@ -130,7 +126,9 @@ final class RealDisk implements Disk {
                 message.contains("No space left")
                         || message.contains("quota exceeded")
                         || (directory != null && INSTANCE.usableBytes(directory) < wantedBytes);
-        return isFull ? StorageException.diskFull(file, wantedBytes, cause) : cause;
+        return isFull
+                ? (IOException) StorageException.diskFull(file, wantedBytes).initCause(cause)
+                : cause;
     }
 
     private record RealFile(Path path, FileChannel channel) implements DiskFile {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -75,18 +76,22 @@ final class RecordReader {
     /** Returns whether the payload after this head is intact. Keeps the position. */
     boolean isIntact(LogRecord record) throws IOException {
         CRC32C crc = new CRC32C();
+        readPayload(record, crc::update);
+        return (int) crc.getValue() == record.payloadCrc();
+    }
+
+    private void readPayload(LogRecord record, Consumer<ByteBuffer> pieces) throws IOException {
         int start = position;
         position += LogRecord.HEAD_BYTES;
         int left = record.length();
         while (left > 0) {
             int piece = Math.min(left, window.capacity());
             fill(piece);
-            crc.update(window.slice(position - windowStart, piece));
+            pieces.accept(window.slice(position - windowStart, piece));
             position += piece;
             left -= piece;
         }
         position = start;
-        return (int) crc.getValue() == record.payloadCrc();
     }
 
     /** Moves past the record at the position. */
@@ -128,17 +133,7 @@ final class RecordReader {
      */
     Entry entry(LogRecord record) throws IOException {
         byte[] payload = new byte[record.length()];
-        int start = position;
-        position += LogRecord.HEAD_BYTES;
-        int done = 0;
-        while (done < payload.length) {
-            int piece = Math.min(payload.length - done, window.capacity());
-            fill(piece);
-            window.get(position - windowStart, payload, done, piece);
-            position += piece;
-            done += piece;
-        }
-        position = start;
+        readPayload(record, ByteBuffer.wrap(payload)::put);
         if (Crc32c.of(ByteBuffer.wrap(payload)) != record.payloadCrc()) {
             throw StorageException.corrupt(path, position, "the payload has a wrong checksum");
         }

@@ -9,7 +9,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -27,7 +26,7 @@ import java.util.zip.CRC32C;
 final class SegmentAppender implements Closeable {
     private static final ByteString PADDING = ByteString.wrap(new byte[LogRecord.ALIGNMENT]);
 
-    private final StorageConfig config;
+    private final int segmentBytes;
     private final HardStateFiles state;
     private final SpareSegments spares;
     private final ByteBuffer staging;
@@ -47,17 +46,15 @@ final class SegmentAppender implements Closeable {
 
     /** Continues at the end that recovery found. */
     SegmentAppender(
-            Disk disk,
-            Path directory,
-            StorageConfig config,
+            Segments segments,
             HardStateFiles state,
             SpareSegments spares,
             LogRecovery.Recovered found)
             throws IOException {
-        this.config = config;
+        this.segmentBytes = segments.config().segmentBytes();
         this.state = state;
         this.spares = spares;
-        this.staging = newBuffer(config.maxBatchBytes());
+        this.staging = newBuffer(segments.config().maxBatchBytes());
         this.header = found.newest();
         this.salt = header.salt();
         this.writtenEnd = found.scanned().end();
@@ -69,8 +66,7 @@ final class SegmentAppender implements Closeable {
                 found.scanned().isSealed()
                         && state.content().sealedIndex() == lastIndex
                         && state.content().sealedTerm() == lastTerm;
-        Path path = Segments.path(directory, header.generation());
-        this.file = disk.open(path, Disk.Access.WRITE_SYNCED);
+        this.file = segments.open(header.generation(), Disk.Access.WRITE_SYNCED);
     }
 
     /** Returns the largest payload that fits into a segment of this size. */
@@ -124,7 +120,8 @@ final class SegmentAppender implements Closeable {
         int pieceOffset = end();
         int inPiece = 0;
         for (Entry entry : entries) {
-            int bytes = LogRecord.sizeBytes(Payloads.length(entry.payload()));
+            ByteString payload = Payloads.bytes(entry.payload());
+            int bytes = LogRecord.sizeBytes(payload.length());
             if (bytes > header.segmentBytes() - LogRecord.HEAD_BYTES - end()) {
                 if (inPiece > 0) {
                     pieces.add(new LogView.Piece(generation(), pieceOffset, inPiece));
@@ -133,11 +130,7 @@ final class SegmentAppender implements Closeable {
                 pieceOffset = end();
                 inPiece = 0;
             }
-            putRecord(
-                    Payloads.type(entry.payload()),
-                    entry.index(),
-                    entry.term(),
-                    Payloads.bytes(entry.payload()));
+            putRecord(Payloads.type(entry.payload()), entry.index(), entry.term(), payload);
             lastIndex = entry.index();
             lastTerm = entry.term();
             isSealed = false;
@@ -227,7 +220,7 @@ final class SegmentAppender implements Closeable {
                         header.generation() + 1,
                         lastIndex + 1,
                         lastTerm,
-                        config.segmentBytes(),
+                        segmentBytes,
                         isRestart);
         Disk.DiskFile nextFile = spares.makeSegment(next, diskFullRetry);
         try {

@@ -3,39 +3,45 @@ package io.neurocache.raft.store;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names the files of the Raft log: its segments, numbered by generation, and the {@linkplain
- * SpareSegments preallocated spare files}.
+ * The files of a Raft log: its segments, numbered by generation, and the {@linkplain SpareSegments
+ * preallocated spare files}.
  */
-final class Segments {
+record Segments(Disk disk, Path directory, StorageConfig config) {
     private static final Pattern SEGMENT = Pattern.compile("log-(\\d{10})\\.seg");
     private static final Pattern SPARE = Pattern.compile("spare-(\\d{1,9})\\.seg");
 
-    private Segments() {}
-
-    static Path path(Path directory, int generation) {
-        return directory.resolve(String.format(java.util.Locale.ROOT, "log-%010d.seg", generation));
+    Path path(int generation) {
+        return directory.resolve(String.format(Locale.ROOT, "log-%010d.seg", generation));
     }
 
-    static Path spare(Path directory, int number) {
+    Path spare(int number) {
         return directory.resolve("spare-" + number + ".seg");
     }
 
+    Disk.DiskFile open(int generation, Disk.Access access) throws IOException {
+        return disk.open(path(generation), access);
+    }
+
+    void syncDirectory() throws IOException {
+        disk.syncDirectory(directory);
+    }
+
     /** Returns the generations of all segments, in order. */
-    static List<Integer> generations(Disk disk, Path directory) throws IOException {
-        return numbers(SEGMENT, disk, directory);
+    List<Integer> generations() throws IOException {
+        return numbers(SEGMENT);
     }
 
     /** Returns the numbers of all spare files, in order. */
-    static List<Integer> spares(Disk disk, Path directory) throws IOException {
-        return numbers(SPARE, disk, directory);
+    List<Integer> spares() throws IOException {
+        return numbers(SPARE);
     }
 
-    private static List<Integer> numbers(Pattern pattern, Disk disk, Path directory)
-            throws IOException {
+    private List<Integer> numbers(Pattern pattern) throws IOException {
         return disk.names(directory).stream()
                 .map(pattern::matcher)
                 .filter(Matcher::matches)

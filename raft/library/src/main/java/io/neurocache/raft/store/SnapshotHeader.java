@@ -1,6 +1,7 @@
 package io.neurocache.raft.store;
 
 import io.neurocache.base.Crc32c;
+import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.SnapshotMeta;
 import java.io.IOException;
@@ -38,7 +39,8 @@ record SnapshotHeader(long snapshotId, SnapshotMeta meta) {
     private static final byte UNKNOWN_SYSTEM = (byte) 255;
 
     ByteBuffer encoded() {
-        int field = META_BYTES + Payloads.length(meta.configuration()) + Integer.BYTES;
+        ByteString configuration = Payloads.bytes(meta.configuration());
+        int field = META_BYTES + configuration.length() + Integer.BYTES;
         ByteBuffer bytes = ByteBuffer.allocate(FIXED_BYTES + field).order(ByteOrder.LITTLE_ENDIAN);
         bytes.putShort(GZIP_MAGIC).put(DEFLATE).put(FLAG_EXTRA);
         bytes.putInt(0).put((byte) 0).put(UNKNOWN_SYSTEM);
@@ -48,7 +50,7 @@ record SnapshotHeader(long snapshotId, SnapshotMeta meta) {
         bytes.putLong(snapshotId);
         bytes.putLong(meta.lastIncludedIndex());
         bytes.putLong(meta.lastIncludedTerm());
-        Payloads.put(bytes, meta.configuration());
+        bytes.put(configuration.buffer());
         bytes.putInt(crc(bytes, bytes.position()));
         return bytes.flip();
     }

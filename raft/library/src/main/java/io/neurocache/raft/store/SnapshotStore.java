@@ -9,7 +9,6 @@ import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -142,11 +141,11 @@ public final class SnapshotStore implements Closeable {
         disk.delete(writtenPath);
         Disk.DiskFile file = disk.open(writtenPath, Disk.Access.WRITE);
         isWriting = true;
-        return new SnapshotOutput(this, new SnapshotHeader(disk.newId(), meta), file);
+        return new SnapshotOutput(new SnapshotHeader(disk.newId(), meta), file);
     }
 
     /** Installs the snapshot that was written, unless a newer one exists. */
-    synchronized boolean replace(SnapshotMeta meta) throws IOException {
+    private synchronized boolean replace(SnapshotMeta meta) throws IOException {
         if (current().lastIncludedIndex() > meta.lastIncludedIndex()) {
             return false;
         }
@@ -156,7 +155,7 @@ public final class SnapshotStore implements Closeable {
         return true;
     }
 
-    synchronized void finished(boolean committed) throws IOException {
+    private synchronized void finished(boolean committed) throws IOException {
         isWriting = false;
         if (!committed) {
             disk.delete(writtenPath);
@@ -301,42 +300,26 @@ public final class SnapshotStore implements Closeable {
      * kind DISK_FULL: close the stream, and take the snapshot again later. Used by one thread,
      * which may block on the disk.
      */
-    public static final class SnapshotOutput extends OutputStream {
+    public final class SnapshotOutput extends DeflaterOutputStream {
         private static final int TRAILER_BYTES = 8;
 
-        private final SnapshotStore store;
-        private final SnapshotHeader header;
+        private final SnapshotMeta meta;
         private final Disk.DiskFile file;
-        private final OutputStream output;
-        private final Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
-        private final DeflaterOutputStream compressed;
         private final CRC32 crc = new CRC32();
-        private long length;
         private boolean isCommitted;
         private boolean isClosed;
 
-        SnapshotOutput(SnapshotStore store, SnapshotHeader header, Disk.DiskFile file)
-                throws IOException {
-            this.store = store;
-            this.header = header;
+        private SnapshotOutput(SnapshotHeader header, Disk.DiskFile file) throws IOException {
+            super(DiskStreams.output(file), new Deflater(Deflater.BEST_SPEED, true), 16 << 10);
+            this.meta = header.meta();
             this.file = file;
-            this.output = DiskStreams.output(file);
-            this.compressed = new DeflaterOutputStream(output, deflater, 16 << 10);
-            output.write(header.encoded().array());
-        }
-
-        @Override
-        public void write(int value) throws IOException {
-            compressed.write(value);
-            crc.update(value);
-            length++;
+            out.write(header.encoded().array());
         }
 
         @Override
         public void write(byte[] source, int offset, int count) throws IOException {
-            compressed.write(source, offset, count);
+            super.write(source, offset, count);
             crc.update(source, offset, count);
-            length += count;
         }
 
         /**
@@ -346,12 +329,13 @@ public final class SnapshotStore implements Closeable {
          */
         public boolean commit() throws IOException {
             Check.state(!isCommitted && !isClosed, "the snapshot is already finished");
-            compressed.finish();
+            finish();
             ByteBuffer trailer = ByteBuffer.allocate(TRAILER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-            output.write(trailer.putInt((int) crc.getValue()).putInt((int) length).array());
-            output.flush();
+            out.write(
+                    trailer.putInt((int) crc.getValue()).putInt((int) def.getBytesRead()).array());
+            out.flush();
             file.sync();
-            isCommitted = store.replace(header.meta());
+            isCommitted = replace(meta);
             return isCommitted;
         }
 
@@ -362,11 +346,11 @@ public final class SnapshotStore implements Closeable {
                 return;
             }
             isClosed = true;
-            deflater.end();
+            def.end();
             try {
                 file.close();
             } finally {
-                store.finished(isCommitted);
+                finished(isCommitted);
             }
         }
     }

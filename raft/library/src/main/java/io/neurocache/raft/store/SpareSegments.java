@@ -9,7 +9,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
@@ -31,10 +30,9 @@ final class SpareSegments implements Closeable {
     /** The size of a chunk, which limits how long it keeps the disk busy. */
     static final int PIECE_BYTES = 256 << 10;
 
+    private final Segments segments;
     private final Disk disk;
-    private final Path directory;
     private final StorageConfig config;
-    private final Executor background;
     private final Deque<Path> ready = new ArrayDeque<>();
     private final ByteBuffer zeros;
     private int nextNumber;
@@ -43,21 +41,20 @@ final class SpareSegments implements Closeable {
     private int grownBytes;
     private @Nullable FutureTask<Integer> piece;
 
-    private SpareSegments(Disk disk, Path directory, StorageConfig config) {
-        this.disk = disk;
-        this.directory = directory;
-        this.config = config;
-        this.background = disk.background();
-        this.growingPath = Segments.spare(directory, 0);
+    private SpareSegments(Segments segments) {
+        this.segments = segments;
+        this.disk = segments.disk();
+        this.config = segments.config();
+        this.growingPath = segments.spare(0);
         this.zeros = ByteBuffer.allocateDirect(Math.min(PIECE_BYTES, config.segmentBytes()));
     }
 
     /** Opens the complete spares and deletes those that a crash left unfinished. */
-    static SpareSegments open(Disk disk, Path directory, StorageConfig config) throws IOException {
-        SpareSegments spares = new SpareSegments(disk, directory, config);
-        for (int number : Segments.spares(disk, directory)) {
+    static SpareSegments open(Segments segments) throws IOException {
+        SpareSegments spares = new SpareSegments(segments);
+        for (int number : segments.spares()) {
             spares.nextNumber = number + 1;
-            spares.offer(Segments.spare(directory, number));
+            spares.offer(segments.spare(number));
         }
         return spares;
     }
@@ -96,9 +93,9 @@ final class SpareSegments implements Closeable {
     private void beginPiece() throws IOException {
         Disk.DiskFile file = growing;
         if (file == null) {
-            growingPath = Segments.spare(directory, nextNumber);
+            growingPath = segments.spare(nextNumber);
             long wanted = config.segmentBytes() + config.reserveBytes();
-            if (disk.usableBytes(directory) < wanted) {
+            if (disk.usableBytes(segments.directory()) < wanted) {
                 throw StorageException.diskFull(growingPath, wanted);
             }
             file = disk.open(growingPath, Disk.Access.WRITE_SYNCED);
@@ -115,7 +112,7 @@ final class SpareSegments implements Closeable {
                     return length;
                 });
         piece = next;
-        background.execute(next);
+        disk.background().execute(next);
     }
 
     /** Waits for the chunk in progress and counts it. */
@@ -127,7 +124,9 @@ final class SpareSegments implements Closeable {
             grownBytes += begun.get();
         } catch (ExecutionException e) {
             // Release the space, which others need more than half a spare does.
-            abandon(file);
+            growing = null;
+            file.close();
+            disk.delete(growingPath);
             throw failure(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -151,12 +150,6 @@ final class SpareSegments implements Closeable {
         };
     }
 
-    private void abandon(Disk.DiskFile file) throws IOException {
-        growing = null;
-        file.close();
-        disk.delete(growingPath);
-    }
-
     /** Creates the next segment: first writes the header to a spare, then renames it. */
     Disk.DiskFile makeSegment(SegmentHeader header, DiskFullRetry diskFullRetry)
             throws IOException {
@@ -164,12 +157,12 @@ final class SpareSegments implements Closeable {
                 header.segmentBytes() == config.segmentBytes(), "spares have a different size");
         diskFullRetry.untilSpaceIsAvailable(this::fillWhole);
         Path spare = ready.getFirst();
-        Path segment = Segments.path(directory, header.generation());
+        Path segment = segments.path(header.generation());
         Disk.DiskFile file = disk.open(spare, Disk.Access.WRITE_SYNCED);
         try {
             diskFullRetry.untilSpaceIsAvailable(() -> file.write(header.encoded(), 0));
             diskFullRetry.untilSpaceIsAvailable(() -> disk.rename(spare, segment));
-            disk.syncDirectory(directory);
+            segments.syncDirectory();
         } catch (IOException e) {
             file.close();
             throw e;
@@ -199,7 +192,7 @@ final class SpareSegments implements Closeable {
             disk.delete(segment);
             return;
         }
-        Path spare = Segments.spare(directory, nextNumber++);
+        Path spare = segments.spare(nextNumber++);
         disk.rename(segment, spare);
         offer(spare);
     }
@@ -221,9 +214,8 @@ final class SpareSegments implements Closeable {
         if (piece != null) {
             finishPiece();
         }
-        Disk.DiskFile file = growing;
-        if (file != null) {
-            file.close();
+        if (growing != null) {
+            growing.close();
             growing = null;
         }
     }

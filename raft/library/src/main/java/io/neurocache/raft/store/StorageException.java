@@ -43,14 +43,13 @@ public final class StorageException extends IOException {
         this.kind = kind;
     }
 
-    private StorageException(Kind kind, String message, Throwable cause) {
-        super(message, cause);
-        this.kind = kind;
-    }
-
     static StorageException corrupt(Path file, long offset, String what) {
         return new StorageException(
                 Kind.CORRUPT, file + " is corrupt at byte " + offset + ": " + what);
+    }
+
+    static StorageException missing(String message) {
+        return new StorageException(Kind.MISSING_FILE, message);
     }
 
     /** Returns the error for a file that another build has written. */
@@ -61,17 +60,11 @@ public final class StorageException extends IOException {
                         .formatted(file, what, found, supported));
     }
 
-    static StorageException diskFull(Path file, long wantedBytes, Throwable cause) {
-        return new StorageException(Kind.DISK_FULL, fullDiskMessage(file, wantedBytes), cause);
-    }
-
     /** Returns what a {@link Disk} throws if it is full. */
     public static StorageException diskFull(Path file, long wantedBytes) {
-        return new StorageException(Kind.DISK_FULL, fullDiskMessage(file, wantedBytes));
-    }
-
-    private static String fullDiskMessage(Path file, long wantedBytes) {
-        return "no space left on the disk for " + wantedBytes + " more bytes of " + file;
+        return new StorageException(
+                Kind.DISK_FULL,
+                "no space left on the disk for " + wantedBytes + " more bytes of " + file);
     }
 
     public Kind kind() {

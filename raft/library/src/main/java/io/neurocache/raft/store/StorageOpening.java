@@ -24,20 +24,12 @@ final class StorageOpening {
     /** The parts of an open storage. The receiver closes them. */
     record Opened(LogWriter.Files files, LogView view, String damage) {}
 
-    private final Disk disk;
-    private final Path directory;
-    private final StorageConfig config;
+    private final Segments segments;
     private final Predicate<Configuration> isRepairable;
     private final Deque<Closeable> open = new ArrayDeque<>();
 
-    StorageOpening(
-            Disk disk,
-            Path directory,
-            StorageConfig config,
-            Predicate<Configuration> isRepairable) {
-        this.disk = disk;
-        this.directory = directory;
-        this.config = config;
+    StorageOpening(Segments segments, Predicate<Configuration> isRepairable) {
+        this.segments = segments;
         this.isRepairable = isRepairable;
     }
 
@@ -110,13 +102,15 @@ final class StorageOpening {
     }
 
     private Opened openParts() throws IOException {
-        SnapshotStore snapshots = opened(SnapshotStore.open(disk, directory, config));
+        SnapshotStore snapshots =
+                opened(
+                        SnapshotStore.open(
+                                segments.disk(), segments.directory(), segments.config()));
         SnapshotMeta snapshot = snapshots.current();
-        boolean isNew = HardStateFiles.isAbsent(disk, directory);
-        HardStateFiles state = opened(isNew ? create(snapshot) : openState());
-        SpareSegments spares = opened(SpareSegments.open(disk, directory, config));
-        disk.syncDirectory(directory);
-        if (state.content().generation() == 0 && Segments.generations(disk, directory).isEmpty()) {
+        HardStateFiles state = opened(openState(snapshot));
+        SpareSegments spares = opened(SpareSegments.open(segments));
+        segments.syncDirectory();
+        if (state.content().generation() == 0 && segments.generations().isEmpty()) {
             makeFirstSegment(state, spares);
         }
         List<StorageException> damage = new ArrayList<>(1);
@@ -124,8 +118,7 @@ final class StorageOpening {
         if (found.newest().generation() > state.content().generation()) {
             state.keepGeneration(found.newest().generation(), found.lastIndex(), found.lastTerm());
         }
-        SegmentAppender appender =
-                opened(new SegmentAppender(disk, directory, config, state, spares, found));
+        SegmentAppender appender = opened(new SegmentAppender(segments, state, spares, found));
         appender.clearTornTail(found.scanned().tornEnd());
         if (found.isSuperseded()) {
             appender.reset(snapshot);
@@ -133,15 +126,15 @@ final class StorageOpening {
             appender.beginSegment(false);
         }
         int first = found.map().firstGeneration(appender.generation());
-        List<Integer> generations = Segments.generations(disk, directory);
+        List<Integer> generations = segments.generations();
         if (!state.content().hardState().isRepairing()) {
             // Otherwise they may have the only copy of an entry, until compaction releases them.
             for (int old : generations.stream().filter(old -> old < first).toList()) {
-                spares.recycle(Segments.path(directory, old));
+                spares.recycle(segments.path(old));
             }
         }
-        disk.syncDirectory(directory);
-        LogView view = new LogView(disk, directory, found, snapshot);
+        segments.syncDirectory();
+        LogView view = new LogView(segments, found, snapshot);
         adoptTerm(state, view.term(view.lastIndex()));
         String reason = damage.isEmpty() ? "" : String.valueOf(damage.getFirst().getMessage());
         return new Opened(new LogWriter.Files(state, spares, appender, snapshots), view, reason);
@@ -157,7 +150,7 @@ final class StorageOpening {
             HardStateFiles state, SnapshotStore snapshots, List<StorageException> damage)
             throws IOException {
         SnapshotMeta snapshot = snapshots.current();
-        LogRecovery recovery = new LogRecovery(disk, directory, config, state.content(), snapshot);
+        LogRecovery recovery = new LogRecovery(segments, state.content(), snapshot);
         recovery.checkNewest();
         StorageException found = snapshots.damage();
         if (found == null) {
@@ -173,7 +166,7 @@ final class StorageOpening {
         if (!isDamage) {
             throw found;
         }
-        DamagedLog log = new DamagedLog(disk, directory, state.content(), snapshot);
+        DamagedLog log = new DamagedLog(segments, state.content(), snapshot);
         log.read();
         boolean isRepairing = log.hardState().isRepairing();
         boolean hasLostNothing = snapshots.damage() == null && !isRepairing;
@@ -189,9 +182,9 @@ final class StorageOpening {
     }
 
     /**
-     * Raises the term to that of the log's last entry. Earlier versions synced entries before their
-     * term, so a crash could leave an older term. This loses no vote, because a vote is persisted
-     * before it is sent.
+     * Raises the term to that of the log's last entry. A restored cluster starts with a snapshot of
+     * a later term than its new hard state. This loses no vote, because a vote is persisted before
+     * it is sent.
      */
     private static void adoptTerm(HardStateFiles state, long lastTerm) throws IOException {
         if (lastTerm > state.content().hardState().currentTerm()) {
@@ -199,24 +192,25 @@ final class StorageOpening {
         }
     }
 
-    private HardStateFiles openState() throws IOException {
-        return HardStateFiles.open(disk, directory, config.nodeId());
-    }
-
-    private HardStateFiles create(SnapshotMeta snapshot) throws IOException {
-        if (snapshot.lastIncludedIndex() > 0 || !Segments.generations(disk, directory).isEmpty()) {
-            throw new StorageException(
-                    StorageException.Kind.MISSING_FILE,
+    private HardStateFiles openState(SnapshotMeta snapshot) throws IOException {
+        Disk disk = segments.disk();
+        Path directory = segments.directory();
+        if (!HardStateFiles.isAbsent(disk, directory)) {
+            return HardStateFiles.open(disk, directory, segments.config().nodeId());
+        }
+        if (snapshot.lastIncludedIndex() > 0 || !segments.generations().isEmpty()) {
+            throw StorageException.missing(
                     HardStateFiles.path(directory, 0)
                             + " and its second copy are missing, although there is a log or a"
                             + " snapshot");
         }
-        return HardStateFiles.create(disk, directory, config.nodeId(), disk.newId());
+        return HardStateFiles.create(disk, directory, segments.config().nodeId(), disk.newId());
     }
 
     private void makeFirstSegment(HardStateFiles state, SpareSegments spares) throws IOException {
         SegmentHeader header =
-                new SegmentHeader(state.content().logId(), 1, 1, 0, config.segmentBytes(), true);
+                new SegmentHeader(
+                        state.content().logId(), 1, 1, 0, segments.config().segmentBytes(), true);
         spares.makeSegment(header, DiskFullRetry.NONE).close();
         state.keepGeneration(1, 0, 0);
     }

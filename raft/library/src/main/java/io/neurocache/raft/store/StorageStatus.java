@@ -20,10 +20,9 @@ public sealed interface StorageStatus {
      * Reject client writes. The rest of the current segment is a reserve: terms, votes and the
      * leader's entries are still written until it is used up, and then wait.
      *
-     * @param sinceNanos the time of the first failure, by the clock given at open
      * @param message the write that failed
      */
-    record DiskFull(long sinceNanos, String message) implements StorageStatus {}
+    record DiskFull(String message) implements StorageStatus {}
 
     /**
      * The node must stop. After a failed sync the state of the disk is unknown, and a second sync

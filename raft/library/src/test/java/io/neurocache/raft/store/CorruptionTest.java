@@ -38,14 +38,18 @@ class CorruptionTest {
             RaftStorageTest.writeSnapshot(storage, SNAPSHOT);
             expected = storage.entries(6);
         }
-        assertEquals(2, Segments.generations(disk, directory).size());
+        assertEquals(2, new Segments(disk, directory, TestStorage.config()).generations().size());
     }
 
     @Test
     void everyCorruptByteOfTheLogIsDetectedOrHarmless() throws IOException {
         int refused = 0;
         for (int generation = 1; generation <= 2; generation++) {
-            String name = Segments.path(directory, generation).getFileName().toString();
+            String name =
+                    new Segments(disk, directory, TestStorage.config())
+                            .path(generation)
+                            .getFileName()
+                            .toString();
             int used = usedBytes(name) + 40;
             int position = 0;
             while (position < used) {
@@ -140,7 +144,11 @@ class CorruptionTest {
     void repairableLogRestartsAfterTheSnapshot() throws IOException {
         int repaired = 0;
         for (int generation = 1; generation <= 2; generation++) {
-            String name = Segments.path(directory, generation).getFileName().toString();
+            String name =
+                    new Segments(disk, directory, TestStorage.config())
+                            .path(generation)
+                            .getFileName()
+                            .toString();
             for (int position = 0; position < usedBytes(name); position += 37) {
                 MemoryDisk damaged = disk.copy();
                 damaged.flip(name, position, 1);
@@ -247,7 +255,13 @@ class CorruptionTest {
     void damagedHeaderOfAnEmptyLogIsReplaced() throws IOException {
         MemoryDisk empty = new MemoryDisk();
         TestStorage.open(empty, directory).close();
-        empty.flip(Segments.path(directory, 1).getFileName().toString(), 30, 1);
+        empty.flip(
+                new Segments(disk, directory, TestStorage.config())
+                        .path(1)
+                        .getFileName()
+                        .toString(),
+                30,
+                1);
         // The rest of a torn first batch.
         empty.flip("log-0000000001.seg", SegmentHeader.BYTES + 600, 1);
         try (TestStorage storage = TestStorage.open(empty, directory)) {
@@ -288,7 +302,8 @@ class CorruptionTest {
     }
 
     private StorageOpening.Opened openRepairable(MemoryDisk damaged) throws IOException {
-        return new StorageOpening(damaged, directory, TestStorage.config(), _ -> true).open();
+        return new StorageOpening(new Segments(damaged, directory, TestStorage.config()), _ -> true)
+                .open();
     }
 
     @Test
@@ -369,7 +384,10 @@ class CorruptionTest {
         StorageOpening.Opened opened;
         try {
             opened =
-                    new StorageOpening(damaged, directory, TestStorage.config(), _ -> false).open();
+                    new StorageOpening(
+                                    new Segments(damaged, directory, TestStorage.config()),
+                                    _ -> false)
+                            .open();
         } catch (StorageException e) {
             return true;
         }

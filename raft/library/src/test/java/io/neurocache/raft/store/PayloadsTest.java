@@ -43,7 +43,6 @@ class PayloadsTest {
                         new Payload.Reconfigure(Configuration.EMPTY),
                         new Payload.Reconfigure(Configuration.of(List.of(1, 2, 3))))) {
             byte[] bytes = Payloads.bytes(payload).array();
-            assertEquals(Payloads.length(payload), bytes.length);
             assertEquals(payload, Payloads.payload(Payloads.type(payload), bytes));
         }
     }
@@ -82,6 +81,6 @@ class PayloadsTest {
                 new SnapshotHeader(7, new io.neurocache.raft.SnapshotMeta(9, 2, JOINT));
         ByteBuffer encoded = header.encoded();
         int field = Short.toUnsignedInt(encoded.order(ByteOrder.LITTLE_ENDIAN).getShort(14));
-        assertEquals(28 + Payloads.length(JOINT) + Integer.BYTES, field);
+        assertEquals(28 + Payloads.bytes(JOINT).length() + Integer.BYTES, field);
     }
 }

@@ -159,7 +159,10 @@ class RaftStorageTest {
             assertEquals(entries(2, 601, 1600, 100), storage.entries(601));
         }
         assertTrue(
-                Segments.generations(RealDisk.INSTANCE, directory).getFirst() > 2,
+                new Segments(RealDisk.INSTANCE, directory, TestStorage.config())
+                                .generations()
+                                .getFirst()
+                        > 2,
                 "segments are gone");
         try (TestStorage storage = TestStorage.open(directory)) {
             assertEquals(meta, storage.log().snapshot());
