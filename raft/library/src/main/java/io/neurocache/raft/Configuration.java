@@ -1,7 +1,9 @@
 package io.neurocache.raft;
 
+import io.neurocache.base.Check;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -46,11 +48,7 @@ public record Configuration(
     public static final int MAX_VOTERS = 64;
 
     /** The configuration of a server that has not joined a cluster yet. */
-    public static final Configuration EMPTY =
-            new Configuration(
-                    Collections.emptySortedSet(),
-                    Collections.emptySortedSet(),
-                    Collections.emptySortedSet());
+    public static final Configuration EMPTY = of(List.of());
 
     /**
      * Copies the sets. Checks that no learner has a vote, that every address belongs to a member,
@@ -61,24 +59,21 @@ public record Configuration(
         outgoing = copy(outgoing, MAX_VOTERS);
         learners = copy(learners, MAX_MEMBERS);
         for (int learner : learners) {
-            if (voters.contains(learner)) {
-                throw new IllegalArgumentException("a learner cannot be a voter: " + learner);
-            }
+            Check.argument(!voters.contains(learner), "a learner cannot be a voter", learner);
         }
-        if (voters.isEmpty() && !(outgoing.isEmpty() && learners.isEmpty())) {
-            throw new IllegalArgumentException("a configuration with members needs a voter");
-        }
+        Check.argument(
+                !voters.isEmpty() || (outgoing.isEmpty() && learners.isEmpty()),
+                "a configuration with members needs a voter");
         addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
         for (int id : addresses.keySet()) {
-            if (!voters.contains(id) && !outgoing.contains(id) && !learners.contains(id)) {
-                throw new IllegalArgumentException("the address belongs to no member: " + id);
-            }
+            boolean isMember =
+                    voters.contains(id) || outgoing.contains(id) || learners.contains(id);
+            Check.argument(isMember, "the address belongs to no member", id);
         }
         directoryIds = Collections.unmodifiableSortedMap(new TreeMap<>(directoryIds));
         for (int id : directoryIds.keySet()) {
-            if (!voters.contains(id) && !outgoing.contains(id)) {
-                throw new IllegalArgumentException("the directory belongs to no voter: " + id);
-            }
+            boolean isVoter = voters.contains(id) || outgoing.contains(id);
+            Check.argument(isVoter, "the directory belongs to no voter", id);
         }
     }
 
@@ -240,10 +235,8 @@ public record Configuration(
     private static SortedSet<Integer> copy(SortedSet<Integer> members, int max) {
         if (members.size() > max) {
             throw new IllegalArgumentException(
-                    "a cluster can have at most "
-                            + max
-                            + " members of this kind, not "
-                            + members.size());
+                    "a cluster can have at most %s members of this kind, not %s"
+                            .formatted(max, members.size()));
         }
         for (int id : members) {
             if (id < 1) {

@@ -1,5 +1,6 @@
 package io.neurocache.raft;
 
+import io.neurocache.base.Check;
 import java.util.List;
 
 /**
@@ -120,10 +121,7 @@ public record HardState(
         /** Copies the list, and checks its size. */
         public Checkpoint {
             voters = List.copyOf(voters);
-            if (voters.size() > MAX_VOTERS) {
-                throw new IllegalArgumentException(
-                        "a checkpoint has at most " + MAX_VOTERS + " voters");
-            }
+            Check.argument(voters.size() <= MAX_VOTERS, "too many voters", voters.size());
         }
     }
 }

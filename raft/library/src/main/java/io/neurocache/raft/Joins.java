@@ -1,5 +1,6 @@
 package io.neurocache.raft;
 
+import io.neurocache.base.Check;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,9 +24,9 @@ public record Joins(int lastId, SortedMap<Integer, Long> directories) {
 
     /** Copies the map, and checks its size. */
     public Joins {
-        if (lastId < 0 || directories.size() > MAX_DIRECTORIES) {
-            throw new IllegalArgumentException("invalid list of the servers that have joined");
-        }
+        Check.argument(
+                lastId >= 0 && directories.size() <= MAX_DIRECTORIES,
+                "invalid list of the servers that have joined");
         directories = Collections.unmodifiableSortedMap(new TreeMap<>(directories));
     }
 

@@ -306,7 +306,7 @@ public final class Leader implements Role {
     void advance() {
         while (advanceCommitIndex()) {
             if (serverState.configuration().isJoint() && isConfigurationCommitted()) {
-                leaveJointConfiguration();
+                reconfigure(serverState.configuration().withoutOutgoing());
             }
         }
         countRounds();
@@ -336,10 +336,6 @@ public final class Leader implements Role {
 
     private boolean isConfigurationCommitted() {
         return log.configurationIndex() <= log.commitIndex();
-    }
-
-    private void leaveJointConfiguration() {
-        reconfigure(serverState.configuration().withoutOutgoing());
     }
 
     private void countRounds() {

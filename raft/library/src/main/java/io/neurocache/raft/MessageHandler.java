@@ -106,19 +106,8 @@ final class MessageHandler {
      */
     private boolean isIgnored(Message message) {
         boolean wantsVote =
-                switch (message) {
-                    case Message.PreVote _ -> true;
-                    case Message.RequestVote request -> !request.transfer();
-                    case Message.PreVoteReply _,
-                            Message.RequestVoteReply _,
-                            Message.AppendEntries _,
-                            Message.AppendEntriesReply _,
-                            Message.AppendEntriesRejected _,
-                            Message.InstallSnapshot _,
-                            Message.InstallSnapshotReply _,
-                            Message.TimeoutNow _ ->
-                            false;
-                };
+                message instanceof Message.PreVote
+                        || (message instanceof Message.RequestVote request && !request.transfer());
         return wantsVote && (role() instanceof Leader || serverState.hasRecentLeaderContact());
     }
 

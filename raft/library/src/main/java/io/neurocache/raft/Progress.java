@@ -1,6 +1,8 @@
 package io.neurocache.raft;
 
 import io.neurocache.base.Check;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -273,16 +275,15 @@ final class Progress {
      * <p>Confined to the thread that drives the core.
      */
     static final class Inflights {
-        private final long[] lastIndices;
-        private final long[] bytes;
+        private record Sent(long lastIndex, long bytes) {}
+
+        private final Deque<Sent> sent = new ArrayDeque<>();
+        private final int maxMessages;
         private final long maxBytes;
-        private int start;
-        private int count;
         private long totalBytes;
 
         Inflights(int maxMessages, long maxBytes) {
-            this.lastIndices = new long[maxMessages];
-            this.bytes = new long[maxMessages];
+            this.maxMessages = maxMessages;
             this.maxBytes = maxBytes;
         }
 
@@ -290,34 +291,28 @@ final class Progress {
          * Returns whether a limit has been reached. The last message may exceed the limit in bytes.
          */
         boolean isFull() {
-            return count == lastIndices.length || totalBytes >= maxBytes;
+            return sent.size() == maxMessages || totalBytes >= maxBytes;
         }
 
         int count() {
-            return count;
+            return sent.size();
         }
 
         void add(long lastIndex, long messageBytes) {
             Check.invariant(!isFull(), "more messages than the window allows");
-            int slot = (start + count) % lastIndices.length;
-            lastIndices[slot] = lastIndex;
-            bytes[slot] = messageBytes;
-            count++;
+            sent.add(new Sent(lastIndex, messageBytes));
             totalBytes += messageBytes;
         }
 
         /** Removes the messages that the follower has acknowledged with this index. */
         void freeThrough(long matchIndex) {
-            while (count > 0 && lastIndices[start] <= matchIndex) {
-                totalBytes -= bytes[start];
-                start = (start + 1) % lastIndices.length;
-                count--;
+            while (!sent.isEmpty() && sent.getFirst().lastIndex <= matchIndex) {
+                totalBytes -= sent.removeFirst().bytes;
             }
         }
 
         void clear() {
-            start = 0;
-            count = 0;
+            sent.clear();
             totalBytes = 0;
         }
     }

@@ -1,9 +1,9 @@
 package io.neurocache.raft;
 
-import java.util.Collection;
-import java.util.Set;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.IntToLongFunction;
 
 /**
@@ -40,40 +40,6 @@ final class Quorum {
     }
 
     /**
-     * Returns the result of an election after these votes.
-     *
-     * @param needsAll whether a candidate needs all votes instead of majorities
-     */
-    Outcome outcome(Collection<Integer> granted, Collection<Integer> rejected, boolean needsAll) {
-        Outcome incoming = outcome(voters, granted, rejected, needsAll);
-        if (outgoing.length == 0 || incoming == Outcome.LOST) {
-            return incoming;
-        }
-        Outcome old = outcome(outgoing, granted, rejected, needsAll);
-        return old == Outcome.WON ? incoming : old;
-    }
-
-    private static Outcome outcome(
-            int[] ids,
-            Collection<Integer> granted,
-            Collection<Integer> rejected,
-            boolean needsAll) {
-        int needed = needsAll ? Math.max(1, ids.length) : ids.length / 2 + 1;
-        if (count(ids, granted) >= needed) {
-            return Outcome.WON;
-        }
-        return ids.length - count(ids, rejected) < needed ? Outcome.LOST : Outcome.OPEN;
-    }
-
-    private static int count(int[] ids, Collection<Integer> votes) {
-        int count = 0;
-        for (int id : ids) {
-            count += votes.contains(id) ? 1 : 0;
-        }
-        return count;
-    }
-
-    /**
      * Returns the highest value that a majority has reached. Costs O(voters²), which is cheap for
      * few voters.
      */
@@ -105,14 +71,10 @@ final class Quorum {
      * <p>Confined to the thread that drives the core.
      */
     static final class Votes {
-        private final Set<Integer> granted = new TreeSet<>();
-        private final Set<Integer> rejected = new TreeSet<>();
+        private final Map<Integer, Boolean> votes = new HashMap<>();
 
         void count(int from, boolean voteGranted) {
-            if (granted.contains(from) || rejected.contains(from)) {
-                return;
-            }
-            (voteGranted ? granted : rejected).add(from);
+            votes.putIfAbsent(from, voteGranted);
         }
 
         /**
@@ -120,8 +82,25 @@ final class Quorum {
          *
          * @param needsAll whether a candidate needs all votes instead of majorities
          */
-        Quorum.Outcome outcome(Quorum quorum, boolean needsAll) {
-            return quorum.outcome(granted, rejected, needsAll);
+        Outcome outcome(Quorum quorum, boolean needsAll) {
+            Outcome incoming = outcome(quorum.voters, needsAll);
+            if (quorum.outgoing.length == 0 || incoming == Outcome.LOST) {
+                return incoming;
+            }
+            Outcome old = outcome(quorum.outgoing, needsAll);
+            return old == Outcome.WON ? incoming : old;
+        }
+
+        private Outcome outcome(int[] ids, boolean needsAll) {
+            int needed = needsAll ? Math.max(1, ids.length) : ids.length / 2 + 1;
+            if (count(ids, true) >= needed) {
+                return Outcome.WON;
+            }
+            return ids.length - count(ids, false) < needed ? Outcome.LOST : Outcome.OPEN;
+        }
+
+        private long count(int[] ids, Boolean voteGranted) {
+            return Arrays.stream(ids).filter(id -> voteGranted.equals(votes.get(id))).count();
         }
     }
 }

@@ -5,6 +5,7 @@ import io.neurocache.raft.Effect.Rejection;
 import io.neurocache.raft.Effect.StepDownCause;
 import io.neurocache.raft.Event.LogReport;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -99,28 +100,16 @@ public final class RaftNode {
             case Event.Proposed proposal -> {
                 Check.argument(
                         !proposal.commands().isEmpty(), "a proposal needs at least one command");
-                if (role() instanceof Leader leader) {
-                    leader.propose(proposal);
-                } else {
-                    reject(proposal.proposalId());
-                }
+                request(proposal.proposalId(), leader -> leader.propose(proposal));
             }
-            case Event.ReadRequested(long readId) -> read(readId, ReadQueue.Round.OWN);
-            case Event.LazyReadRequested(long readId) -> read(readId, ReadQueue.Round.NEXT);
-            case Event.MembersRequested request -> {
-                if (role() instanceof Leader leader) {
-                    leader.changeMembers(request);
-                } else {
-                    reject(request.proposalId());
-                }
-            }
-            case Event.TransferRequested request -> {
-                if (role() instanceof Leader leader) {
-                    leader.transfer(request);
-                } else {
-                    reject(request.proposalId());
-                }
-            }
+            case Event.ReadRequested(long id) ->
+                    request(id, leader -> leader.read(id, ReadQueue.Round.OWN));
+            case Event.LazyReadRequested(long id) ->
+                    request(id, leader -> leader.read(id, ReadQueue.Round.NEXT));
+            case Event.MembersRequested change ->
+                    request(change.proposalId(), leader -> leader.changeMembers(change));
+            case Event.TransferRequested transfer ->
+                    request(transfer.proposalId(), leader -> leader.transfer(transfer));
             case Event.Persisted(long ticket) -> {
                 serverState.persisted(ticket);
                 roleTransitions.persisted();
@@ -145,17 +134,15 @@ public final class RaftNode {
         return finish();
     }
 
-    private void read(long readId, ReadQueue.Round round) {
+    /** Passes a request to the role of the leader, or rejects it. */
+    private void request(long id, Consumer<Leader> handler) {
         if (role() instanceof Leader leader) {
-            leader.read(readId, round);
+            handler.accept(leader);
         } else {
-            reject(readId);
+            Rejection reason =
+                    leader() == HardState.NONE ? Rejection.NO_LEADER : Rejection.NOT_LEADER;
+            serverState.add(new Effect.Refused(id, reason, leader()));
         }
-    }
-
-    private void reject(long id) {
-        Rejection reason = leader() == HardState.NONE ? Rejection.NO_LEADER : Rejection.NOT_LEADER;
-        serverState.add(new Effect.Refused(id, reason, leader()));
     }
 
     /** Completes the step: commits, persists, sends and applies in the required order. */

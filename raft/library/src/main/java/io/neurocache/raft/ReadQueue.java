@@ -3,8 +3,9 @@ package io.neurocache.raft;
 import io.neurocache.raft.Effect.Rejection;
 import io.neurocache.raft.Leader.HeartbeatRounds;
 import java.util.ArrayDeque;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,18 +28,10 @@ final class ReadQueue {
 
     /** Reads that share a round and an index. */
     private static final class Batch {
-        long[] ids = new long[8];
-        int count;
+        final List<Long> ids = new ArrayList<>();
         long readIndex;
         long round;
         boolean needsOwnRound;
-
-        void add(long id) {
-            if (count == ids.length) {
-                ids = Arrays.copyOf(ids, count * 2);
-            }
-            ids[count++] = id;
-        }
     }
 
     private final ServerState serverState;
@@ -56,7 +49,7 @@ final class ReadQueue {
     }
 
     void add(long readId, Round round) {
-        next.add(readId);
+        next.ids.add(readId);
         // The round of an only voter costs no message.
         next.needsOwnRound |= round == Round.OWN || serverState.quorum().isOnly(serverState.id);
         waiting++;
@@ -64,7 +57,7 @@ final class ReadQueue {
 
     /** Returns whether reads would use a new round. */
     boolean awaitsRound() {
-        return inRound == null && next.count > 0;
+        return inRound == null && !next.ids.isEmpty();
     }
 
     /** Returns whether a new round is needed. */
@@ -93,10 +86,10 @@ final class ReadQueue {
         while (!confirmed.isEmpty()
                 && confirmed.getFirst().readIndex <= serverState.log.lastApplied()) {
             Batch batch = confirmed.removeFirst();
-            for (int i = 0; i < batch.count; i++) {
-                serverState.add(new Effect.ReadReady(batch.ids[i], batch.readIndex));
+            for (long id : batch.ids) {
+                serverState.add(new Effect.ReadReady(id, batch.readIndex));
             }
-            waiting -= batch.count;
+            waiting -= batch.ids.size();
         }
     }
 
@@ -110,8 +103,8 @@ final class ReadQueue {
     }
 
     private void reject(Batch batch, Rejection reason, int leader) {
-        for (int i = 0; i < batch.count; i++) {
-            serverState.add(new Effect.Refused(batch.ids[i], reason, leader));
+        for (long id : batch.ids) {
+            serverState.add(new Effect.Refused(id, reason, leader));
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.neurocache.raft;
 
 import io.neurocache.raft.Progress.Inflights;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -73,11 +73,7 @@ final class Replication {
     }
 
     List<PeerStatus> status() {
-        List<PeerStatus> status = new ArrayList<>();
-        for (Progress member : members) {
-            status.add(member.status());
-        }
-        return List.copyOf(status);
+        return Arrays.stream(members).map(Progress::status).toList();
     }
 
     /** Returns whether a member has replied to this leader within an election timeout. */

@@ -86,10 +86,10 @@ class RaftMembersTest {
                         new TreeSet<>(Set.of(1, 2, 3)),
                         new TreeSet<>());
         Quorum quorum = new Quorum(joint);
-        assertEquals(Quorum.Outcome.OPEN, quorum.outcome(List.of(1, 2, 3), List.of(4), false));
-        assertEquals(Quorum.Outcome.WON, quorum.outcome(List.of(1, 3, 4), List.of(2), false));
-        assertEquals(Quorum.Outcome.LOST, quorum.outcome(List.of(1, 2, 3), List.of(4, 5), false));
-        assertEquals(Quorum.Outcome.LOST, quorum.outcome(List.of(3, 4, 5), List.of(1, 2), false));
+        assertEquals(Quorum.Outcome.OPEN, outcome(quorum, List.of(1, 2, 3), List.of(4)));
+        assertEquals(Quorum.Outcome.WON, outcome(quorum, List.of(1, 3, 4), List.of(2)));
+        assertEquals(Quorum.Outcome.LOST, outcome(quorum, List.of(1, 2, 3), List.of(4, 5)));
+        assertEquals(Quorum.Outcome.LOST, outcome(quorum, List.of(3, 4, 5), List.of(1, 2)));
         long[] match = {0, 9, 8, 7, 3, 2};
         assertEquals(3, quorum.reached(id -> match[id]));
     }
@@ -316,5 +316,13 @@ class RaftMembersTest {
         assertInstanceOf(Follower.class, driver.node.role());
         driver.tick(1);
         assertInstanceOf(Leader.class, driver.node.role());
+    }
+
+    private static Quorum.Outcome outcome(
+            Quorum quorum, List<Integer> granted, List<Integer> rejected) {
+        Quorum.Votes votes = new Quorum.Votes();
+        granted.forEach(id -> votes.count(id, true));
+        rejected.forEach(id -> votes.count(id, false));
+        return votes.outcome(quorum, false);
     }
 }

@@ -4,9 +4,12 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +79,7 @@ public final class Budget {
 
     /** Returns the key of the client that holds most; null if no account is open. */
     public @Nullable Object largestClient() {
-        return ranking.size() == 0 ? null : ranking.largest().key;
+        return clients.isEmpty() ? null : ranking.largest().key;
     }
 
     /** Revokes the largest account of that client. At least one account must be open. */
@@ -95,9 +98,9 @@ public final class Budget {
         private Account(Client client, Runnable onRevoked) {
             this.client = client;
             this.onRevoked = onRevoked;
-            client.accounts.add(this);
-            if (client.accounts.size() == 1) {
-                ranking.add(client);
+            client.accounts.change(this, 0, ++changes);
+            if (client.accountCount++ == 0) {
+                ranking.change(client, 0, changes);
             }
         }
 
@@ -168,7 +171,7 @@ public final class Budget {
             add(-held);
             isClosed = true;
             client.accounts.remove(this);
-            if (client.accounts.size() == 0) {
+            if (--client.accountCount == 0) {
                 ranking.remove(client);
                 clients.remove(client.key);
             }
@@ -191,6 +194,7 @@ public final class Budget {
     private static final class Client extends Holder {
         final Object key;
         final Ranking<Account> accounts = new Ranking<>();
+        int accountCount;
 
         Client(Object key) {
             this.key = key;
@@ -202,40 +206,37 @@ public final class Budget {
         long held;
         long changedAt;
 
-        /** The two values by which it is placed in the heap. */
+        /** The two values by which it is sorted; 0 before the first time. */
         long rankedHeld;
 
         long rankedAt;
-        int heapIndex;
 
-        /** The index among the changed members; -1 if the heap is up to date. */
+        /** The index among the changed members; -1 if its place is up to date. */
         int changedIndex = -1;
-
-        final boolean losesBefore(Holder other) {
-            return rankedHeld != other.rankedHeld
-                    ? rankedHeld > other.rankedHeld
-                    : rankedAt < other.rankedAt;
-        }
     }
 
-    /** A binary max-heap that applies changes of its members only when the largest is needed. */
+    /** A sorted set that applies changes of its members only when the largest is needed. */
     private static final class Ranking<T extends Holder> {
-        private final List<T> heap = new ArrayList<>(2);
+        private static final Comparator<Holder> LOSERS_FIRST =
+                Comparator.<Holder>comparingLong(each -> -each.rankedHeld)
+                        .thenComparingLong(each -> each.rankedAt);
+
+        private final SortedSet<T> sorted = new TreeSet<>(LOSERS_FIRST);
         private final List<T> changed = new ArrayList<>(2);
 
-        int size() {
-            return heap.size();
-        }
-
-        void add(T member) {
-            heap.add(member);
-            sift(member, heap.size() - 1);
+        /** Adds or changes a member. No two changes have the same time. */
+        void change(T member, long amount, long now) {
+            member.held += amount;
+            member.changedAt = now;
+            if (member.changedIndex < 0) {
+                member.changedIndex = changed.size();
+                changed.add(member);
+            }
         }
 
         void remove(T member) {
-            T last = heap.removeLast();
-            if (member.heapIndex < heap.size()) {
-                sift(last, member.heapIndex);
+            if (member.rankedAt > 0) {
+                sorted.remove(member);
             }
             if (member.changedIndex >= 0) {
                 T moved = changed.removeLast();
@@ -246,57 +247,16 @@ public final class Budget {
             }
         }
 
-        void change(T member, long amount, long now) {
-            member.held += amount;
-            member.changedAt = now;
-            if (member.changedIndex < 0) {
-                member.changedIndex = changed.size();
-                changed.add(member);
-            }
-        }
-
         T largest() {
             while (!changed.isEmpty()) {
                 T member = changed.removeLast();
+                sorted.remove(member);
                 member.changedIndex = -1;
                 member.rankedHeld = member.held;
                 member.rankedAt = member.changedAt;
-                sift(member, member.heapIndex);
+                sorted.add(member);
             }
-            return heap.getFirst();
-        }
-
-        /** Puts a member at an index, and moves it up or down to its place. */
-        private void sift(T member, int from) {
-            int index = from;
-            while (index > 0 && member.losesBefore(heap.get((index - 1) / 2))) {
-                index = fill(index, heap.get((index - 1) / 2));
-            }
-            for (T child = firstChild(index);
-                    child != null && child.losesBefore(member);
-                    child = firstChild(index)) {
-                index = fill(index, child);
-            }
-            heap.set(index, member);
-            member.heapIndex = index;
-        }
-
-        /** Moves a member to a free index, and returns the index that is free now. */
-        private int fill(int free, T member) {
-            int old = member.heapIndex;
-            heap.set(free, member);
-            member.heapIndex = free;
-            return old;
-        }
-
-        private @Nullable T firstChild(int index) {
-            int left = 2 * index + 1;
-            if (left >= heap.size()) {
-                return null;
-            }
-            boolean isRight =
-                    left + 1 < heap.size() && heap.get(left + 1).losesBefore(heap.get(left));
-            return heap.get(isRight ? left + 1 : left);
+            return sorted.first();
         }
     }
 }

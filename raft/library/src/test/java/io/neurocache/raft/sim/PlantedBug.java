@@ -103,8 +103,8 @@ enum PlantedBug {
                     "return outgoing.length >= 0 ? incoming"),
             edit(
                     "Quorum.java",
-                    "if (outgoing.length == 0 || incoming == Outcome.LOST) {",
-                    "if (outgoing.length >= 0) {")),
+                    "if (quorum.outgoing.length == 0 || incoming == Outcome.LOST) {",
+                    "if (quorum.outgoing.length >= 0) {")),
     CONFIGURATION_NOT_ROLLED_BACK(
             500,
             edit(

@@ -66,10 +66,8 @@ public final class Pem {
             int stop = text.indexOf(end, begin.end());
             if (stop < 0) {
                 throw new InvalidCertificateException(
-                        file
-                                + ": the block \""
-                                + label
-                                + "\" has no end; the file may be truncated");
+                        "%s: the block \"%s\" has no end; the file may be truncated"
+                                .formatted(file, label));
             }
             blocks.add(new Block(label, decode(file, label, text.substring(begin.end(), stop))));
             from = stop + end.length();
