@@ -1,6 +1,10 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Assertions, budgets, counters, hashing, files and certificates. Uses only the JDK. */
+/**
+ * Assertions, budgets, counters, hashing, files and certificates. Uses only the JDK.
+ *
+ * <p>Everything is safe from any thread, unless it says otherwise.
+ */
 @NullMarked
 module io.neurocache.base {
     requires static transitive org.jspecify;

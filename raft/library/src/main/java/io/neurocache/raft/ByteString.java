@@ -14,7 +14,6 @@ import java.util.Objects;
  * readers never do. Parts of a command can be views of its array. Safe from any thread.
  */
 public final class ByteString implements Comparable<ByteString> {
-    /** An empty byte string. */
     public static final ByteString EMPTY = new ByteString(new byte[0], 0, 0);
 
     private static final int SHOWN_BYTES = 16;
@@ -45,7 +44,6 @@ public final class ByteString implements Comparable<ByteString> {
         return length == 0 ? EMPTY : new ByteString(array, offset, length);
     }
 
-    /** Returns a text encoded in UTF-8. */
     public static ByteString utf8(String text) {
         return wrap(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -55,7 +53,6 @@ public final class ByteString implements Comparable<ByteString> {
         return new String(backing, offset, length, StandardCharsets.UTF_8);
     }
 
-    /** Returns the number of bytes. */
     public int length() {
         return length;
     }
@@ -90,7 +87,6 @@ public final class ByteString implements Comparable<ByteString> {
         return ByteBuffer.wrap(backing, offset, length).slice().asReadOnlyBuffer();
     }
 
-    /** Returns whether the bytes start with those of a prefix. */
     public boolean startsWith(ByteString prefix) {
         return length >= prefix.length && wrap(backing, offset, prefix.length).equals(prefix);
     }

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * majority of the {@code voters} and a majority of the {@code outgoing} ones. Learners receive the
  * log but do not count towards either.
  *
- * <p>Immutable; safe from any thread. All sets are sorted, so iteration is deterministic.
+ * <p>All sets are sorted, so iteration is deterministic.
  *
  * @param voters the servers with a vote; while the configuration is joint, the voters of the new
  *     one
@@ -159,21 +159,18 @@ public record Configuration(
                 .withJoins(joins);
     }
 
-    /** Returns a target with one more learner. */
     public Configuration withLearner(int id) {
         SortedSet<Integer> members = new TreeSet<>(all());
         members.add(id);
         return withRoles(voters, members);
     }
 
-    /** Returns a target in which a learner is a voter. */
     public Configuration withVoter(int id) {
         SortedSet<Integer> more = new TreeSet<>(voters);
         more.add(id);
         return withRoles(more, all());
     }
 
-    /** Returns a target without a voter or a learner. */
     public Configuration without(int id) {
         return withRoles(
                 voters.stream().filter(each -> each != id).toList(),

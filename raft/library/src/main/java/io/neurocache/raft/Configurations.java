@@ -8,7 +8,7 @@ import java.util.Deque;
  * The configurations in a log. The last one is active, whether it is committed or not (§6).
  *
  * <p>Holds those that a truncation can restore or a snapshot can need, starting with the one at the
- * latest snapshot. Confined to the thread that drives the core.
+ * latest snapshot.
  */
 final class Configurations {
     private record At(long term, long index, Configuration configuration) {}

@@ -6,8 +6,6 @@ import java.util.List;
  * An action that the shell must perform. Effects are performed in order, those of one step before
  * those of the next. None of them has to wait for the disk: the core releases a message that
  * promises something only after the {@link Event.Persisted} that covers it.
- *
- * <p>Immutable; safe from any thread.
  */
 public sealed interface Effect {
 
@@ -26,7 +24,6 @@ public sealed interface Effect {
      *     truncate the log there first
      */
     record Persist(long ticket, HardState hardState, List<Entry> entries) implements Effect {
-        /** Copies the list. */
         public Persist {
             entries = List.copyOf(entries);
         }
@@ -34,7 +31,6 @@ public sealed interface Effect {
 
     /** Apply these committed entries to the state machine, in order. */
     record Apply(List<Entry> entries) implements Effect {
-        /** Copies the list. */
         public Apply {
             entries = List.copyOf(entries);
         }
@@ -108,14 +104,12 @@ public sealed interface Effect {
      */
     record Diverged(int leader) implements Effect {}
 
-    /** The active configuration has changed. */
     record ConfigurationChanged(long index, Configuration configuration) implements Effect {}
 
     /** The reason why a proposal, read or request was rejected. It will have no effect. */
     enum Rejection {
         /** Another server is the leader. The effect names it. */
         NOT_LEADER,
-        /** No leader is known. */
         NO_LEADER,
         /**
          * Too many bytes are uncommitted, or too many reads are pending. The caller can retry
@@ -127,7 +121,6 @@ public sealed interface Effect {
          * which members respond. The caller can retry at once.
          */
         TRANSFERRING,
-        /** Another membership change is in progress. */
         CHANGE_IN_PROGRESS,
         /** A learner that is to become a voter lags too much. The caller can retry later. */
         NOT_CAUGHT_UP,
@@ -143,15 +136,12 @@ public sealed interface Effect {
         INVALID_TARGET
     }
 
-    /** The reason why a leader stepped down. */
     enum StepDownCause {
-        /** It saw a higher term. */
         HIGHER_TERM,
         /** No majority replied for an election timeout. */
         NO_QUORUM,
         /** The committed configuration does not include it as a voter. */
         REMOVED,
-        /** Its log writes are stalled. */
         STORAGE_STALLED,
         /** The disk of its state machine is full. */
         APPLYING_STALLED,

@@ -3,11 +3,7 @@ package io.neurocache.raft;
 import io.neurocache.raft.HardState.Checkpoint;
 import java.util.List;
 
-/**
- * An input of the core. Events are its only source of information.
- *
- * <p>Immutable; safe from any thread.
- */
+/** An input of the core. Events are its only source of information. */
 public sealed interface Event {
 
     /** One tick of the shell's clock has passed. The core measures all time in ticks. */
@@ -40,7 +36,6 @@ public sealed interface Event {
     /** It is time to persist a {@link Checkpoint}: about once a second, and before a stop. */
     record CheckpointDue() implements Event {}
 
-    /** A message has arrived. */
     record Received(Message message) implements Event {}
 
     /**
@@ -50,7 +45,6 @@ public sealed interface Event {
      * @param proposalId the shell's id for the first command. The others have consecutive ids
      */
     record Proposed(long proposalId, List<Payload.Command> commands) implements Event {
-        /** Copies the list. */
         public Proposed {
             commands = List.copyOf(commands);
         }

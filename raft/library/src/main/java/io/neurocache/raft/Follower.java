@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It acknowledges only persisted entries and sends a vote only after it has been persisted. At
  * most one acknowledgement and one vote are outstanding, whatever messages arrive.
- *
- * <p>Confined to the thread that drives the core.
  */
 public final class Follower implements Role {
     private final ServerState serverState;

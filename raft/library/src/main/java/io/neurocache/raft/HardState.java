@@ -30,7 +30,6 @@ public record HardState(
 
     private static final long UNKNOWN_TERM = Long.MAX_VALUE;
 
-    /** Checks the ranges. */
     public HardState {
         if (currentTerm < 0 || votedFor < NONE || repairIndex < 0 || repairTerm < 0) {
             throw new IllegalArgumentException("terms, ids and indexes must not be negative");
@@ -42,7 +41,6 @@ public record HardState(
         this(currentTerm, votedFor, 0, 0);
     }
 
-    /** Creates a state without a checkpoint. */
     public HardState(long currentTerm, int votedFor, long repairIndex, long repairTerm) {
         this(currentTerm, votedFor, repairIndex, repairTerm, Checkpoint.NONE);
     }
@@ -69,12 +67,10 @@ public record HardState(
         return new HardState(currentTerm, votedFor, 0, 0, checkpoint);
     }
 
-    /** Returns this state with another checkpoint. */
     public HardState with(Checkpoint newCheckpoint) {
         return new HardState(currentTerm, votedFor, repairIndex, repairTerm, newCheckpoint);
     }
 
-    /** Returns this state with another term and vote. */
     public HardState with(long newTerm, int newVote) {
         return new HardState(newTerm, newVote, repairIndex, repairTerm, checkpoint);
     }
@@ -108,7 +104,6 @@ public record HardState(
         /** A joint configuration has two sets of voters. */
         public static final int MAX_VOTERS = 2 * Configuration.MAX_VOTERS;
 
-        /** The checkpoint of a new server. */
         public static final Checkpoint NONE = new Checkpoint(0, List.of());
 
         /**
@@ -118,7 +113,6 @@ public record HardState(
          */
         public record Voter(int id, long directoryId, long index) {}
 
-        /** Copies the list, and checks its size. */
         public Checkpoint {
             voters = List.copyOf(voters);
             Check.argument(voters.size() <= MAX_VOTERS, "too many voters", voters.size());

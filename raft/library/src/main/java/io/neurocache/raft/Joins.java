@@ -22,7 +22,6 @@ public record Joins(int lastId, SortedMap<Integer, Long> directories) {
     /** The record of a cluster that no server has joined. */
     public static final Joins NONE = new Joins(0, Collections.emptySortedMap());
 
-    /** Copies the map, and checks its size. */
     public Joins {
         Check.argument(
                 lastId >= 0 && directories.size() <= MAX_DIRECTORIES,
@@ -30,19 +29,16 @@ public record Joins(int lastId, SortedMap<Integer, Long> directories) {
         directories = Collections.unmodifiableSortedMap(new TreeMap<>(directories));
     }
 
-    /** Returns whether a server is listed. */
     public boolean contains(int id) {
         return directories.containsKey(id);
     }
 
-    /** Returns a copy that lists a server. */
     public Joins with(int id, long directoryId) {
         SortedMap<Integer, Long> more = new TreeMap<>(directories);
         more.put(id, directoryId);
         return new Joins(lastId, more);
     }
 
-    /** Returns a copy that does not list a server. */
     public Joins without(int id) {
         SortedMap<Integer, Long> fewer = new TreeMap<>(directories);
         fewer.remove(id);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The leader role: accepts proposals, replicates the log and commits entries (§5.3, §5.4).
  *
  * <p>The leader counts itself only for entries that are on its own disk, so a cluster of one
- * commits by the same rule as any other. Confined to the thread that drives the core.
+ * commits by the same rule as any other.
  */
 public final class Leader implements Role {
     private final ServerState serverState;
@@ -62,7 +62,6 @@ public final class Leader implements Role {
         }
     }
 
-    /** Returns the progress of the other members. */
     List<PeerStatus> peers() {
         return replication.status();
     }
@@ -229,7 +228,6 @@ public final class Leader implements Role {
                 > serverState.config.electionTimeoutTicks();
     }
 
-    /** Processes an acknowledgement from a follower. */
     void acknowledged(Message.AppendEntriesReply reply) {
         if (reply.matchIndex() > log.lastIndex()) {
             serverState.ignore(reply, "it acknowledges entries that were never sent");
@@ -249,7 +247,6 @@ public final class Leader implements Role {
         }
     }
 
-    /** Processes a rejection from a follower. */
     void rejected(Message.AppendEntriesRejected reply) {
         Progress member = recordReply(reply, reply.round());
         if (member != null) {
@@ -407,7 +404,6 @@ public final class Leader implements Role {
      * CheckQuorum steps down if the round began more than an election timeout ago.
      *
      * <p>Keeps at most one open round per heartbeat of an election timeout, and one for reads.
-     * Confined to the thread that drives the core.
      */
     static final class HeartbeatRounds {
         private record Round(long number, long beganAt) {}
@@ -421,7 +417,6 @@ public final class Leader implements Role {
             this.answeredBeganAt = now;
         }
 
-        /** Returns the number of the latest round. */
         long current() {
             return current;
         }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each entry has the total size of all entries up to it. The size of a range is therefore one
  * subtraction, and the end of a range of limited size is a binary search. Everything else is O(1)
- * amortized. Confined to the thread that drives the core.
+ * amortized.
  */
 final class LogTail {
     /**

@@ -15,7 +15,6 @@ public record MemberEndpoints(String raft, String service) {
     /** The maximum length of an address in characters: a host name of 253 and a port. */
     public static final int MAX_CHARS = 260;
 
-    /** Checks the lengths. */
     public MemberEndpoints {
         Objects.requireNonNull(raft);
         Objects.requireNonNull(service);

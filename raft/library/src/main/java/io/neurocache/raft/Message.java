@@ -7,14 +7,11 @@ import java.util.List;
  * PreVote} and {@link TimeoutNow}).
  *
  * <p>Requests and replies may be lost, duplicated or delayed, and the protocol does not pair them.
- * Immutable; safe from any thread.
  */
 public sealed interface Message {
 
-    /** Returns the id of the sender. */
     int from();
 
-    /** Returns the id of the receiver. */
     int to();
 
     /**
@@ -48,7 +45,6 @@ public sealed interface Message {
             int from, int to, long term, long lastLogIndex, long lastLogTerm, boolean transfer)
             implements Message {}
 
-    /** The reply to {@link RequestVote}. */
     record RequestVoteReply(int from, int to, long term, boolean voteGranted) implements Message {}
 
     /**
@@ -68,7 +64,6 @@ public sealed interface Message {
             long leaderCommit,
             long round)
             implements Message {
-        /** Copies the list and checks that the entries are consecutive. */
         public AppendEntries {
             entries = List.copyOf(entries);
             long index = prevLogIndex;

@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
  * Applies the rules that hold for messages in every role (§5.1), then passes each message to the
  * role that it is for. It adopts higher terms, rejects requests of earlier ones, and ignores what
  * no correct server sends.
- *
- * <p>Confined to the thread that drives the core.
  */
 final class MessageHandler {
     /**
@@ -38,7 +36,6 @@ final class MessageHandler {
         this.log = serverState.log;
     }
 
-    /** Handles a message of another server. */
     void receive(Message message) {
         if (message.to() != id()
                 || message.from() == id()

@@ -1,10 +1,6 @@
 package io.neurocache.raft;
 
-/**
- * The content of a log entry.
- *
- * <p>Immutable; safe from any thread.
- */
+/** The content of a log entry. */
 public sealed interface Payload {
 
     /** Returns the size of the payload in bytes, as it counts towards limits. */

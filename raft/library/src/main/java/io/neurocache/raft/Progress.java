@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  *   SNAPSHOT   REPLICATE  the member acknowledged an index that the log still has
  *   any        PROBE      the member lost entries that it had acknowledged
  * </pre>
- *
- * <p>Confined to the thread that drives the core.
  */
 final class Progress {
     final int id;
@@ -122,7 +120,6 @@ final class Progress {
         return Math.min(commitIndex, sent) > sentCommit;
     }
 
-    /** Records a reply of any kind. */
     void recordReply(long round, long now) {
         answeredRound = Math.max(answeredRound, round);
         lastReplyAt = now;
@@ -271,8 +268,6 @@ final class Progress {
     /**
      * The messages with entries that one follower has not acknowledged, limited in number and in
      * bytes.
-     *
-     * <p>Confined to the thread that drives the core.
      */
     static final class Inflights {
         private record Sent(long lastIndex, long bytes) {}

@@ -9,8 +9,6 @@ import java.util.function.IntToLongFunction;
 /**
  * The majorities of a configuration. While it is joint, the voters and the outgoing voters each
  * need one (§6).
- *
- * <p>Confined to the thread that drives the core.
  */
 final class Quorum {
     /** The result of an election so far. */
@@ -65,11 +63,7 @@ final class Quorum {
         return sorted[ids.length / 2];
     }
 
-    /**
-     * The votes in one election. Only the first vote of each server counts.
-     *
-     * <p>Confined to the thread that drives the core.
-     */
+    /** The votes in one election. Only the first vote of each server counts. */
     static final class Votes {
         private final Map<Integer, Boolean> votes = new HashMap<>();
 

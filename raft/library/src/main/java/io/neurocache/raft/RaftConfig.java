@@ -49,7 +49,6 @@ public record RaftConfig(
     public static final RaftConfig DEFAULT =
             new RaftConfig(50, 5, 128 << 10, 64, 64L << 20, 100_000, 256 << 10, 10_000);
 
-    /** Checks the ranges. */
     public RaftConfig {
         Check.argument(heartbeatTicks >= 1, "heartbeatTicks must be at least 1");
         Check.argument(

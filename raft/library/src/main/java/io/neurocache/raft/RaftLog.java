@@ -15,7 +15,7 @@ import java.util.List;
  * </pre>
  *
  * <p>An entry is applied only when it is committed <em>and</em> on this server's own disk, so a
- * snapshot is never ahead of its log. Confined to the thread that drives the core.
+ * snapshot is never ahead of its log.
  */
 final class RaftLog {
     /** A write in progress: the entries up to {@code lastIndex} are on disk when the ticket is. */
@@ -79,12 +79,10 @@ final class RaftLog {
         return logTail.last();
     }
 
-    /** Returns the term of the last entry. */
     long lastTerm() {
         return lastTerm;
     }
 
-    /** Returns the latest snapshot. */
     SnapshotMeta snapshot() {
         return snapshot;
     }
@@ -221,7 +219,6 @@ final class RaftLog {
         return entries;
     }
 
-    /** Appends an entry after the last one. */
     void append(Entry entry) {
         Check.invariant(entry.term() >= lastTerm, "the term decreases at index", entry.index());
         logTail.append(entry);

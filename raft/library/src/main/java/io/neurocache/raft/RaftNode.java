@@ -253,17 +253,14 @@ public final class RaftNode {
         return serverState.hardState().isRolledBack();
     }
 
-    /** Returns the id of this server. */
     public int id() {
         return serverState.id;
     }
 
-    /** Returns the current role. */
     public Role role() {
         return roleTransitions.current();
     }
 
-    /** Returns the latest term that this server has seen. */
     public long currentTerm() {
         return serverState.currentTerm();
     }

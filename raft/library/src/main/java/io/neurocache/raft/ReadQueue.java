@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * the meantime are batched and share the next round. Once its round is acknowledged, a read waits
  * only until its index has been applied.
  *
- * <p>Limited by {@link RaftConfig#maxWaitingReads}. Confined to the thread that drives the core.
+ * <p>Limited by {@link RaftConfig#maxWaitingReads}.
  */
 final class ReadQueue {
     /** The heartbeat round that confirms a read. */
@@ -60,7 +60,6 @@ final class ReadQueue {
         return inRound == null && !next.ids.isEmpty();
     }
 
-    /** Returns whether a new round is needed. */
     boolean needsRound() {
         return awaitsRound() && next.needsOwnRound;
     }

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Entries are sent ahead of their acknowledgements, within a window. Every heartbeat round names
  * the entry before the next one to send. A member that has lost entries therefore rejects the
  * heartbeat, while one that is only slow receives nothing twice.
- *
- * <p>Confined to the thread that drives the core.
  */
 final class Replication {
     /**

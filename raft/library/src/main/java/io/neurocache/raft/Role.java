@@ -6,7 +6,7 @@ import io.neurocache.raft.Quorum.Votes;
  * The role of a server in its current term. Each role holds only its own state.
  *
  * <p>"Learner" is not a role. It follows from the configuration: a learner is a follower that never
- * campaigns. Confined to the thread that drives the core.
+ * campaigns.
  */
 public sealed interface Role permits Follower, Role.PreCandidate, Role.Candidate, Leader {
     /**
@@ -15,8 +15,6 @@ public sealed interface Role permits Follower, Role.PreCandidate, Role.Candidate
      * <p>It requests votes, and counts its own, only after that vote has been persisted. The
      * election timeout also starts then: expiring earlier would only make a slow disk write yet
      * another term.
-     *
-     * <p>Confined to the thread that drives the core.
      */
     final class Candidate implements Role {
         final Votes votes = new Votes();
@@ -49,8 +47,6 @@ public sealed interface Role permits Follower, Role.PreCandidate, Role.Candidate
     /**
      * The pre-candidate role: finds out whether it could win an election before it increases the
      * term (§9.6 of the dissertation).
-     *
-     * <p>Confined to the thread that drives the core.
      */
     final class PreCandidate implements Role {
         final Votes votes = new Votes();

@@ -9,8 +9,6 @@ import io.neurocache.raft.Role.PreCandidate;
 /**
  * The current role of a server, its transitions and its elections (§5.2). {@link RaftNode} has the
  * table of transitions.
- *
- * <p>Confined to the thread that drives the core.
  */
 final class RoleTransitions {
     private final ServerState serverState;

@@ -19,8 +19,6 @@ import java.util.TreeMap;
  * was in every majority that it was in. Then it takes their highest term and is {@linkplain
  * HardState#isRepairing repaired} as if it had lost the best of their logs. This is the recovery of
  * B. Liskov, J. Cowling, "Viewstamped Replication Revisited", §4.3.
- *
- * <p>Confined to the thread that drives the core.
  */
 final class RollbackRecovery {
     private final ServerState serverState;
@@ -66,7 +64,6 @@ final class RollbackRecovery {
         return Math.min(log.commitIndex(), log.persistedIndex());
     }
 
-    /** Handles the report of another server. */
     void reported(int server, LogReport report) {
         if (report.receiverDirectoryId() == serverState.directoryOf(serverState.id)) {
             expect(report.receiverIndex());

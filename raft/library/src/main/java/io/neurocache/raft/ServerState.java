@@ -12,8 +12,6 @@ import java.util.random.RandomGenerator;
 /**
  * The state that a server has in every role: term and vote, log, clock, and the effects of the
  * current step.
- *
- * <p>Confined to the thread that drives the core.
  */
 final class ServerState {
     /**
@@ -94,7 +92,6 @@ final class ServerState {
         fraction %= timeoutTicks;
     }
 
-    /** See {@link Event.TimeoutChanged}. */
     void setElectionTimeout(int newTicks) {
         Check.argument(newTicks >= 1, "an election timeout must be at least 1 tick", newTicks);
         fraction = fraction * newTicks / timeoutTicks;
@@ -107,7 +104,6 @@ final class ServerState {
         return now + random.nextInt(shortest, 2 * shortest + 1);
     }
 
-    /** Records a message from a leader of the current term. */
     void recordLeaderContact() {
         leaderContactAt = now;
     }
@@ -193,7 +189,6 @@ final class ServerState {
         effects.add(new Effect.Ignored(message, reason));
     }
 
-    /** Ends the step and returns its effects. */
     List<Effect> takeEffects() {
         if (effects.isEmpty()) {
             return List.of();
@@ -259,7 +254,6 @@ final class ServerState {
         return !hardStateChanged && hardStateTicket <= persistedTicket;
     }
 
-    /** Returns whether a write is in progress. */
     boolean isWriting() {
         return persistedTicket < lastTicket;
     }
@@ -302,7 +296,6 @@ final class ServerState {
         return configuration;
     }
 
-    /** Returns the ids of all other voters. */
     int[] otherVoters() {
         return configuration.all().stream()
                 .filter(member -> member != id && configuration.isVoter(member))

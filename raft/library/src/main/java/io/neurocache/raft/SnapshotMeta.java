@@ -18,7 +18,6 @@ public record SnapshotMeta(
     /** Represents a missing snapshot. */
     public static final SnapshotMeta NONE = new SnapshotMeta(0, 0, Configuration.EMPTY);
 
-    /** Checks the ranges. */
     public SnapshotMeta {
         if (lastIncludedIndex < 0 || lastIncludedTerm < 0) {
             throw new IllegalArgumentException("an index and a term must not be negative");

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
  * interrupted transfer of the same file, or less, if the disk was full or the file is corrupt.
  *
  * <p>A transfer is identified by its leader, term and snapshot, because the snapshots of two
- * servers at the same index need not have the same bytes. Confined to the thread that drives the
- * core.
+ * servers at the same index need not have the same bytes.
  */
 final class SnapshotReceiver {
     private record Transfer(int from, long term, SnapshotMeta snapshot) {}

@@ -12,8 +12,6 @@ package io.neurocache.raft;
  *   SENT     READING  the follower replied, or it missed the timeout but has sent a message since
  *   WAITING  READING  time has passed
  * </pre>
- *
- * <p>Confined to the thread that drives the core.
  */
 final class SnapshotSender {
     private enum State {

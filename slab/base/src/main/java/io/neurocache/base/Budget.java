@@ -201,7 +201,6 @@ public final class Budget {
         }
     }
 
-    /** A member of a ranking. */
     abstract static class Holder {
         long held;
         long changedAt;

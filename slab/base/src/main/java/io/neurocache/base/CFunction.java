@@ -5,7 +5,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.invoke.MethodHandle;
 
-/** A function of the C library, for what Java lacks. Each call allocates. Safe from any thread. */
+/** A function of the C library, for what Java lacks. Each call allocates. */
 public final class CFunction {
     private final MethodHandle handle;
 

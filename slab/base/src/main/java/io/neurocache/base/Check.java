@@ -4,7 +4,7 @@ package io.neurocache.base;
  * Assertions that are always enabled.
  *
  * <p>A check that holds costs one comparison. Messages are constants, so nothing is built before a
- * check fails. Safe from any thread.
+ * check fails.
  */
 public final class Check {
     private Check() {}

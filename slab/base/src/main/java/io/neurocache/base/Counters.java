@@ -22,7 +22,6 @@ public abstract class Counters {
      */
     public record Counter(String section, String name, String help, LongAdder value) {}
 
-    /** Creates a set without counters. */
     protected Counters() {}
 
     /** Defines a counter. Only for the initializers of fields. */

@@ -2,7 +2,7 @@ package io.neurocache.base;
 
 /**
  * Recognizes crawlers by their {@code User-Agent}. Any client can claim to be one, or not to be
- * one, so the result must never grant access. Safe from any thread.
+ * one, so the result must never grant access.
  */
 public final class Crawlers {
     /** Crawlers name themselves well before this position. */

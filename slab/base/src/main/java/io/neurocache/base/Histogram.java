@@ -83,7 +83,6 @@ public final class Histogram {
         return copy().add(earlier, -1);
     }
 
-    /** Returns the number of durations. */
     public long count() {
         return countBelow(buckets);
     }

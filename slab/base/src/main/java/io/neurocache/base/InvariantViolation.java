@@ -9,7 +9,6 @@ package io.neurocache.base;
 public final class InvariantViolation extends AssertionError {
     private static final long serialVersionUID = 1;
 
-    /** Creates a violation. The message names the broken invariant. */
     public InvariantViolation(String message) {
         super(message);
     }

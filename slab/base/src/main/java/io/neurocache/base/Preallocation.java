@@ -18,7 +18,6 @@ import java.nio.file.Path;
  * <p>Writing to a mapped hole on a full disk raises SIGBUS and ends the JVM. {@code
  * posix_fallocate} (called through the Foreign Function API) reports a full disk as an error code
  * at open instead. If the C library does not have this function, the file is filled with zeros.
- * Stateless; safe from any thread.
  */
 public final class Preallocation {
     /** ENOSPC, the same number on every Unix. */

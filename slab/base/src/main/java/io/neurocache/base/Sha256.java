@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** SHA-256, which every Java platform has. Stateless; safe from any thread. */
+/** SHA-256, which every Java platform has. */
 public final class Sha256 {
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=");
 
@@ -24,7 +24,6 @@ public final class Sha256 {
         }
     }
 
-    /** Returns the hash of some bytes. */
     public static byte[] of(byte[] bytes) {
         return newDigest().digest(bytes);
     }

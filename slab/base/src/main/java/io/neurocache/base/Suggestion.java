@@ -4,11 +4,7 @@ import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * Suggests a known word for a misspelled one.
- *
- * <p>Safe from any thread.
- */
+/** Suggests a known word for a misspelled one. */
 public final class Suggestion {
     private static final int MAX_WORD_CHARS = 64;
 

@@ -46,7 +46,6 @@ public final class BPlusTree implements AutoCloseable {
     private int root;
     private long count;
 
-    /** Receives keys and values. */
     @FunctionalInterface
     public interface Visitor {
         /** Visits one entry. The array belongs to the visitor. Returns false to stop. */
@@ -157,7 +156,6 @@ public final class BPlusTree implements AutoCloseable {
 
         private View() {}
 
-        /** Visits the entries in order. */
         public void forEach(Visitor visitor) {
             scan(frozenRoot, ByteString.EMPTY, visitor);
         }

@@ -134,7 +134,6 @@ public final class RaftClient implements AutoCloseable {
         call(Reply.Written.class, id -> new EdgeRequest.Drain(id, member, true));
     }
 
-    /** Puts a member's edge back into service. */
     public void undrain(int member) throws IOException {
         call(Reply.Written.class, id -> new EdgeRequest.Drain(id, member, false));
     }
@@ -156,7 +155,6 @@ public final class RaftClient implements AutoCloseable {
         return call(Reply.Status.class, ServerRequest.Status::new).status();
     }
 
-    /** Returns the members of the cluster. */
     public List<Reply.Member> members() throws IOException {
         return call(Reply.Members.class, ServerRequest.Members::new).members();
     }
@@ -192,12 +190,10 @@ public final class RaftClient implements AutoCloseable {
         callOnce(Reply.Done.class, id -> new MemberRequest.AddMember(id, member, raft, edge, true));
     }
 
-    /** Promotes a learner to a voter. */
     public void promoteMember(int member) throws IOException {
         callOnce(Reply.Done.class, id -> new MemberRequest.PromoteMember(id, member));
     }
 
-    /** Removes a server from the cluster. */
     public void removeMember(int member) throws IOException {
         callOnce(Reply.Done.class, id -> new MemberRequest.RemoveMember(id, member));
     }
@@ -288,7 +284,6 @@ public final class RaftClient implements AutoCloseable {
         return ++lastId;
     }
 
-    /** Closes the connection if there is one. */
     @Override
     public void close() throws IOException {
         requestExecutor.close();

@@ -4,15 +4,10 @@ import io.neurocache.raft.wire.ErrorCode;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 
-/**
- * A failed call.
- *
- * <p>Immutable; safe from any thread.
- */
+/** A failed call. */
 public final class RaftClientException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** The reason of a failure. */
     public enum Reason {
         /** No server could be reached. Retry later or with other endpoints. */
         UNREACHABLE,
@@ -22,13 +17,11 @@ public final class RaftClientException extends IOException {
         NO_LEADER,
         /** The server is overloaded. Retry later. */
         OVERLOADED,
-        /** The connection is not authorized for this request. */
         UNAUTHORIZED,
         /** The member does not exist. */
         NOT_FOUND,
         /** The request is invalid, or the server failed. Do not retry. */
         REJECTED,
-        /** The server does not speak the protocol. */
         PROTOCOL_ERROR
     }
 

@@ -52,7 +52,6 @@ public record CacheEntry(
         return entry.placed(placed.object(), upload.member(), 0, at);
     }
 
-    /** Returns whether a member's edge holds the object. */
     public boolean isHeldBy(int member) {
         return edges.contains(member);
     }

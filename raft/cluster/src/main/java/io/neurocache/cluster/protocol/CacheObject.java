@@ -12,7 +12,6 @@ import io.neurocache.raft.wire.Encoded;
  * @param expires when it becomes stale, in seconds since 1970
  */
 public record CacheObject(long size, @Encoded(Encoded.As.HEX) ByteString hash, long expires) {
-    /** The size of a hash in bytes. */
     public static final int HASH_BYTES = Integer.BYTES;
 
     public CacheObject {

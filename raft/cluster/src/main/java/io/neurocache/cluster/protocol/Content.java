@@ -5,7 +5,6 @@ import io.neurocache.raft.wire.ByteSink;
 
 /** The value of a key, or its absence. */
 public sealed interface Content {
-    /** The key does not exist. */
     record Absent() implements Content {}
 
     /** The key exists; its value may be empty. */

@@ -25,7 +25,6 @@ public record EdgeIdentity(
         @JsonProperty("draining") @Default boolean isDraining,
         @Default String zone,
         @JsonProperty("cache_bytes") @Default("1") long cacheBytes) {
-    /** The size of a fingerprint in bytes. */
     public static final int FINGERPRINT_BYTES = 32;
 
     /**

@@ -43,13 +43,10 @@ public sealed interface EdgeRequest extends Request, Request.Write {
 
         /** The meaning of the names. */
         public enum Target {
-            /** Keys of cached objects. */
             KEYS,
             /** A prefix of cache keys. */
             PREFIX,
-            /** Tags of cached objects. */
             TAGS,
-            /** Every cached object. */
             ALL;
 
             /** Returns the field name in requests. */
@@ -67,7 +64,6 @@ public sealed interface EdgeRequest extends Request, Request.Write {
                 @Default boolean soft,
                 @Default long nonce) {}
 
-        /** Creates a purge from its fields in JSON. */
         @JsonCreator
         public static Purge of(@JsonProperty("id") long id, @JsonUnwrapped Scope scope) {
             Check.argument(
@@ -87,7 +83,6 @@ public sealed interface EdgeRequest extends Request, Request.Write {
             return new Purge(id, Target.ALL, List.of(), scope.soft, scope.nonce);
         }
 
-        /** Returns its fields in JSON. */
         @JsonValue
         public Scope scope() {
             return switch (target) {

@@ -7,7 +7,6 @@ package io.neurocache.cluster.protocol;
  * @param isDrained whether an operator has drained it
  */
 public record KnownEdge(EdgeIdentity identity, boolean isDrained) {
-    /** Returns the member's id. */
     public int member() {
         return identity.member();
     }

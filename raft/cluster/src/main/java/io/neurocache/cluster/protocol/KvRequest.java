@@ -10,14 +10,12 @@ public sealed interface KvRequest extends Request {
 
     /** A write to a single key. */
     sealed interface KeyWrite extends KvRequest, Request.Write {
-        /** Returns the key to write. */
         ByteString key();
 
         /** Returns the client and sequence number, or {@link WriteId#NONE}. */
         WriteId writeId();
     }
 
-    /** Sets a key. */
     @JsonTypeName("put")
     record Put(long id, ByteString key, ByteString value, WriteId writeId) implements KeyWrite {
 
@@ -53,7 +51,6 @@ public sealed interface KvRequest extends Request {
         }
     }
 
-    /** Reads a key. */
     @JsonTypeName("get")
     record Get(long id, ByteString key, Consistency read) implements KvRequest, Request.Read {
         @Override

@@ -28,10 +28,8 @@ public final class Limits {
     /** The maximum number of objects in a report of an edge. */
     public static final int MAX_PLACED = 2000;
 
-    /** The maximum limit of a scan. */
     public static final int MAX_SCAN_ITEMS = 10_000;
 
-    /** The default limit of a scan. */
     public static final int DEFAULT_SCAN_ITEMS = 1_000;
 
     /** The maximum length of an address in characters: a domain name, a colon and a port. */

@@ -31,7 +31,6 @@ public sealed interface MemberRequest extends Request {
         }
     }
 
-    /** Promotes a learner to a voter. */
     @JsonTypeName("promoteMember")
     record PromoteMember(long id, int member) implements MemberRequest {
         public PromoteMember {
@@ -39,7 +38,6 @@ public sealed interface MemberRequest extends Request {
         }
     }
 
-    /** Removes a server from the cluster. */
     @JsonTypeName("removeMember")
     record RemoveMember(long id, int member) implements MemberRequest {
         public RemoveMember {

@@ -50,7 +50,6 @@ public record NodeStatus(
     /** The role of a server that has learned from the leader that it is no member. */
     public static final String REMOVED = "removed";
 
-    /** The round-trip time is unknown. */
     public static final long UNKNOWN = -1;
 
     public NodeStatus {

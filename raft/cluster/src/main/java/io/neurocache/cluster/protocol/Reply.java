@@ -22,7 +22,6 @@ public sealed interface Reply {
                 : new NotLeader(error.leader(), error.message());
     }
 
-    /** Returns whether this is a {@link Failed} with this code. */
     default boolean hasCode(ErrorCode code) {
         return this instanceof Failed failed && failed.code() == code;
     }
@@ -105,10 +104,8 @@ public sealed interface Reply {
      */
     record Piece(@Encoded(Encoded.As.BASE64) ByteString data, boolean done) implements Reply {}
 
-    /** The server's status. */
     record Status(NodeStatus status) implements Reply {}
 
-    /** The members of the cluster. */
     record Members(List<Member> members) implements Reply {
         public Members {
             members = List.copyOf(members);
@@ -147,9 +144,7 @@ public sealed interface Reply {
         }
     }
 
-    /** The role of a member in the configuration. */
     enum MemberKind {
-        /** Votes. */
         VOTER,
         /** Receives the log but does not vote. */
         LEARNER,
@@ -163,7 +158,6 @@ public sealed interface Reply {
         }
     }
 
-    /** The request failed. */
     record Failed(ErrorCode code, String message) implements Reply {}
 
     /**

@@ -10,7 +10,6 @@ public sealed interface ServerRequest extends Request {
     @JsonTypeName("status")
     record Status(long id) implements ServerRequest, Request.Read {}
 
-    /** Lists the members of the cluster. */
     @JsonTypeName("members")
     record Members(long id) implements ServerRequest, Request.Read {}
 

@@ -18,7 +18,6 @@ public record TokenList(List<Token> tokens) {
      */
     public static final ByteString KEY = ByteString.utf8("neurocache/tokens");
 
-    /** The maximum number of tokens. */
     public static final int MAX_TOKENS = 1000;
 
     private static final int FIELDS = 6;
@@ -73,19 +72,16 @@ public record TokenList(List<Token> tokens) {
         return new TokenList(text.lines().flatMap(Token::parse).toList());
     }
 
-    /** Returns the stored form. */
     public ByteString stored() {
         return ByteString.utf8(tokens.stream().map(Token::line).collect(Collectors.joining("\n")));
     }
 
-    /** Returns a list with another token. */
     public TokenList with(Token token) {
         List<Token> all = new ArrayList<>(tokens);
         all.add(token);
         return new TokenList(all);
     }
 
-    /** Returns a list without the token of this id. */
     public TokenList without(String id) {
         return new TokenList(tokens.stream().filter(token -> !token.id().equals(id)).toList());
     }

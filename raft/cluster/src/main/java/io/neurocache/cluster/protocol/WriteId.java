@@ -18,7 +18,6 @@ public record WriteId(String client, long seq) {
                 seq >= 0 && client.isEmpty() == (seq == 0), "client and seq must be used together");
     }
 
-    /** Returns whether the write has an id. */
     public boolean isPresent() {
         return seq != 0;
     }

@@ -1,11 +1,6 @@
 /**
  * What clients and servers of a cluster exchange: requests and replies, each a JSON object.
  *
- * <pre>{@code
- * Request request = reader.read(bytes, offset, length);
- * new ReplyFrame(request.id(), handle(request)).write(sink);
- * }</pre>
- *
  * <p>Records, enums and classes without state are safe from any thread. Any other class is confined
  * to one thread, unless it says otherwise.
  */

@@ -120,7 +120,6 @@ final class CacheCoordinator {
         }
     }
 
-    /** See {@link LeaseRenewer#returnLease}. */
     void returnLease(Runnable callback) {
         if (leaseRenewer == null) {
             callback.run();
@@ -129,7 +128,6 @@ final class CacheCoordinator {
         }
     }
 
-    /** See {@link LeaseRenewer#isKnownRemoved}. */
     boolean isRemoved() {
         return leaseRenewer != null && leaseRenewer.isKnownRemoved();
     }

@@ -22,7 +22,6 @@ import java.util.Arrays;
  * down before they lose a connection.
  */
 final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink {
-    /** The maximum number of requests in flight on a connection. */
     static final int MAX_REQUESTS = 4096;
 
     private static final int RESUME_REQUESTS = MAX_REQUESTS / 2;

@@ -225,7 +225,6 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         query(_ -> handler().status().members(), List.<Reply.Member>of(), callback);
     }
 
-    /** Returns the counters of the Raft server. */
     public RaftCounters counters() {
         return raft.counters();
     }
@@ -240,7 +239,6 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         return handler().caches().unconfirmedNodes();
     }
 
-    /** Returns the address that the server listens on. */
     public InetSocketAddress address() {
         return raft.address();
     }

@@ -28,7 +28,6 @@ public record ClusterServerConfig(
     /** The default absence, which outlasts the restart of a pod or a host. */
     public static final Duration MAX_ABSENCE = Duration.ofMinutes(3);
 
-    /** The default lease time. */
     public static final Duration LEASE = Duration.ofSeconds(10);
 
     private static final Duration DEFAULT_REQUEST_TIMEOUT = Duration.ofSeconds(5);
@@ -47,7 +46,6 @@ public record ClusterServerConfig(
                 server, version, DEFAULT_REQUEST_TIMEOUT, LEASE, DEFAULT_MAX_REQUESTS, MAX_ABSENCE);
     }
 
-    /** Returns a copy with another lease. */
     public ClusterServerConfig withLease(Duration other) {
         return new ClusterServerConfig(
                 server, version, requestTimeout, other, maxRequests, maxAbsence);

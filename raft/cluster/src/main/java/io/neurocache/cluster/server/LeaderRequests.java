@@ -24,7 +24,6 @@ import java.util.function.LongFunction;
  * replies that it does not lead, and when no reply arrives for a while.
  */
 final class LeaderRequests {
-    /** The maximum number of requests in flight. */
     private static final int MAX_CALLS = 4096;
 
     /**
@@ -54,7 +53,6 @@ final class LeaderRequests {
     /** Gets the requests that are not retryable while no leader is known. */
     private int guess = HardState.NONE;
 
-    /** Delivers requests to servers. */
     interface Transport {
         /** Returns the known leader, or {@link HardState#NONE}. */
         int leader();
@@ -166,7 +164,6 @@ final class LeaderRequests {
         }
     }
 
-    /** Handles a server's reply. */
     void handleReply(ReplyFrame frame) {
         Call call = inFlight.get(frame.id());
         if (call == null) {

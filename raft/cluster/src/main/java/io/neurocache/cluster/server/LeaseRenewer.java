@@ -109,7 +109,6 @@ final class LeaseRenewer {
         }
     }
 
-    /** Records an applied purge. */
     void purged(long index, boolean isFound) {
         isDue = true;
         if (isFound) {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The leader's management of the members: serves requests that change them, watches them, and
- * carries out what the {@link Autopilot} decides. Event loop only.
+ * carries out what the {@link Autopilot} decides.
  *
  * <p>A node that joins is identified by its directory, which the configuration records together
  * with its id. So any later leader gives the same reply to a retry. A new directory always gets a

@@ -23,7 +23,6 @@ final class PendingRequest implements Confirmation {
     /** What is charged to its client until the reply. */
     long heldBytes;
 
-    /** Sends replies back to where requests came from. */
     @FunctionalInterface
     interface ReplySink {
         /** Sends the only reply to a request. */
@@ -73,7 +72,6 @@ final class PendingRequest implements Confirmation {
         reply(Reply.of(reason));
     }
 
-    /** Replies with an error. */
     void reject(ErrorCode code, String message) {
         reply(new Reply.Failed(code, message));
     }

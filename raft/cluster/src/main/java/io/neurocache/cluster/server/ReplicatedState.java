@@ -62,7 +62,6 @@ final class ReplicatedState implements StateMachine {
         this.directory = directory;
     }
 
-    /** Receives the results of commands. */
     @FunctionalInterface
     interface Listener {
         /**

@@ -18,14 +18,10 @@ import java.util.List;
  * value   size (8), hash (4), expires (8), access count (8),  index and version of the PUT (8
  *         each), number of edges (1), their ids (4 each), then the full cache key if it is too long for the table
  * </pre>
- *
- * Stateless; safe from any thread.
  */
 final class CatalogCells {
-    /** The first byte of every key. */
     static final byte MARK = 1;
 
-    /** The prefix of every key. */
     static final ByteString PREFIX = ByteString.wrap(new byte[] {MARK});
 
     /** After all catalog cells and before the keys of clients. */

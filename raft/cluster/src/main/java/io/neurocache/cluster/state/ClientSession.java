@@ -73,7 +73,6 @@ final class ClientSession {
         };
     }
 
-    /** Records the result of a write. */
     void record(long seq, Reply result) {
         Check.argument(result(seq) == null, "the write has a result already", seq);
         // Clears the slots of the numbers in between, which may still arrive. Counts down, because

@@ -104,7 +104,6 @@ public final class KvStateMachine {
         return clusterVersion;
     }
 
-    /** Returns the number of keys. */
     public long keys() {
         return table.size() - catalog.count() - purges.count();
     }
@@ -127,7 +126,6 @@ public final class KvStateMachine {
         return found;
     }
 
-    /** Returns the number of client sessions. */
     public int sessions() {
         return sessions.size();
     }

@@ -36,7 +36,6 @@ public interface KvTable {
      */
     void scan(ByteString prefix, ByteString after, Predicate<KvEntry> visitor);
 
-    /** Returns the number of keys. */
     long size();
 
     View view();

@@ -133,7 +133,6 @@ public final class PurgeHistory {
         return new KvEntry(key(entry.index()), ByteString.wrap(value.array()), entry.index());
     }
 
-    /** Decodes a cell. */
     static KvPurge purge(KvEntry cell) {
         byte[] value = cell.value().array();
         String names = new String(value, FLAG_BYTES, value.length - FLAG_BYTES, UTF_8);

@@ -25,7 +25,6 @@ final class ScanPage {
         this.scan = scan;
     }
 
-    /** Reads a page of keys. */
     static Reply.Scanned ofKeys(KvTable table, KvRequest.Scan scan) {
         ScanPage page = new ScanPage(scan);
         // Purges and catalog cells are in the same table, before the first key.

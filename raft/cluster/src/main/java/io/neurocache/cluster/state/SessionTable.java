@@ -29,7 +29,7 @@ final class SessionTable {
             new Reply.Failed(
                     ErrorCode.INVALID_REQUEST,
                     "unknown or expired client session; start a new one with another name and seq"
-                        + " 1");
+                            + " 1");
 
     private final long maxBytes;
     // In access order: iteration starts with the session that has been idle for longest.
@@ -57,7 +57,6 @@ final class SessionTable {
         return session.result(write.seq());
     }
 
-    /** Records the result of a write. */
     void record(WriteId write, Reply result) {
         ClientSession session = sessions.get(write.client());
         if (session == null) {
@@ -86,7 +85,6 @@ final class SessionTable {
         return (long) ClientSession.OVERHEAD_BYTES + name + session.actualBytes();
     }
 
-    /** Returns the number of sessions. */
     int size() {
         return sessions.size();
     }

@@ -29,7 +29,6 @@ import java.util.List;
 public final class SnapshotWriter implements StateMachine.Frozen {
     static final String FORMAT = "neurocache-kv";
 
-    /** The version of the format. */
     public static final int VERSION = 5;
 
     private static final int BUFFER_BYTES = 64 << 10;

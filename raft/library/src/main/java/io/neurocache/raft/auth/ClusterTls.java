@@ -76,7 +76,6 @@ public final class ClusterTls {
         this.certificate = certificate;
     }
 
-    /** Creates the side of a node. */
     public static ClusterTls ofNode(SharedSecret secret, InstantSource clock) {
         ClusterAuthority authority = secret.authority();
         Renewal renewal = new Renewal(authority, authority::node, clock);
@@ -137,7 +136,6 @@ public final class ClusterTls {
         }
     }
 
-    /** Creates the client side of a connection. */
     public SSLEngine clientEngine(String host, int port) {
         SSLEngine engine = context.get().createSSLEngine(host, port);
         engine.setUseClientMode(true);
@@ -169,7 +167,6 @@ public final class ClusterTls {
         return certificate == null;
     }
 
-    /** Creates the server side of a connection. */
     public SSLEngine serverEngine() {
         SSLEngine engine = context.get().createSSLEngine();
         engine.setUseClientMode(false);
@@ -234,7 +231,6 @@ public final class ClusterTls {
         return Optional.ofNullable(reason);
     }
 
-    /** Issues a chain for a key. */
     private interface Issuer {
         List<X509Certificate> issue(PublicKey key, Validity validity)
                 throws GeneralSecurityException;

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionStage;
  */
 @FunctionalInterface
 public interface GuestHandler {
-    /** The maximum size of a guest's frame. */
     int MAX_REQUEST_BYTES = 1024;
 
     /**

@@ -41,10 +41,8 @@ public final class SharedSecret {
     /** The minimum length: any certificate of the cluster allows offline attacks on short ones. */
     public static final int MIN_CHARACTERS = 32;
 
-    /** The maximum length. */
     public static final int MAX_CHARACTERS = 512;
 
-    /** The maximum number of secrets. */
     public static final int MAX_SECRETS = 4;
 
     private static final int MAX_FILE_BYTES = MAX_SECRETS * (MAX_CHARACTERS + 2);
@@ -122,7 +120,6 @@ public final class SharedSecret {
         return String.join("\n", secrets) + "\n";
     }
 
-    /** Returns the cluster's certificate authority. */
     public ClusterAuthority authority() {
         return authority;
     }

@@ -123,7 +123,6 @@ final class Connections {
         return counters;
     }
 
-    /** Logs that another server has rejected this one. */
     void rejectedBy(int server, String message) {
         isDiskLost |= message.contains(Peers.LOST_DISK);
         if (mayWarn()) {
@@ -160,7 +159,6 @@ final class Connections {
         unflushed.add(connection);
     }
 
-    /** Flushes all connections with queued output. */
     void flush() {
         // A flush may resume a paused connection, which then queues output for the next flush.
         List<PortConnection> flushing = unflushed;
@@ -168,7 +166,6 @@ final class Connections {
         flushing.forEach(PortConnection::flushNow);
     }
 
-    /** Closes all connections. */
     void close() {
         List.copyOf(open).forEach(PortConnection::close);
     }

@@ -180,7 +180,6 @@ public final class Driver implements PeerLink.Listener {
         return node;
     }
 
-    /** Returns the ID of the data directory. */
     public long directoryId() {
         return storage.directoryId();
     }
@@ -342,7 +341,6 @@ public final class Driver implements PeerLink.Listener {
         scheduleFlush();
     }
 
-    /** Returns the time until the next tick is due. */
     long tickNanos() {
         return ticks.nextNanos(node);
     }
@@ -374,7 +372,6 @@ public final class Driver implements PeerLink.Listener {
         }
     }
 
-    /** Reports to the core that storage has persisted a ticket. */
     void persisted(long ticket) {
         storage.settle(ticket);
         completed(new Event.Persisted(ticket));
@@ -526,7 +523,6 @@ public final class Driver implements PeerLink.Listener {
         }
     }
 
-    /** Translates a rejection by the core into a reply to a client. */
     private ErrorReply replyTo(Rejection reason) {
         return switch (reason) {
             case NOT_LEADER, NO_LEADER -> redirect();

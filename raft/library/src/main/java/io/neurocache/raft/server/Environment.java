@@ -62,7 +62,6 @@ public record Environment(
         boolean await(Future<?> future, long seconds);
     }
 
-    /** Returns the environment of production. */
     public static Environment real() {
         boolean hasEpoll = Epoll.isAvailable();
         return new Environment(

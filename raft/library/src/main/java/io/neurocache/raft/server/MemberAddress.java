@@ -16,7 +16,6 @@ public record MemberAddress(int id, String host, int port, String service, Kind 
 
     /** The role of an initial member. */
     public enum Kind {
-        /** Votes. */
         VOTER,
         /** Receives the log but does not vote. */
         LEARNER
@@ -38,7 +37,6 @@ public record MemberAddress(int id, String host, int port, String service, Kind 
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }
 
-    /** Removes the brackets around an IPv6 address. */
     static String withoutBrackets(String host) {
         return host.startsWith("[") && host.endsWith("]")
                 ? host.substring(1, host.length() - 1)

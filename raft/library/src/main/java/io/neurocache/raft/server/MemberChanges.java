@@ -70,7 +70,6 @@ public final class MemberChanges {
     private @Nullable Transfer transfer;
     private int passed;
 
-    /** A change in progress. */
     private static final class Change {
         final Confirmation request;
         final long proposalId;
@@ -98,7 +97,6 @@ public final class MemberChanges {
      */
     private record Transfer(Confirmation request, long proposalId, int to) {}
 
-    /** A request of this server itself. */
     private record OwnRequest(String what, long deadlineNanos) implements Confirmation {
         @Override
         public void confirmed(long index) {
@@ -111,14 +109,7 @@ public final class MemberChanges {
         }
     }
 
-    /**
-     * Creates an instance without changes.
-     *
-     * @param addresses returns the known addresses of the members
-     * @param rejections returns why a member cannot join; empty if nothing is known
-     * @param nextId creates ids of proposals
-     * @param core gets the events
-     */
+    /** {@code rejections} returns why a member cannot join; empty if nothing is known. */
     MemberChanges(
             RaftNode node,
             Supplier<SortedMap<Integer, MemberEndpoints>> addresses,
@@ -184,7 +175,6 @@ public final class MemberChanges {
                 .findFirst();
     }
 
-    /** Makes a learner a voter. */
     public void promote(int member, Confirmation request) {
         Configuration now = members();
         if (!now.learners().contains(member)) {
@@ -196,7 +186,6 @@ public final class MemberChanges {
         }
     }
 
-    /** Removes a server from the cluster. */
     public void remove(int member, Confirmation request) {
         Configuration now = members();
         if (!now.contains(member)) {

@@ -226,7 +226,6 @@ public final class Peers {
                 .collect(Collectors.toUnmodifiableMap(member -> member, this::rejectionOf));
     }
 
-    /** Returns whether this server is the only member of its cluster. */
     boolean isAlone() {
         return configuration.contains(config.id()) && configuration.all().size() == 1;
     }

@@ -69,7 +69,6 @@ final class PendingReads {
         return List.of();
     }
 
-    /** Fails reads whose deadline has passed. */
     void expire(long nowNanos) {
         while (!submitted.isEmpty() && isOver(submitted.getFirst(), nowNanos)) {
             submitted.removeFirst().reads().forEach(read -> read.failed(NOT_CONFIRMED));

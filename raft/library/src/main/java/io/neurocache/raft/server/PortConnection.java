@@ -64,7 +64,6 @@ public final class PortConnection extends FrameConnection {
         return directoryId;
     }
 
-    /** Returns whether the other end is a server. */
     public boolean isPeer() {
         return peer != HardState.NONE;
     }

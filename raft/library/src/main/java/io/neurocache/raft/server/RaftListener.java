@@ -29,10 +29,8 @@ public interface RaftListener {
 
     // ---- The cluster.
 
-    /** This server has become the leader. */
     void becameLeader(long term);
 
-    /** This server does not lead any more. */
     void steppedDown();
 
     /**

@@ -308,12 +308,10 @@ public final class RaftServer implements AutoCloseable {
         }
     }
 
-    /** Returns the counters of this server. */
     public RaftCounters counters() {
         return driver().connections().counters();
     }
 
-    /** Returns the address that the server listens on. */
     public InetSocketAddress address() {
         Channel bound = Objects.requireNonNull(port, "the server is not listening");
         return (InetSocketAddress) bound.localAddress();

@@ -80,7 +80,6 @@ public final class Snapshots {
 
     // ---- Taking snapshots.
 
-    /** Counts an applied entry of this size. */
     void applied(int bytes) {
         bytesSince += bytes;
         entriesSince++;
@@ -240,7 +239,6 @@ public final class Snapshots {
         waiting.clear();
     }
 
-    /** Marks the start of loading a leader's snapshot. */
     void restoring() {
         isRestoring = true;
     }

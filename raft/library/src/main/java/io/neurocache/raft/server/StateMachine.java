@@ -41,7 +41,6 @@ public interface StateMachine {
 
     /** An immutable view. It must be closed on the event loop. */
     interface Frozen extends AutoCloseable {
-        /** Writes the view. */
         void write(SnapshotMeta meta, OutputStream out) throws IOException;
 
         @Override

@@ -40,7 +40,6 @@ final class TickClock {
         this.timeoutNanos = isMeasured ? leastTimeoutNanos : config.electionTimeout().toNanos();
     }
 
-    /** Returns the time until the next tick is due. */
     long nextNanos(RaftNode node) {
         boolean isAlone = node.role() instanceof Leader && node.configuration().all().size() == 1;
         return Math.max(tickNanos, isAlone ? ALONE_TICK_NANOS : 0);

@@ -40,7 +40,6 @@ final class DamagedLog {
         this.configuration = snapshot.configuration();
     }
 
-    /** Reads all segments. */
     void read() throws IOException {
         for (int generation : segments.generations()) {
             Path path = segments.path(generation);

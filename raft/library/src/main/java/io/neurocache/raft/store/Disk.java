@@ -18,7 +18,6 @@ import java.util.concurrent.locks.Condition;
  * noted.
  */
 public interface Disk {
-    /** The file system. */
     static Disk real() {
         return RealDisk.INSTANCE;
     }
@@ -31,9 +30,7 @@ public interface Disk {
         return 0;
     }
 
-    /** How to open a file. */
     enum Access {
-        /** Read an existing file. */
         READ,
         /**
          * Read and write, and create the file if it does not exist. {@link DiskFile#sync} syncs.
@@ -43,7 +40,6 @@ public interface Disk {
         WRITE_SYNCED
     }
 
-    /** An open file. */
     interface DiskFile extends Closeable {
         /**
          * Fills the buffer from this position, or up to the end of the file. Another thread may
@@ -124,7 +120,6 @@ public interface Disk {
     /** Opens a file, which the caller closes. */
     DiskFile open(Path file, Access access) throws IOException;
 
-    /** Returns whether the file or directory exists. */
     boolean exists(Path file);
 
     /** Renames atomically and replaces an existing file. Durable after {@link #syncDirectory}. */

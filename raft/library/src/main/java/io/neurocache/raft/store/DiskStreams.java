@@ -36,7 +36,6 @@ final class DiskStreams {
         return new BufferedOutputStream(new Output(file), BUFFER_BYTES);
     }
 
-    /** Decompresses a file to verify its checksum. */
     static boolean isIntactGzip(Disk disk, Path file) throws IOException {
         try (InputStream json = gunzip(disk, file)) {
             json.transferTo(OutputStream.nullOutputStream());

@@ -111,7 +111,6 @@ final class HardStateFiles implements Closeable {
         return !disk.exists(path(directory, 0)) && !disk.exists(path(directory, 1));
     }
 
-    /** Creates both files for a new node. */
     static HardStateFiles create(Disk disk, Path directory, int nodeId, long logId)
             throws IOException {
         return create(disk, directory, nodeId, new Content(logId, 1, HardState.INITIAL, 0, 0, 0));

@@ -37,13 +37,10 @@ record LogRecord(long index, long term, byte type, int length, int batchStart, i
     static final int ALIGNMENT = 8;
     static final int MAX_PAYLOAD_BYTES = (1 << 24) - 1;
 
-    /** {@link io.neurocache.raft.Payload.Noop}. */
     static final byte NOOP = 1;
 
-    /** {@link io.neurocache.raft.Payload.Command}. */
     static final byte COMMAND = 2;
 
-    /** {@link io.neurocache.raft.Payload.Reconfigure}. */
     static final byte RECONFIGURE = 3;
 
     /** Confirms that everything before it was on disk. */

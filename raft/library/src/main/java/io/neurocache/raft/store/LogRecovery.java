@@ -222,8 +222,6 @@ final class LogRecovery {
      *
      * <p>For the last batch, the proof is a {@link LogRecord#SEAL}, which the writer adds when it
      * is idle or closed.
-     *
-     * <p>Stateless; runs on the caller's thread.
      */
     static final class SegmentScan {
         /** Receives every valid record in the order written. */

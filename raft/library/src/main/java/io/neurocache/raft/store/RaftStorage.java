@@ -179,7 +179,6 @@ public final class RaftStorage implements AutoCloseable {
         return view;
     }
 
-    /** Returns the node's snapshots. */
     public SnapshotStore snapshots() {
         return snapshots;
     }
@@ -197,7 +196,6 @@ public final class RaftStorage implements AutoCloseable {
         return damage;
     }
 
-    /** Returns the current status. */
     public StorageStatus status() {
         return writer.status();
     }

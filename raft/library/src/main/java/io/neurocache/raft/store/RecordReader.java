@@ -94,7 +94,6 @@ final class RecordReader {
         position = start;
     }
 
-    /** Moves past the record at the position. */
     void skip(LogRecord record) {
         position += record.sizeBytes();
     }

@@ -63,7 +63,6 @@ final class SpareSegments implements Closeable {
         return !ready.isEmpty();
     }
 
-    /** Returns whether a chunk is being written. */
     boolean isFilling() {
         return piece != null && !piece.isDone();
     }

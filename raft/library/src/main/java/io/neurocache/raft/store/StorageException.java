@@ -11,20 +11,17 @@ import java.nio.file.Path;
 public final class StorageException extends IOException {
     @Serial private static final long serialVersionUID = 1;
 
-    /** The kind of a failure. */
     public enum Kind {
         /**
          * Acknowledged data is damaged. It is never repaired by guessing: remove the directory and
          * add the node again as a new member, so that it receives its data from the others.
          */
         CORRUPT,
-        /** A required file is missing. */
         MISSING_FILE,
         /** A file belongs to another node or another program. */
         FOREIGN_FILE,
         /** The format of a file is unknown to this version. */
         OTHER_VERSION,
-        /** The directory is already open, in this process or another one. */
         IN_USE,
         /** The disk is full. Operations succeed again once there is space. */
         DISK_FULL,

@@ -20,7 +20,6 @@ import java.util.concurrent.locks.ReentrantLock;
  * instructions. Safe from any thread.
  */
 final class WriteQueue {
-    /** One unit of work for the writer. */
     sealed interface Work {
         /** Write these requests, then sync once. Only the last one may change the hard state. */
         record Batch(List<PersistRequest> writes) implements Work {}
@@ -49,7 +48,6 @@ final class WriteQueue {
     private int releaseBefore;
     private boolean isClosed;
 
-    /** Creates an empty queue for the writer of this disk. */
     WriteQueue(Disk disk) {
         this.disk = disk;
     }
@@ -94,7 +92,6 @@ final class WriteQueue {
         return bytes.get();
     }
 
-    /** Records that this many bytes have been written. */
     void written(long count) {
         bytes.addAndGet(-count);
     }

@@ -153,14 +153,12 @@ final class Dialer {
         scheduleReconnect();
     }
 
-    /** Aborts the attempt in progress, if any. */
     void abortAttempt() {
         if (connecting != null) {
             var _ = connecting.close();
         }
     }
 
-    /** Makes no further attempts. */
     void stop() {
         isStopped = true;
         if (reconnect != null) {

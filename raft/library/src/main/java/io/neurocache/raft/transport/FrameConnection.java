@@ -294,7 +294,6 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
         return buffers.sink;
     }
 
-    /** Queues a frame for a server. */
     protected void write(PeerFrame frame) {
         ByteSink sink = sink();
         PeerWriter.write(frame, sink);
@@ -333,7 +332,6 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
         return out;
     }
 
-    /** Sends the queued frames. */
     public void flush() {
         ByteBuf buffer = out;
         if (buffer != null) {

@@ -197,7 +197,6 @@ public final class PeerLink {
         return accepted;
     }
 
-    /** Sends the queued frames. */
     public void flush() {
         if (connection != null) {
             connection.flush();

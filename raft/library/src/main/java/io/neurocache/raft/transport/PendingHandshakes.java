@@ -23,7 +23,6 @@ public final class PendingHandshakes {
     /** The limit for connections, however much memory there is. */
     public static final int MAX_CONNECTIONS = 512;
 
-    /** The limit for the duration of a handshake. */
     public static final long HANDSHAKE_MILLIS = 5_000;
 
     private final Budget budget;

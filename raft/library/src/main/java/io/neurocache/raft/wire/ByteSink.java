@@ -116,7 +116,6 @@ public final class ByteSink {
         return digits;
     }
 
-    /** Writes a quoted string. */
     public ByteSink string(String text) {
         return string(ByteString.utf8(text));
     }

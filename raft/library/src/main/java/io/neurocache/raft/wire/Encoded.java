@@ -8,10 +8,8 @@ import java.lang.annotation.RetentionPolicy;
 @Retention(RetentionPolicy.RUNTIME)
 @JacksonAnnotation
 public @interface Encoded {
-    /** Returns the encoding. */
     As value();
 
-    /** An encoding of bytes as a JSON string. */
     enum As {
         UTF8,
         HEX,

@@ -18,8 +18,6 @@ import java.util.List;
  * It is copied without parsing: counting braces and brackets outside strings finds its end, and the
  * state machine parses it when it is applied. An array is an internal entry, {@code ["Noop"]} or
  * {@code ["Reconfigure",{...}]}, which no client can send.
- *
- * <p>Confined to the calling thread.
  */
 final class EntryScanner {
     private static final int MAX_DIGITS = 18;

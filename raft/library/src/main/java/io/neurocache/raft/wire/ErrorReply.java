@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 public record ErrorReply(ErrorCode code, String message, String leader) {
     static final Set<String> FIELDS = Set.of("code", "message", "leader", "actual", "encoding");
 
-    /** Creates an error that names no leader. */
     public ErrorReply(ErrorCode code, String message) {
         this(code, message, "");
     }
@@ -41,7 +40,6 @@ public record ErrorReply(ErrorCode code, String message, String leader) {
         sink.ascii(",\"ok\":false,\"error\":{\"code\":\"").ascii(code.text()).write('"');
     }
 
-    /** Writes the end of an error reply. */
     public static void end(String message, ByteSink sink) {
         sink.field("message").string(message).ascii("}}");
     }

@@ -109,12 +109,10 @@ public final class Fields {
         return values.containsKey(name);
     }
 
-    /** Returns whether the field is null. */
     public boolean isNull(String name) {
         return values.get(name) == Special.NULL;
     }
 
-    /** Returns whether the field has this value. */
     public boolean is(String name, Object value) {
         return value.equals(values.get(name));
     }
@@ -129,7 +127,6 @@ public final class Fields {
         return values.get("error") instanceof Fields error ? error : null;
     }
 
-    /** Returns a string. */
     public String string(String name) throws WireException {
         if (values.get(name) instanceof String text) {
             return text;
@@ -169,12 +166,10 @@ public final class Fields {
         throw invalid(name, "must be true or false");
     }
 
-    /** Returns the error for a field. */
     public WireException invalid(String name, String problem) {
         return invalid('"' + name + "\" " + problem);
     }
 
-    /** Returns the error for this frame. */
     public WireException invalid(String message) {
         return WireException.rejected(code, message, id());
     }

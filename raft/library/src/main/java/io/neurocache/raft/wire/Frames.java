@@ -10,7 +10,6 @@ import java.nio.ByteOrder;
  * <p>The length is checked before memory is allocated for the payload.
  */
 public final class Frames {
-    /** The size of the length prefix in bytes. */
     public static final int LENGTH_BYTES = 4;
 
     /** The maximum size of a payload. */

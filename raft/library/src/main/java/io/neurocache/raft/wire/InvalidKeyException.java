@@ -4,7 +4,6 @@ package io.neurocache.raft.wire;
 public final class InvalidKeyException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
-    /** Creates an exception with a message for the client. */
     public InvalidKeyException(String message) {
         super(message);
     }

@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Jackson's streaming parser, restricted to what the protocol allows: one object in UTF-8 with a
  * maximum nesting depth of {@link #MAX_DEPTH}.
- *
- * <p>Safe from any thread; each parser belongs to its caller.
  */
 public final class Json {
     /** The maximum nesting depth, including the outermost object. */

@@ -111,7 +111,6 @@ public final class JsonRecords {
         var _ = MAPPER.convertValue(Configuration.EMPTY, Configuration.class);
     }
 
-    /** Writes a value. */
     public static void write(Object value, ByteSink sink) {
         sink.write(ByteString.wrap(bytes(value)));
     }
@@ -184,7 +183,6 @@ public final class JsonRecords {
         return parser -> read(parser, reader);
     }
 
-    /** Reads values of one type. */
     @FunctionalInterface
     public interface Reader<T> {
         /** See {@link JsonRecords#read(JsonParser, Class)}. */

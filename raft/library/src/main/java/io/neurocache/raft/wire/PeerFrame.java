@@ -67,6 +67,5 @@ public sealed interface PeerFrame {
     /** The maximum size of the body of a {@link SideChannel}. */
     int MAX_SIDE_CHANNEL_BYTES = 256 << 10;
 
-    /** A Raft message. */
     record Rpc(Message message) implements PeerFrame {}
 }

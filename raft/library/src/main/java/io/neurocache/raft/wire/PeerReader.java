@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Reads frames between servers.
  *
  * <p>Jackson parses the few fields around the entries. There may be many entries, so {@link
- * EntryScanner} only finds where each one ends. Confined to the calling thread.
+ * EntryScanner} only finds where each one ends.
  */
 public final class PeerReader {
     private static final byte[] PREFIX = "{\"rpc\":".getBytes(StandardCharsets.US_ASCII);

@@ -6,7 +6,7 @@ import java.io.IOException;
  * An invalid frame. If possible, the reply is an error that has its code and message.
  *
  * <p>It has no stack trace, because there may be thousands of invalid frames and the message says
- * what is wrong. Confined to the thread that reads.
+ * what is wrong.
  */
 public final class WireException extends IOException {
     private static final long serialVersionUID = 1;
@@ -35,7 +35,6 @@ public final class WireException extends IOException {
         return new WireException(code, message, NO_ID, true);
     }
 
-    /** Returns the error code for the reply. */
     public ErrorCode code() {
         return code;
     }
@@ -45,7 +44,6 @@ public final class WireException extends IOException {
         return id;
     }
 
-    /** Returns whether the connection must be closed after the reply. */
     public boolean isFramingLost() {
         return framingLost;
     }

@@ -19,11 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * Creates and signs X.509 certificates (RFC 5280) with P-256 keys.
- *
- * <p>Safe from any thread.
- */
+/** Creates and signs X.509 certificates (RFC 5280) with P-256 keys. */
 public final class CertificateIssuer {
     private static final int SERIAL_BITS = 127;
 

@@ -14,7 +14,7 @@ import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Reads certificates, and passes them to TLS libraries. Safe from any thread. */
+/** Reads certificates, and passes them to TLS libraries. */
 public final class Certificates {
     /**
      * The type of the in-memory key stores. The default, PKCS#12, would first derive an encryption

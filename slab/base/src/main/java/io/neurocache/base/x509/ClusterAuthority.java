@@ -78,7 +78,6 @@ public final class ClusterAuthority {
         return hashes().getFirst();
     }
 
-    /** Returns the hashes of all authorities. */
     public List<String> hashes() {
         return certificates().stream().map(ClusterAuthority::hashOf).toList();
     }

@@ -14,8 +14,6 @@ import javax.net.ssl.X509TrustManager;
  *
  * <p>It checks the role of the other side and no host name: nodes get new addresses, and each can
  * issue itself a certificate for any name. A check costs at most one signature verification.
- *
- * <p>Immutable; safe from any thread.
  */
 public final class ClusterTrust implements X509TrustManager {
     /** Why two sides do not trust each other; both report it with the same sentence. */

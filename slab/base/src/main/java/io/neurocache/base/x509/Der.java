@@ -14,8 +14,6 @@ import java.util.Locale;
 /**
  * Encodes the subset of DER (X.690) that certificates need. Each method returns a complete
  * encoding.
- *
- * <p>Safe from any thread.
  */
 public final class Der {
     private static final int BOOLEAN = 0x01;

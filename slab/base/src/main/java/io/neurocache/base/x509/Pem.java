@@ -13,11 +13,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Encodes and decodes PEM (RFC 7468): labeled blocks of Base64, with any text between them.
- *
- * <p>Safe from any thread.
- */
+/** Encodes and decodes PEM (RFC 7468): labeled blocks of Base64, with any text between them. */
 public final class Pem {
     /** Far more than any chain or key needs; protects the heap if the file name is wrong. */
     public static final int MAX_FILE_BYTES = 1 << 20;
