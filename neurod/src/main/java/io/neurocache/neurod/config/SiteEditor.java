@@ -38,6 +38,12 @@ public record SiteEditor(String text) {
         }
         MappingNode root = root();
         Node sites = value(root, SITES).orElse(null);
+        if (sites instanceof CollectionNode<?> none && none.getValue().isEmpty() && !isFlow(root)) {
+            // A block cannot be empty, so these braces are no choice of a style.
+            int from = text.substring(0, index(none.getStartMark())).stripTrailing().length();
+            int to = lineEnd(end(none));
+            return replace(from, to, text.substring(end(none), to) + indent(root, 2) + entry);
+        }
         if (sites instanceof SequenceNode list) {
             String site = "{ hosts: " + name + ", origin: " + quoted(origin) + " }";
             return insert(list, isFlow(list) ? site : "- " + site);

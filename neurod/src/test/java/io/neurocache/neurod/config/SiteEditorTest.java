@@ -34,6 +34,19 @@ class SiteEditorTest {
                         .text());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {" {}", " []", "\n  {}"})
+    void theFirstSiteReplacesEmptyBracesByABlock(String none) {
+        String before = "sites:" + none + " # all\nacme: a@b\n";
+        String after = "sites: # all\n  a.example: \"a\"\n  b.example: \"b\"\nacme: a@b\n";
+        for (String end : List.of("\n", "\r\n")) {
+            SiteEditor file = new SiteEditor(before.replace("\n", end));
+            assertEquals(
+                    after.replace("\n", end),
+                    file.add("a.example", "a").add("b.example", "b").text());
+        }
+    }
+
     @Test
     void commentsAndOtherSitesStay() {
         String before =
