@@ -69,11 +69,11 @@ public final class Neurod {
         } catch (ParameterException e) {
             return invalidUsage(e);
         }
-        if (options.isHelp()) {
-            new CommandLine(options).usage(out);
+        if (options.line().isUsageHelpRequested()) {
+            options.line().usage(out);
             return ExitCode.OK;
         }
-        if (options.isVersion()) {
+        if (options.line().isVersionHelpRequested()) {
             out.println("neurod " + Version.text());
             return ExitCode.OK;
         }
@@ -103,7 +103,7 @@ public final class Neurod {
             return ExitCode.USAGE;
         }
         out.println("configuration is valid: " + settings.describe());
-        settings.describeOrigins().forEach(out::println);
+        settings.origins().describe().forEach(out::println);
         return ExitCode.OK;
     }
 

@@ -25,7 +25,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 final class NeurodTest {
     @TempDir Path directory;
@@ -48,10 +47,9 @@ final class NeurodTest {
 
     /** Returns the flag and the label of each option that takes a value. */
     static Stream<String[]> options() {
-        return new CommandLine(Options.parse(List.of(), Map.of()))
-                .getCommandSpec().options().stream()
-                        .filter(option -> option.arity().max() > 0)
-                        .map(option -> new String[] {option.longestName(), option.paramLabel()});
+        return Options.parse(List.of(), Map.of()).line().getCommandSpec().options().stream()
+                .filter(option -> option.arity().max() > 0)
+                .map(option -> new String[] {option.longestName(), option.paramLabel()});
     }
 
     private String out() {
@@ -215,7 +213,7 @@ final class NeurodTest {
 
     private static String shown(Limit limit, long value) {
         return switch (limit.unit()) {
-            case BYTES, BYTES_PER_SECOND -> Units.formatSize(value);
+            case BYTES -> Units.formatSize(value);
             case MILLIS -> Units.formatDuration(Duration.ofMillis(value));
             case COUNT -> Long.toString(value);
         };

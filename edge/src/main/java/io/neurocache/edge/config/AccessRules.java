@@ -40,11 +40,10 @@ public record AccessRules(
      * @throws IllegalArgumentException when it is not one
      */
     static String passwordHash(String text) {
-        if (!PASSWORD_HASH.matcher(text).matches()) {
-            throw new IllegalArgumentException(
-                    "must be a hash from \"openssl passwd -6\", not a password; or bcrypt with a"
-                            + " cost of 4 to 14");
-        }
+        Check.argument(
+                PASSWORD_HASH.matcher(text).matches(),
+                "must be a hash from \"openssl passwd -6\", not a password; or bcrypt with a"
+                        + " cost of 4 to 14");
         return text;
     }
 

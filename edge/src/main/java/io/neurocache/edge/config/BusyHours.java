@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
 import java.time.LocalTime;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,10 +24,9 @@ public record BusyHours(LocalTime start, LocalTime end) {
      */
     public static BusyHours parse(String text) {
         Matcher matcher = FORM.matcher(text);
-        if (!matcher.matches() || matcher.group(1).equals(matcher.group(2))) {
-            throw new IllegalArgumentException(
-                    "must be two different times of the day, such as 01:00-05:00");
-        }
+        Check.argument(
+                matcher.matches() && !matcher.group(1).equals(matcher.group(2)),
+                "must be two different times of the day, such as 01:00-05:00");
         return new BusyHours(LocalTime.parse(matcher.group(1)), LocalTime.parse(matcher.group(2)));
     }
 

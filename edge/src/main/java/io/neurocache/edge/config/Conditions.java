@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
@@ -63,9 +64,9 @@ public final class Conditions {
      * @throws IllegalArgumentException when it is not one
      */
     public static String method(String text) {
-        if (!Tokens.isToken(text) || !text.equals(text.toUpperCase(Locale.ROOT))) {
-            throw new IllegalArgumentException("must be a method in capital letters, such as POST");
-        }
+        Check.argument(
+                Tokens.isToken(text) && text.equals(text.toUpperCase(Locale.ROOT)),
+                "must be a method in capital letters, such as POST");
         return text;
     }
 

@@ -119,12 +119,9 @@ public record FieldChanges(List<String> names, Fields added) {
     /** Reads the changes of a rule. Only {@code headers} may have statuses. */
     static Map<Target, List<String>> read(Mapping from, String key) {
         Map<Target, List<String>> values = new LinkedHashMap<>();
-        Mapping nested = from.mapping(key, List.of());
+        Mapping nested = from.entries(key);
         if (nested == null) {
             return values;
-        }
-        if (nested.names().isEmpty()) {
-            from.addAtValue(key, key + " must not be empty");
         }
         for (String name : from.atMost(key, 100, nested.names())) {
             if (!key.equals("headers") || !name.matches("\\d.*")) {
@@ -171,9 +168,9 @@ public record FieldChanges(List<String> names, Fields added) {
                 || FIXED.contains(Tokens.lower(name))) {
             throw new IllegalArgumentException("a route cannot change this field");
         }
-        if (!Tokens.isFieldValue(value) || !value.equals(Tokens.trim(value))) {
-            throw new IllegalArgumentException("must be one line of Latin-1 text");
-        }
+        Check.argument(
+                Tokens.isFieldValue(value) && value.equals(Tokens.trim(value)),
+                "must be one line of Latin-1 text");
         return value;
     }
 

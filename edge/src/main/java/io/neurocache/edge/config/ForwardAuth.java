@@ -34,10 +34,7 @@ public record ForwardAuth(
         if (!nested.names().contains(URL)) {
             from.addAtValue(key, key + " needs a url");
         }
-        List<String> copied =
-                List.copyOf(
-                        nested.atMost(
-                                COPY_HEADERS, 64, nested.strings(COPY_HEADERS, ForwardAuth::name)));
+        List<String> copied = nested.list(COPY_HEADERS, 64, ForwardAuth::name);
         ForwardAuth bare = nested.string(URL, ForwardAuth::parse);
         TlsSettings own = nested.originTls(bare == null ? List.of() : List.of(bare.address));
         TlsSettings tls = own == null ? TlsSettings.DEFAULT : own;

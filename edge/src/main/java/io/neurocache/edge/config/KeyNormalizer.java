@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Tokens;
 import java.util.ArrayList;
@@ -25,10 +26,9 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
 
     public KeyNormalizer {
         parameters = List.copyOf(parameters);
-        if (parameters.size() > MAX_PARAMETERS) {
-            throw new IllegalArgumentException(
-                    "ignore-query may have at most " + MAX_PARAMETERS + " entries");
-        }
+        Check.argument(
+                parameters.size() <= MAX_PARAMETERS,
+                "ignore-query may have at most " + MAX_PARAMETERS + " entries");
     }
 
     /**

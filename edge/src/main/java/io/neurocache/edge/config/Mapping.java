@@ -3,6 +3,7 @@ package io.neurocache.edge.config;
 import io.neurocache.edge.address.OriginAddress;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +20,17 @@ public interface Mapping {
     /** Parses the text of a single value, with or without quotes; null if it is missing. */
     <T> @Nullable T string(String key, Function<String, T> parser);
 
+    default <T> T string(String key, Function<String, T> parser, T defaultValue) {
+        return Objects.requireNonNullElse(string(key, parser), defaultValue);
+    }
+
     /** Parses a single value, or a list of them. */
     <T> List<T> strings(String key, Function<String, T> parser);
+
+    /** The same with a maximum number of values. The result is immutable. */
+    default <T> List<T> list(String key, int max, Function<String, T> parser) {
+        return List.copyOf(atMost(key, max, strings(key, parser)));
+    }
 
     boolean isMapping(String key);
 
@@ -30,6 +40,15 @@ public interface Mapping {
      * @param known the accepted keys; empty for any
      */
     @Nullable Mapping mapping(String key, Collection<String> known);
+
+    /** Reads a nested mapping that may have any keys, and needs at least one. */
+    default @Nullable Mapping entries(String key) {
+        Mapping nested = mapping(key, List.of());
+        if (nested != null && nested.names().isEmpty()) {
+            addAtValue(key, key + " must not be empty");
+        }
+        return nested;
+    }
 
     /**
      * Reads the file with this name.

@@ -55,10 +55,9 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
             throw notAName();
         }
         String path = text.split("\\?", 2)[0];
-        if (path.endsWith("*") || path.contains("/*")) {
-            throw new IllegalArgumentException(
-                    "patterns are not supported: use a prefix, such as https://example.com/img/");
-        }
+        Check.argument(
+                !path.endsWith("*") && !path.contains("/*"),
+                "patterns are not supported: use a prefix, such as https://example.com/img/");
         List<String> names =
                 CacheKey.isPage(text)
                         ? ofUrl(text)

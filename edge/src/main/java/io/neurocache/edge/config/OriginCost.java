@@ -38,17 +38,14 @@ public record OriginCost(double perGb, double perMillionRequests, @Nullable Busy
     }
 
     private static double price(Mapping from, String key) {
-        Double price =
-                from.string(
-                        key,
-                        text -> {
-                            if (!text.matches("\\d{1,6}(\\.\\d{1,6})?|\\.\\d{1,6}")) {
-                                throw new IllegalArgumentException(
-                                        "must be a price from 0 to 999999, such as 0.09");
-                            }
-                            return Double.valueOf(text);
-                        });
-        return price == null ? 0 : price;
+        return from.string(key, OriginCost::parsePrice, 0.0);
+    }
+
+    private static double parsePrice(String text) {
+        Check.argument(
+                text.matches("\\d{1,6}(\\.\\d{1,6})?|\\.\\d{1,6}"),
+                "must be a price from 0 to 999999, such as 0.09");
+        return Double.parseDouble(text);
     }
 
     /** Returns whether the origin charges nothing. */

@@ -33,9 +33,8 @@ public record OriginRules(
     public OriginRules {
         weights = List.copyOf(weights);
         for (int weight : weights) {
-            if (weight < 1 || weight > MAX_WEIGHT) {
-                throw new IllegalArgumentException("weights must be from 1 to " + MAX_WEIGHT);
-            }
+            Check.argument(
+                    weight >= 1 && weight <= MAX_WEIGHT, "weights must be from 1 to " + MAX_WEIGHT);
         }
         Check.argument(maxRequests >= 0, "max-requests must not be negative");
     }

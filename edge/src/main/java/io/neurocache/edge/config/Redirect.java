@@ -19,10 +19,9 @@ public record Redirect(int status, UrlChange change) {
      */
     static Redirect parse(Glob path, String text) {
         String[] parts = text.split(" ", 2);
-        if (!parts[0].matches("(/|https?://).*") || !Tokens.isTarget(parts[0])) {
-            throw new IllegalArgumentException(
-                    "must be a path or URL, and optionally a status: https://example.com/** 301");
-        }
+        Check.argument(
+                parts[0].matches("(/|https?://).*") && Tokens.isTarget(parts[0]),
+                "must be a path or URL, and optionally a status: https://example.com/** 301");
         String status = parts.length == 1 ? "302" : parts[1];
         Check.argument(status.matches("30[12378]"), "the status must be 301, 302, 303, 307 or 308");
         return new Redirect(Integer.parseInt(status), UrlChange.of(path, parts[0]));

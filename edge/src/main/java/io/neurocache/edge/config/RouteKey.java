@@ -19,7 +19,6 @@ import io.neurocache.edge.rules.StorePolicy.Directive;
 import io.neurocache.edge.rules.StorePolicy.SetCookie;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,11 +54,7 @@ public final class RouteKey<T> {
             list("origin", MAX_ORIGINS, OriginAddress::parse);
 
     /** Where clients are sent instead of being served. */
-    public static final RouteKey<Redirect> REDIRECT =
-            new RouteKey<>(
-                    "redirect",
-                    (from, key, path) ->
-                            from.string(key, to -> Redirect.parse(path, Template.literal(to))));
+    public static final RouteKey<Redirect> REDIRECT = ofPath("redirect", Redirect::parse);
 
     /** What clients get instead of a response of an origin. An error is a restriction. */
     public static final RouteKey<FixedResponse> RESPOND =
@@ -68,12 +63,7 @@ public final class RouteKey<T> {
 
     /** How the path changes on its way to the origin. */
     public static final RouteKey<UrlChange> REWRITE =
-            new RouteKey<UrlChange>(
-                            "rewrite",
-                            (from, key, path) ->
-                                    from.string(
-                                            key,
-                                            to -> UrlChange.ofRewrite(path, Template.literal(to))))
+            ofPath("rewrite", UrlChange::ofRewrite)
                     .shownAs(change -> change.toString().replaceFirst("\\?.*", "?***"))
                     .scope(Scope.OWN_ORIGIN);
 
@@ -104,17 +94,11 @@ public final class RouteKey<T> {
 
     /** Which origin gets a request. */
     public static final RouteKey<Balance> BALANCE =
-            oneOf("balance", Balance.LEAST_REQUESTS, Balance.values()).scope(Scope.OWN_ORIGIN);
+            oneOf("balance", Balance.LEAST_REQUESTS).scope(Scope.OWN_ORIGIN);
 
     /** The share of each origin; empty if all are equal. */
     public static final RouteKey<List<Integer>> WEIGHTS =
-            new RouteKey<List<Integer>>(
-                            "weights",
-                            (from, key, _) ->
-                                    List.copyOf(
-                                            from.strings(
-                                                    key,
-                                                    text -> number(text, OriginRules.MAX_WEIGHT))))
+            list("weights", MAX_ORIGINS, text -> number(text, OriginRules.MAX_WEIGHT))
                     .byDefault(List.of())
                     .scope(Scope.BESIDE_ORIGIN);
 
@@ -155,7 +139,7 @@ public final class RouteKey<T> {
 
     /** The prices of a gigabyte and of a million requests. */
     public static final RouteKey<OriginCost> PRICE =
-            new RouteKey<OriginCost>("price", (from, key, _) -> OriginCost.read(from, key))
+            of("price", OriginCost::read)
                     .byDefault(OriginCost.NONE)
                     .shownAs(cost ->
                             cost.perGb()
@@ -184,27 +168,17 @@ public final class RouteKey<T> {
 
     /** The hashed passwords by user name. */
     public static final RouteKey<Map<String, String>> BASIC_AUTH =
-            new RouteKey<Map<String, String>>("basic-auth", RouteKey::users)
+            of("basic-auth", RouteKey::users)
                     .shownAs(users -> "for " + users.size())
                     .addingUp(Match.POSSIBLE);
 
     /** A service that must approve each request. */
     public static final RouteKey<ForwardAuth> FORWARD_AUTH =
-            new RouteKey<ForwardAuth>("forward-auth", (from, key, _) -> ForwardAuth.read(from, key))
-                    .addingUp(Match.POSSIBLE);
+            RouteKey.<ForwardAuth>of("forward-auth", ForwardAuth::read).addingUp(Match.POSSIBLE);
 
     /** The keys with one of which a URL must be signed. */
     public static final RouteKey<SignedUrls> SIGNED_URLS =
-            new RouteKey<SignedUrls>(
-                            "signed-urls",
-                            (from, key, _) ->
-                                    new SignedUrls(
-                                            List.copyOf(
-                                                    from.atMost(
-                                                            key,
-                                                            8,
-                                                            from.strings(key, SignedUrls::key)))))
-                    .addingUp(Match.POSSIBLE);
+            of("signed-urls", SignedUrls::read).addingUp(Match.POSSIBLE);
 
     /** The maximum size of a request's body, in bytes. */
     public static final RouteKey<Long> MAX_UPLOAD =
@@ -230,22 +204,11 @@ public final class RouteKey<T> {
 
     /** The lifetime of successful responses, whatever the origin states. */
     public static final RouteKey<Duration> TTL =
-            new RouteKey<Duration>(
-                            "ttl",
-                            (from, key, _) ->
-                                    from.isMapping(key)
-                                            ? null
-                                            : from.string(key, RouteKey::lifetime))
-                    .opensUnless(Duration::isZero);
+            RouteKey.<Duration>of("ttl", RouteKey::ttl).opensUnless(Duration::isZero);
 
     /** The same by status, such as {@code 404}, or by class, such as {@code 3xx}. */
     public static final RouteKey<Map<String, Duration>> TTL_BY_STATUS =
-            new RouteKey<Map<String, Duration>>(
-                            "ttl",
-                            (from, key, _) ->
-                                    from.isMapping(key)
-                                            ? entries(from, key, 500, RouteKey::lifetime)
-                                            : null)
+            RouteKey.<Map<String, Duration>>of("ttl", RouteKey::ttlByStatus)
                     .byDefault(Map.of())
                     .opensUnless(
                             lifetimes -> lifetimes.values().stream().allMatch(Duration::isZero));
@@ -268,8 +231,7 @@ public final class RouteKey<T> {
 
     /** How to handle a response with Set-Cookie. */
     public static final RouteKey<SetCookie> SET_COOKIE =
-            oneOf("set-cookie", SetCookie.REFUSE, SetCookie.values())
-                    .opensUnless(SetCookie.REFUSE::equals);
+            oneOf("set-cookie", SetCookie.REFUSE).opensUnless(SetCookie.REFUSE::equals);
 
     /**
      * The only cookies that the origin gets if the response may be shared; {@code none} for none.
@@ -287,14 +249,7 @@ public final class RouteKey<T> {
 
     /** The directives of responses that do not count. */
     public static final RouteKey<List<Directive>> IGNORE_CACHE_CONTROL =
-            new RouteKey<List<Directive>>(
-                            "ignore-cache-control",
-                            (from, key, _) ->
-                                    from.strings(key, RouteKey::directives).stream()
-                                            .flatMap(List::stream)
-                                            .distinct()
-                                            .sorted()
-                                            .toList())
+            of("ignore-cache-control", RouteKey::ignored)
                     .byDefault(List.of())
                     .shownAs(ignored -> ignored.isEmpty() ? "off" : text(ignored))
                     .scope(Scope.OWN_ORIGIN)
@@ -333,7 +288,7 @@ public final class RouteKey<T> {
 
     /** How stored responses are used while the edge has no lease. */
     public static final RouteKey<WhenPartitioned> WHEN_PARTITIONED =
-            oneOf("when-partitioned", WhenPartitioned.SERVE_STALE, WhenPartitioned.values());
+            oneOf("when-partitioned", WhenPartitioned.SERVE_STALE);
 
     /** How long after losing the lease {@link WhenPartitioned#SERVE_STALE} still serves them. */
     public static final RouteKey<Duration> STALE_WHEN_PARTITIONED =
@@ -347,18 +302,19 @@ public final class RouteKey<T> {
 
     /** The {@linkplain FieldChanges changes} to the fields of responses. */
     public static final RouteKey<Map<Target, List<String>>> HEADERS =
-            fields("headers").shownAs(RouteKey::withoutCookies).addingUp(Match.LITERAL);
+            of("headers", FieldChanges::read)
+                    .shownAs(RouteKey::withoutCookies)
+                    .addingUp(Match.LITERAL);
 
     /** The same for requests to the origin. {@link Combination} says where the values apply. */
     public static final RouteKey<Map<Target, List<String>>> REQUEST_HEADERS =
-            fields("request-headers")
+            of("request-headers", FieldChanges::read)
                     .shownAs(fields -> text(List.copyOf(fields.keySet())))
                     .addingUp(Match.POSSIBLE);
 
     /** The pages for the edge's own errors, by status or class. */
     public static final RouteKey<Map<String, ErrorPage>> ERROR_PAGE =
-            new RouteKey<Map<String, ErrorPage>>(
-                            "error-page", (from, key, _) -> errorPages(from, key))
+            RouteKey.<Map<String, ErrorPage>>of("error-page", RouteKey::errorPages)
                     .byDefault(Map.of());
 
     /** Whether they also replace the errors of the origin. */
@@ -490,8 +446,21 @@ public final class RouteKey<T> {
         return new RouteKey<>(name, (_, _, _) -> null);
     }
 
+    private static <T> RouteKey<T> of(
+            String name, BiFunction<Mapping, String, @Nullable T> reader) {
+        return new RouteKey<>(name, (from, key, _) -> reader.apply(from, key));
+    }
+
+    /** Defines a key whose parser also gets the path of the rule. */
+    private static <T> RouteKey<T> ofPath(String name, BiFunction<Glob, String, T> parser) {
+        return new RouteKey<>(
+                name,
+                (from, key, path) ->
+                        from.string(key, to -> parser.apply(path, Template.literal(to))));
+    }
+
     private static <T> RouteKey<T> string(String name, Function<String, T> parser) {
-        return new RouteKey<>(name, (from, key, _) -> from.string(key, parser));
+        return of(name, (from, key) -> from.string(key, parser));
     }
 
     private static RouteKey<Boolean> onOrOff(String name) {
@@ -499,35 +468,20 @@ public final class RouteKey<T> {
     }
 
     private static RouteKey<Duration> duration(String name, String min, String max) {
-        return string(name, text -> inRange(text, min, max));
+        return string(name, Units.durations(min, max));
     }
 
-    private static <E extends Enum<E>> RouteKey<E> oneOf(String name, E defaultValue, E[] values) {
-        List<String> names = Arrays.stream(values).map(RouteKey::text).toList();
-        String others = String.join(", ", names.subList(0, names.size() - 1));
-        return string(
-                        name,
-                        text -> {
-                            int index = names.indexOf(Units.asOnOrOff(text));
-                            Check.argument(
-                                    index >= 0, "must be " + others + " or " + names.getLast());
-                            return values[index];
-                        })
+    private static <E extends Enum<E>> RouteKey<E> oneOf(String name, E defaultValue) {
+        return string(name, Units.choices(defaultValue.getDeclaringClass()))
                 .byDefault(defaultValue);
     }
 
     private static <E> RouteKey<List<E>> list(String name, int max, Function<String, E> parser) {
-        return new RouteKey<>(
-                name,
-                (from, key, _) -> List.copyOf(from.atMost(key, max, from.strings(key, parser))));
+        return of(name, (from, key) -> from.list(key, max, parser));
     }
 
-    private static Map<String, String> users(Mapping from, String key, Glob path) {
+    private static Map<String, String> users(Mapping from, String key) {
         return entries(from, key, 1000, (_, hash) -> AccessRules.passwordHash(hash));
-    }
-
-    private static RouteKey<Map<Target, List<String>>> fields(String name) {
-        return new RouteKey<>(name, (from, key, _) -> FieldChanges.read(from, key));
     }
 
     // ---- Parsers.
@@ -536,11 +490,8 @@ public final class RouteKey<T> {
     private static <V> Map<String, V> entries(
             Mapping from, String key, int max, BiFunction<String, String, V> parser) {
         Map<String, V> entries = new LinkedHashMap<>();
-        Mapping nested = from.mapping(key, List.of());
+        Mapping nested = from.entries(key);
         if (nested != null) {
-            if (nested.names().isEmpty()) {
-                from.addAtValue(key, key + " must not be empty");
-            }
             for (String name : from.atMost(key, max, nested.names())) {
                 entries.computeIfAbsent(
                         name, _ -> nested.string(name, text -> parser.apply(name, text)));
@@ -565,25 +516,32 @@ public final class RouteKey<T> {
                 });
     }
 
-    private static Duration inRange(String text, String min, String max) {
-        Duration value = Units.parseDuration(text);
-        Check.argument(
-                value.compareTo(Units.parseDuration(min)) >= 0
-                        && value.compareTo(Units.parseDuration(max)) <= 0,
-                "must be between " + min + " and " + max);
-        return value;
-    }
-
     private static Duration lifetime(String text) {
-        Duration lifetime = inRange(text, "0s", "365d");
+        Duration lifetime = Units.durations("0s", "365d").apply(text);
         Check.argument(lifetime.toMillisPart() == 0, "must be whole seconds");
         return lifetime;
+    }
+
+    private static @Nullable Duration ttl(Mapping from, String key) {
+        return from.isMapping(key) ? null : from.string(key, RouteKey::lifetime);
+    }
+
+    private static @Nullable Map<String, Duration> ttlByStatus(Mapping from, String key) {
+        return from.isMapping(key) ? entries(from, key, 500, RouteKey::lifetime) : null;
     }
 
     private static Duration lifetime(String status, String text) {
         Check.argument(
                 status.matches("[2-5](xx|\\d\\d)"), "the key must be a status, such as 404 or 3xx");
         return lifetime(text);
+    }
+
+    private static List<Directive> ignored(Mapping from, String key) {
+        return from.strings(key, RouteKey::directives).stream()
+                .flatMap(List::stream)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private static List<Directive> directives(String text) {
@@ -643,7 +601,7 @@ public final class RouteKey<T> {
         return switch (value) {
             case Duration duration -> Units.formatDuration(duration);
             case Boolean isOn -> isOn ? "on" : "off";
-            case Enum<?> constant -> Tokens.lower(constant.name()).replace('_', '-');
+            case Enum<?> constant -> Units.label(constant);
             case List<?> list ->
                     list.stream().map(RouteKey::text).collect(Collectors.joining(", "));
             case Map<?, ?> map ->

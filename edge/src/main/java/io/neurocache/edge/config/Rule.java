@@ -119,6 +119,10 @@ public final class Rule {
         return (T) values.get(key);
     }
 
+    public <T> T get(RouteKey<T> key, T otherwise) {
+        return Objects.requireNonNullElse(find(key), otherwise);
+    }
+
     /** Returns which requests it is for, and some of its keys, as one line without secrets. */
     public String describe(Collection<RouteKey<?>> keys) {
         return this
@@ -193,8 +197,7 @@ public final class Rule {
 
     /** Returns whether it keeps later rules from setting a key. */
     public boolean lifts(RouteKey<?> key) {
-        List<String> lifted = find(RouteKey.LIFT);
-        return lifted != null && lifted.contains(key.name());
+        return get(RouteKey.LIFT, List.of()).contains(key.name());
     }
 
     /** Returns its pattern and conditions, without secrets. */

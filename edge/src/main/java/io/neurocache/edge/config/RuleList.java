@@ -91,9 +91,7 @@ final class RuleList {
         this.directOrigins =
                 rules.stream()
                         .filter(rule -> !rule.has(RouteKey.REWRITE))
-                        .map(rule -> rule.find(RouteKey.ORIGIN))
-                        .filter(Objects::nonNull)
-                        .flatMap(List::stream)
+                        .flatMap(rule -> rule.get(RouteKey.ORIGIN, List.of()).stream())
                         .distinct()
                         .toList();
     }

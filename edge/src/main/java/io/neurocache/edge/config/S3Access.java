@@ -16,9 +16,9 @@ public record S3Access(String region, String accessKey, String secretKey, String
         Check.argument(
                 isWord(accessKey) && isWord(secretKey),
                 "the S3 credentials are incomplete or malformed");
-        if (!sessionToken.isEmpty() && !isWord(sessionToken)) {
-            throw new IllegalArgumentException("the S3 session token is malformed");
-        }
+        Check.argument(
+                sessionToken.isEmpty() || isWord(sessionToken),
+                "the S3 session token is malformed");
     }
 
     private static boolean isWord(String text) {

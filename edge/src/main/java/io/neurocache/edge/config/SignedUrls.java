@@ -23,8 +23,12 @@ public record SignedUrls(List<String> keys) {
 
     private static final Conditions READ = Conditions.ofMethods(List.of("GET"));
 
+    static SignedUrls read(Mapping from, String key) {
+        return new SignedUrls(from.list(key, 8, SignedUrls::key));
+    }
+
     /** Checks a key. One signed URL is enough to guess a short one offline. */
-    static String key(String text) {
+    private static String key(String text) {
         Check.argument(
                 text.length() >= 16,
                 "a key needs 16 characters or more: \"openssl rand -hex 32\" makes one");

@@ -2,9 +2,14 @@ package io.neurocache.edge.config;
 
 import io.neurocache.base.Check;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** Parses and formats sizes such as {@code 512MiB} and durations such as {@code 30s}. */
+/**
+ * Parses and formats values: sizes such as {@code 512MiB}, durations such as {@code 30s}, choices.
+ */
 public final class Units {
     private static final int MAX_DIGITS = 15;
     private static final long KIB = 1L << 10;
@@ -31,10 +36,9 @@ public final class Units {
                     case "t", "tib" -> TIB;
                     default -> 0;
                 };
-        if (unitStart == 0 || factor == 0) {
-            throw new IllegalArgumentException(
-                    "must be a whole number with a unit, such as 512MiB, 64m, 1g or 100b");
-        }
+        Check.argument(
+                unitStart != 0 && factor != 0,
+                "must be a whole number with a unit, such as 512MiB, 64m, 1g or 100b");
         return product(text, unitStart, factor);
     }
 
@@ -54,11 +58,32 @@ public final class Units {
                     case "d" -> 86_400_000;
                     default -> 0;
                 };
-        if (unitStart == 0 || millis == 0) {
-            throw new IllegalArgumentException(
-                    "must be a whole number with a unit, such as 500ms, 30s, 10m, 1h or 7d");
-        }
+        Check.argument(
+                unitStart != 0 && millis != 0,
+                "must be a whole number with a unit, such as 500ms, 30s, 10m, 1h or 7d");
         return Duration.ofMillis(product(text, unitStart, millis));
+    }
+
+    /** Returns the parser for a range of durations. */
+    public static Function<String, Duration> durations(String min, String max) {
+        return Limit.Unit.MILLIS
+                .range(parseDuration(min).toMillis(), parseDuration(max).toMillis())
+                .andThen(Duration::ofMillis);
+    }
+
+    /** Returns the parser for the {@linkplain #label labels} of an enum. */
+    public static <E extends Enum<E>> Function<String, E> choices(Class<E> type) {
+        List<String> labels = Stream.of(type.getEnumConstants()).map(Units::label).toList();
+        String all = String.join(", ", labels).replaceFirst(", ([\\w-]+)$", " or $1");
+        return text -> {
+            Check.argument(labels.contains(text), "must be " + all);
+            return type.getEnumConstants()[labels.indexOf(text)];
+        };
+    }
+
+    /** Returns a constant as operators write it, such as {@code serve-stale}. */
+    public static String label(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Parses a non-negative integer. */

@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
@@ -22,9 +23,9 @@ public record UrlChange(String start, String to, boolean keepsRest) {
      * @throws IllegalArgumentException when either path has other wildcards
      */
     public static UrlChange of(Glob path, String to) {
-        if (!to.matches("[^*{}\\\\]*(\\*\\*)?")) {
-            throw new IllegalArgumentException("the only wildcard is ** at the end, as in /new/**");
-        }
+        Check.argument(
+                to.matches("[^*{}\\\\]*(\\*\\*)?"),
+                "the only wildcard is ** at the end, as in /new/**");
         if (!to.endsWith(REST)) {
             return new UrlChange("", to, false);
         }
@@ -32,11 +33,10 @@ public record UrlChange(String start, String to, boolean keepsRest) {
         String literal = pattern.startsWith("/") ? pattern.substring(1) : pattern;
         boolean endsOpen = literal.endsWith(REST);
         literal = endsOpen ? literal.substring(0, literal.length() - REST.length()) : literal;
-        if (!endsOpen || literal.chars().anyMatch(c -> "*?[]{}\\".indexOf(c) >= 0)) {
-            throw new IllegalArgumentException(
-                    "** stands for what ** in the path matched, so the path must end in ** and have"
-                            + " no other wildcards");
-        }
+        Check.argument(
+                endsOpen && literal.chars().noneMatch(c -> "*?[]{}\\".indexOf(c) >= 0),
+                "** stands for what ** in the path matched, so the path must end in ** and have"
+                        + " no other wildcards");
         String start = "/" + UrlPath.decoded(literal);
         String newStart = to.substring(0, to.length() - REST.length());
         // Otherwise clients could continue a host name, or make a dot segment of /old../x.
@@ -49,9 +49,9 @@ public record UrlChange(String start, String to, boolean keepsRest) {
 
     /** Creates the change of a path on its way to the origin, like {@link #of}. */
     static UrlChange ofRewrite(Glob path, String to) {
-        if (!to.startsWith("/") || !Tokens.isTarget(to) || to.indexOf('#') >= 0) {
-            throw new IllegalArgumentException("must be a path, such as /new/**");
-        }
+        Check.argument(
+                to.startsWith("/") && Tokens.isTarget(to) && to.indexOf('#') < 0,
+                "must be a path, such as /new/**");
         return of(path, to);
     }
 

@@ -22,7 +22,6 @@ final class AcmeReader {
     private static final List<String> KEYS =
             List.of("email", "directory", "ca", "eab", "dns-hook", "rfc2136", "dns-delay");
     private static final Duration DEFAULT_DELAY = Duration.ofSeconds(30);
-    private static final Duration MAX_DELAY = Duration.ofMinutes(30);
 
     /** The only programs that a file from the API may name. It takes a shell to put one there. */
     private static final Path HOOKS = Path.of("/etc/neurocache/hooks");
@@ -35,23 +34,17 @@ final class AcmeReader {
             return null;
         }
         int before = root.errors().count();
-        String email;
-        URI directory = null;
-        Path authorities = null;
-        Acme.Binding binding = null;
-        Duration delay = null;
         YamlMapping mapping = root.isMapping(KEY) ? root.mapping(KEY, KEYS) : null;
-        if (mapping != null) {
-            mapping.require("email");
-            email = mapping.string("email", AcmeReader::email);
-            directory = mapping.string("directory", AcmeReader::directory);
-            authorities = mapping.string("ca", text -> existing(root.path(text)));
-            binding = binding(mapping);
-            delay = mapping.string("dns-delay", AcmeReader::delay);
-        } else {
-            email = root.string(KEY, AcmeReader::email);
-        }
-        Acme.Dns dns = mapping == null ? null : dns(mapping);
+        // The short form is an address, with the defaults of the other keys.
+        YamlMapping acme = mapping == null ? root : mapping;
+        String emailKey = mapping == null ? KEY : "email";
+        acme.require(emailKey);
+        String email = acme.string(emailKey, AcmeReader::email);
+        URI directory = acme.string("directory", AcmeReader::directory, Acme.LETS_ENCRYPT);
+        Path authorities = acme.string("ca", text -> existing(root.path(text)));
+        Acme.Binding binding = binding(acme);
+        Duration delay = acme.string("dns-delay", Units.durations("0s", "30m"), DEFAULT_DELAY);
+        Acme.Dns dns = dns(acme);
         if (listeners.isEmpty()) {
             root.addAtKey(
                     KEY, "acme needs sites with a listener, on which the authority checks them");
@@ -59,25 +52,16 @@ final class AcmeReader {
         if (email == null || root.errors().count() != before) {
             return null;
         }
-        URI chosen = directory == null ? Acme.LETS_ENCRYPT : directory;
         HostMap<CertificateSource.Files> certificates = sites.certificates();
         Set<String> hosts =
                 sites.sites().hosts().stream()
                         .filter(host -> certificates.findNamed(host) == null)
-                        .filter(host -> Acme.canIssue(chosen, host))
+                        .filter(host -> Acme.canIssue(directory, host))
                         .filter(host -> dns != null || !host.startsWith("*"))
                         .collect(Collectors.toSet());
         List<Listener.Scheme> schemes =
                 listeners.stream().map(Listener::scheme).distinct().sorted().toList();
-        return new Acme(
-                email,
-                chosen,
-                authorities,
-                hosts,
-                schemes,
-                dns,
-                delay == null ? DEFAULT_DELAY : delay,
-                binding);
+        return new Acme(email, directory, authorities, hosts, schemes, dns, delay, binding);
     }
 
     private static Acme.@Nullable Binding binding(YamlMapping acme) {
@@ -85,8 +69,7 @@ final class AcmeReader {
         if (mapping == null) {
             return null;
         }
-        mapping.require("key-id");
-        mapping.require("hmac");
+        mapping.require("key-id", "hmac");
         String keyId = mapping.string("key-id", text -> text);
         String hmac =
                 mapping.string("hmac", text -> Base64.getUrlEncoder().encodeToString(secret(text)));
@@ -94,9 +77,8 @@ final class AcmeReader {
     }
 
     private static Acme.@Nullable Dns dns(YamlMapping acme) {
-        if (acme.has("dns-hook") && acme.has("rfc2136")) {
-            acme.addAtKey("rfc2136", "rfc2136 has no effect beside dns-hook; remove one");
-        } else if (acme.has("dns-delay") && !acme.has("dns-hook") && !acme.has("rfc2136")) {
+        acme.exclude("rfc2136", "dns-hook");
+        if (acme.has("dns-delay") && !acme.has("dns-hook") && !acme.has("rfc2136")) {
             acme.addAtKey("dns-delay", "dns-delay requires dns-hook or rfc2136");
         }
         YamlMapping mapping =
@@ -105,24 +87,19 @@ final class AcmeReader {
         if (mapping == null) {
             return acme.string("dns-hook", text -> hook(acme, acme.path(text)));
         }
-        List.of("server", "key-name", "secret").forEach(mapping::require);
+        mapping.require("server", "key-name", "secret");
         HostPort server =
                 mapping.string(
                         "server",
                         text -> HostPort.parse(text.matches(".*:\\d+") ? text : text + ":53"));
         String keyName = mapping.string("key-name", AcmeReader::domain);
-        String algorithm = mapping.string("algorithm", AcmeReader::algorithm);
+        String algorithm = mapping.string("algorithm", AcmeReader::algorithm, "hmac-sha256");
         String secret =
                 mapping.string("secret", text -> Base64.getEncoder().encodeToString(secret(text)));
-        String alias = mapping.string("alias", AcmeReader::domain);
+        String alias = mapping.string("alias", AcmeReader::domain, "");
         return server == null || keyName == null || secret == null
                 ? null
-                : new Acme.Rfc2136(
-                        server,
-                        keyName,
-                        algorithm == null ? "hmac-sha256" : algorithm,
-                        secret,
-                        alias == null ? "" : alias);
+                : new Acme.Rfc2136(server, keyName, algorithm, secret, alias);
     }
 
     private static Acme.Hook hook(YamlMapping acme, Path command) {
@@ -155,33 +132,22 @@ final class AcmeReader {
         return text;
     }
 
-    private static Duration delay(String text) {
-        Duration delay = Units.parseDuration(text);
-        Check.argument(delay.compareTo(MAX_DELAY) <= 0, "must be between 0s and 30m");
-        return delay;
-    }
-
     private static String email(String text) {
-        if (!text.matches("[!-~&&[^@,?:]]+@[A-Za-z0-9.-]+")) {
-            throw new IllegalArgumentException(
-                    "must be your e-mail address; with it you accept the authority's terms");
-        }
+        Check.argument(
+                text.matches("[!-~&&[^@,?:]]+@[A-Za-z0-9.-]+"),
+                "must be your e-mail address; with it you accept the authority's terms");
         return text;
     }
 
     private static URI directory(String text) {
         URI uri = URI.create(text);
         boolean isWeb = "https".equals(uri.getScheme()) || "http".equals(uri.getScheme());
-        if (!isWeb || uri.getHost() == null) {
-            throw new IllegalArgumentException("must be the URL of an ACME directory");
-        }
+        Check.argument(isWeb && uri.getHost() != null, "must be the URL of an ACME directory");
         return uri;
     }
 
     private static Path existing(Path path) {
-        if (!Files.isReadable(path)) {
-            throw new IllegalArgumentException("no such file, or no permission to read it");
-        }
+        Check.argument(Files.isReadable(path), "no such file, or no permission to read it");
         return path;
     }
 }

@@ -3,6 +3,7 @@ package io.neurocache.neurod.config;
 import io.neurocache.edge.http.UrlText;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.error.Mark;
 
 /** Collects configuration errors, so that one run reports all of them. */
@@ -24,9 +25,11 @@ final class ConfigErrors {
         }
     }
 
-    /** Adds an error at a position in a file. */
-    void add(String file, Mark mark, String message) {
-        add(file + ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1), message);
+    /** Adds an error in a file, with its position if that is known. */
+    void add(String file, @Nullable Mark mark, String message) {
+        String position =
+                mark == null ? "" : ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1);
+        add(file + position, message);
     }
 
     /** Replaces the name of a file in all errors so far. */
@@ -54,13 +57,9 @@ final class ConfigErrors {
      * secrets in a URL are masked.
      */
     static String quoted(String value) {
-        StringBuilder shown = new StringBuilder("\"");
         String harmless = UrlText.of(value).replaceAll("//[^/@]*@", "//***@");
-        int end = Math.min(harmless.length(), MAX_SHOWN_CHARS);
-        for (int index = 0; index < end; index++) {
-            char c = harmless.charAt(index);
-            shown.append(Character.isISOControl(c) ? '\ufffd' : c);
-        }
-        return shown.append(end < harmless.length() ? "…\"" : "\"").toString();
+        boolean isLong = harmless.length() > MAX_SHOWN_CHARS;
+        String shown = isLong ? harmless.substring(0, MAX_SHOWN_CHARS) + "…" : harmless;
+        return '"' + shown.replaceAll("\\p{Cc}", "\ufffd") + '"';
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.edge.config.Units;
 import io.neurocache.predict.eviction.PolicyKind;
 
 /** The eviction policies that {@code --eviction} accepts. */
@@ -28,6 +29,6 @@ public enum Eviction {
 
     /** Returns the name used on the command line. */
     public String label() {
-        return Values.label(this);
+        return Units.label(this);
     }
 }

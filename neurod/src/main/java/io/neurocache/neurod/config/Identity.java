@@ -60,20 +60,9 @@ public record Identity(
         peers = List.copyOf(peers);
     }
 
-    /** Creates an identity without a zone. */
-    public Identity(
-            State state,
-            int id,
-            String host,
-            List<String> peers,
-            String vote,
-            @Nullable Reset reset) {
-        this(state, id, host, peers, vote, reset, "");
-    }
-
     /** Returns the identity of a node without the file. */
     static Identity first(int id) {
-        return new Identity(State.FOUNDER, id, "", List.of(), "", null);
+        return new Identity(State.FOUNDER, id, "", List.of(), "", null, "");
     }
 
     public static Optional<Identity> read(Path dataDirectory) throws IOException {

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Listener;
@@ -42,20 +43,16 @@ final class ListenersReader {
         Scheme scheme = mapping.has("http") ? Scheme.HTTP : Scheme.HTTPS;
         HostPort address =
                 mapping.string(scheme == Scheme.HTTP ? "http" : "https", ListenersReader::address);
-        Integer publicPort = mapping.string("public-port", ListenersReader::port);
+        int publicPort = mapping.string("public-port", ListenersReader::port, 0);
         Boolean http3 = mapping.string("http3", Units::parseOnOrOff);
         List<AddressRange> proxies =
-                mapping.atMost(
-                        "proxy-protocol",
-                        Listener.MAX_PROXIES,
-                        mapping.strings("proxy-protocol", AddressRange::parse));
+                mapping.list("proxy-protocol", Listener.MAX_PROXIES, AddressRange::parse);
         if (http3 != null && http3 && (!proxies.isEmpty() || scheme == Scheme.HTTP)) {
             mapping.addAtKey("http3", "http3 needs https without proxy-protocol");
         }
         if (address != null && mapping.isValid()) {
-            int shownPort = publicPort == null ? 0 : publicPort;
             listeners.add(
-                    new Listener(address, scheme, shownPort, proxies, http3 == null || http3));
+                    new Listener(address, scheme, publicPort, proxies, http3 == null || http3));
         }
     }
 
@@ -63,17 +60,14 @@ final class ListenersReader {
     static HostPort address(String text) {
         String port = text.startsWith(":") ? text.substring(1) : text;
         boolean isPort = !port.isEmpty() && port.chars().allMatch(c -> c >= '0' && c <= '9');
-        if (!isPort && port.indexOf(':') < 0) {
-            throw new IllegalArgumentException("must be a port such as 443, or ADDRESS:PORT");
-        }
+        Check.argument(
+                isPort || port.indexOf(':') >= 0, "must be a port such as 443, or ADDRESS:PORT");
         return HostPort.parse(isPort ? ANY_ADDRESS + ":" + port : text);
     }
 
     private static int port(String text) {
         int port = address(text).port();
-        if (port == 0) {
-            throw new IllegalArgumentException("must be a port from 1 to 65535");
-        }
+        Check.argument(port != 0, "must be a port from 1 to 65535");
         return port;
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limit;
 import java.util.List;
@@ -62,9 +63,7 @@ public record Nodes(List<Member> list, Map<Limit, Long> limits, Timing timing) {
     static int parseId(String text) {
         boolean number = text.matches("[1-9][0-9]{0,4}");
         int id = number ? Integer.parseInt(text) : 0;
-        if (id < 1 || id > MAX_ID) {
-            throw new IllegalArgumentException("must be a whole number from 1 to " + MAX_ID);
-        }
+        Check.argument(id >= 1 && id <= MAX_ID, "must be a whole number from 1 to " + MAX_ID);
         return id;
     }
 }

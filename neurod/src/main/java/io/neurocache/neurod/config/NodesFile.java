@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Zones;
@@ -10,7 +11,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
@@ -25,8 +25,7 @@ public final class NodesFile {
     private static final int MAX_NODES = Configuration.MAX_MEMBERS;
 
     private final List<Nodes.Member> members = new ArrayList<>();
-    private final Map<Integer, Integer> lineOfId = new HashMap<>();
-    private final Map<HostPort, Integer> lineOfAddress = new HashMap<>();
+    private final Map<String, Integer> firstLines = new HashMap<>();
 
     private NodesFile() {}
 
@@ -68,16 +67,14 @@ public final class NodesFile {
         if (members.isEmpty() && mapping.isValid()) {
             mapping.addAtValue("nodes", "nodes must contain at least one node");
         }
-        boolean onlyLearns =
-                members.stream().anyMatch(each -> each.role() == Nodes.Role.LEARNER)
-                        && members.stream().noneMatch(each -> each.role() == Nodes.Role.VOTER);
-        if (onlyLearns && mapping.isValid()) {
+        long voters = members.stream().filter(each -> each.role() == Nodes.Role.VOTER).count();
+        boolean hasLearner = members.stream().anyMatch(each -> each.role() == Nodes.Role.LEARNER);
+        if (hasLearner && voters == 0 && mapping.isValid()) {
             mapping.addAtValue("nodes", "at least one node must be a voter");
         }
         if (members.size() > MAX_NODES) {
             mapping.addAtValue("nodes", "nodes must contain at most " + MAX_NODES + " nodes");
-        } else if (members.stream().filter(each -> each.role() == Nodes.Role.VOTER).count()
-                > Configuration.MAX_VOTERS) {
+        } else if (voters > Configuration.MAX_VOTERS) {
             mapping.addAtValue(
                     "nodes",
                     "at most "
@@ -102,47 +99,32 @@ public final class NodesFile {
     }
 
     private void readNode(YamlMapping mapping) {
-        mapping.require("id");
-        mapping.require("raft");
+        mapping.require("id", "raft");
         Integer id = mapping.string("id", Nodes::parseId);
         HostPort raft = mapping.string("raft", NodesFile::address);
         HostPort edge = mapping.string("edge", NodesFile::address);
-        Nodes.Role configured = mapping.string("role", Values.oneOf(Nodes.Role.class));
-        Nodes.Role role = configured == null ? Nodes.Role.VOTER : configured;
-        String zone = Objects.requireNonNullElse(mapping.string("zone", Zones::parse), "");
+        Nodes.Role role = mapping.string("role", Values.oneOf(Nodes.Role.class), Nodes.Role.VOTER);
+        String zone = mapping.string("zone", Zones::parse, "");
         if (mapping.isValid() && id != null && raft != null) {
             add(mapping, "id", "raft", new Nodes.Member(id, raft, edge, role, zone));
         }
     }
 
     private void add(YamlMapping mapping, String idKey, String raftKey, Nodes.Member member) {
-        int line = mapping.line(idKey);
-        @Nullable Integer firstId = lineOfId.putIfAbsent(member.id(), line);
-        if (firstId != null) {
-            mapping.addAtValue(
-                    idKey, "duplicate id " + member.id() + ", first used in line " + firstId);
-        }
-        addAddress(mapping, raftKey, member.raft());
+        mapping.requireUnique(idKey, "id " + member.id(), firstLines);
+        mapping.requireUnique(raftKey, "address " + member.raft(), firstLines);
         if (member.edge() != null) {
-            addAddress(mapping, "edge", member.edge());
+            mapping.requireUnique("edge", "address " + member.edge(), firstLines);
         }
         members.add(member);
     }
 
-    private void addAddress(YamlMapping mapping, String key, HostPort address) {
-        @Nullable Integer first = lineOfAddress.putIfAbsent(address, mapping.line(key));
-        if (first != null) {
-            mapping.addAtValue(
-                    key, "duplicate address " + address + ", first used in line " + first);
-        }
-    }
-
     private static Map<Limit, Long> limits(YamlMapping file) {
         Map<Limit, Long> limits = new EnumMap<>(Limit.class);
-        YamlMapping mapping = file.mapping("limits", Values.LIMIT_KEYS);
+        YamlMapping mapping = file.mapping("limits", Limit.KEYS);
         if (mapping != null) {
             for (Limit limit : Limit.values()) {
-                Long value = mapping.string(limit.key(), text -> Values.limit(limit, text));
+                Long value = mapping.string(limit.key(), limit::parse);
                 if (value != null) {
                     limits.put(limit, value);
                 }
@@ -154,10 +136,8 @@ public final class NodesFile {
     /** Parses an address that other nodes connect to, so its port must be fixed. */
     private static HostPort address(String text) {
         HostPort address = HostPort.parse(text);
-        if (address.port() == 0) {
-            throw new IllegalArgumentException(
-                    "port 0 is not allowed; other nodes connect to this address");
-        }
+        Check.argument(
+                address.port() != 0, "port 0 is not allowed; other nodes connect to this address");
         return address;
     }
 }

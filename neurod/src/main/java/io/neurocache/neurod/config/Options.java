@@ -1,24 +1,21 @@
 package io.neurocache.neurod.config;
 
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Iterator;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import picocli.CommandLine;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.ArgGroupSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /**
- * The command line of {@code neurod}, and the environment that completes it: {@code --slab-size} is
- * also {@code NEURO_SLAB_SIZE}. Values stay text, so that {@link SettingsReader} can report all
- * errors at once. Not modified after {@link #parse}.
+ * The command line of {@code neurod}, and the environment that completes it. Values stay text, so
+ * that {@link SettingsReader} can report all errors at once. Not modified after {@link #parse}.
  */
 @Command(
         name = "neurod",
@@ -53,276 +50,50 @@ public final class Options {
     @Parameters(hidden = true)
     List<String> sites = List.of();
 
-    @ArgGroup(validate = false, heading = "%nSites:%n")
-    SitesGroup site = new SitesGroup();
-
-    @ArgGroup(validate = false, heading = "%nNode:%n")
-    NodeGroup node = new NodeGroup();
-
-    @ArgGroup(validate = false, heading = "%nCache:%n")
-    CacheGroup cache = new CacheGroup();
-
-    @ArgGroup(validate = false, heading = "%nEdge:%n")
-    EdgeGroup edge = new EdgeGroup();
-
-    @ArgGroup(validate = false, heading = "%nLog:%n")
-    LogGroup log = new LogGroup();
-
-    @ArgGroup(validate = false, heading = "%nOther:%n")
-    OtherGroup other = new OtherGroup();
-
     private final Map<String, String> environment;
+    private final Map<Flag, List<Value>> values = new EnumMap<>(Flag.class);
+    private final CommandLine line;
 
-    static final class SitesGroup {
-        @Option(
-                names = "--acme",
-                paramLabel = "EMAIL",
-                description = "Get certificates from Let's Encrypt, and accept its terms.")
-        Value acme = Value.NONE;
-
-        @Option(
-                names = "--listen",
-                paramLabel = "[HOST:]PORT",
-                description = "Default: 127.0.0.1:8088; with a HOST=, ports 80 and 443.")
-        Value listen = Value.NONE;
-
-        @Option(
-                names = "--default-ttl",
-                paramLabel = "DURATION",
-                description = "Lifetime of responses that state none. Default: estimated.")
-        Value defaultTtl = Value.NONE;
-
-        @Option(
-                names = "--origins",
-                paramLabel = "FILE",
-                description = "origins.yaml: sites with all settings, instead of the above.")
-        Value origins = Value.NONE;
-    }
-
-    static final class NodeGroup {
-        @Option(
-                names = "--id",
-                paramLabel = "N",
-                description = "Node id. Default: 1, or the only id in --config.")
-        Value id = Value.NONE;
-
-        @Option(
-                names = "--config",
-                paramLabel = "FILE",
-                description = "nodes.yaml: node addresses and limits. Default: none.")
-        Value config = Value.NONE;
-
-        @Option(
-                names = "--data-dir",
-                paramLabel = "DIR",
-                description = "Default: neurocache/<id> in $XDG_STATE_HOME or ~/.local/state.")
-        Value dataDir = Value.NONE;
-
-        @Option(
-                names = "--snapshot-dir",
-                paramLabel = "DIR",
-                description = "Daily snapshots, or off. Default: snapshots in --data-dir.")
-        Value snapshotDir = Value.NONE;
-
-        @Option(
-                names = "--raft-listen",
-                paramLabel = "ADDRESS",
-                description = "mTLS unless on loopback. Default: from --config, or 127.0.0.1:7000.")
-        Value raftListen = Value.NONE;
-
-        @Option(
-                names = "--advertise",
-                paramLabel = "HOST",
-                description = "Where other nodes reach this one. Default: detected.")
-        Value advertise = Value.NONE;
-
-        @Option(
-                names = "--zone",
-                paramLabel = "NAME",
-                description = "The location that it shares with near nodes. Default: one for all.")
-        Value zone = Value.NONE;
-
-        @Option(
-                names = "--join",
-                paramLabel = "NAME[:PORT]",
-                description = "DNS name of all nodes. An empty node joins their cluster.")
-        Value join = Value.NONE;
-
-        @Option(
-                names = "--expect",
-                paramLabel = "N",
-                description = "With --join, how many empty nodes may found a cluster.")
-        Value expect = Value.NONE;
-
-        @Option(
-                names = "--raft-secret-file",
-                paramLabel = "FILE",
-                description = "The cluster's secret. Default: generated in the data directory.")
-        Value raftSecretFile = Value.NONE;
-
-        @Option(
-                names = "--raft-tls-cert",
-                paramLabel = "FILE",
-                description = "Raft certificate (PEM), to use another CA than the secret's.")
-        Value raftTlsCert = Value.NONE;
-
-        @Option(
-                names = "--raft-tls-key",
-                paramLabel = "FILE",
-                description = "Private key for --raft-tls-cert (PKCS#8 PEM).")
-        Value raftTlsKey = Value.NONE;
-
-        @Option(
-                names = "--raft-tls-ca",
-                paramLabel = "FILE",
-                description = "CA certificate that signed the certificates of all nodes (PEM).")
-        Value raftTlsCa = Value.NONE;
-    }
-
-    static final class CacheGroup {
-
-        @Option(
-                names = "--slab-size",
-                paramLabel = "SIZE",
-                description = "Cache size, on disk and in memory, 8MiB to 8TiB. Default: 1GiB.")
-        Value slabSize = Value.NONE;
-
-        @Option(
-                names = "--slab",
-                paramLabel = "DIR:SIZE,...",
-                description = "Cache on other disks, instead of --slab-size: /mnt/a:2t,/mnt/b:2t")
-        Value slab = Value.NONE;
-
-        @Option(
-                names = "--eviction",
-                paramLabel = "POLICY",
-                completionCandidates = Policies.class,
-                description = "${COMPLETION-CANDIDATES}. Default: ppo.")
-        Value eviction = Value.NONE;
-
-        @Option(
-                names = "--objective",
-                paramLabel = "GOAL",
-                description =
-                        "Goal of learned eviction: hits, bytes, time or money. Default: hits.")
-        Value objective = Value.NONE;
-
-        @Option(
-                names = "--prefetch-budget",
-                paramLabel = "PCT",
-                description =
-                        "Extra requests for each origin to keep the cache warm. Default: 25%%.")
-        Value prefetchBudget = Value.NONE;
-    }
-
-    static final class EdgeGroup {
-        @Option(
-                names = "--edge-listen",
-                paramLabel = "ADDRESS",
-                description =
-                        "For HTTP, on TCP and UDP. Default: from --config, or 127.0.0.1:8080.")
-        Value edgeListen = Value.NONE;
-
-        @Option(
-                names = "--tls-cert",
-                paramLabel = "FILE",
-                description = "Certificate chain (PEM). Default: one from the cluster's CA.")
-        Value tlsCert = Value.NONE;
-
-        @Option(
-                names = "--tls-key",
-                paramLabel = "FILE",
-                description = "Private key for --tls-cert (PEM, not encrypted).")
-        Value tlsKey = Value.NONE;
-
-        @Option(
-                names = "--limit",
-                paramLabel = "KEY=VALUE",
-                split = ",",
-                hideParamSyntax = true,
-                completionCandidates = LimitKeys.class,
-                description =
-                        "Client limit, such as idle-timeout=30s; can be repeated. Keys:"
-                                + " ${COMPLETION-CANDIDATES}.")
-        List<Value> limits = List.of();
-
-        @Option(
-                names = "--drain-delay",
-                paramLabel = "DURATION",
-                description =
-                        "On shutdown, how long no visitor must have come before the node stops"
-                                + " listening, 0s to 10m. Default: 0s on loopback, else 7s.")
-        Value drainDelay = Value.NONE;
-    }
-
-    static final class LogGroup {
-        @Option(
-                names = "--log-level",
-                paramLabel = "LEVEL",
-                description = "error, warn, info, debug or trace, or edge=debug. Default: info.")
-        Value logLevel = Value.NONE;
-
-        @Option(
-                names = "--log-format",
-                paramLabel = "FORMAT",
-                description = "Log format: plain or json. Default: plain.")
-        Value logFormat = Value.NONE;
-
-        @Option(
-                names = "--access-log",
-                paramLabel = "FILE",
-                description = "Access log, - for standard output, or off. Default: on for sites.")
-        Value accessLog = Value.NONE;
-
-        @Option(
-                names = "--access-log-format",
-                paramLabel = "FORMAT",
-                description = "json or combined. Default: json.")
-        Value accessLogFormat = Value.NONE;
-    }
-
-    static final class OtherGroup {
-        @Option(
-                names = "--check-config",
-                description = "Check the configuration and exit with 0 or 2.")
-        boolean isCheck;
-
-        @Option(names = "--version", versionHelp = true, description = "Print the version.")
-        boolean isVersion;
-
-        @Option(
-                names = {"-h", "--help"},
-                usageHelp = true,
-                description = "Print this help.")
-        boolean isHelp;
-    }
-
-    static final class Policies implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return Arrays.stream(Eviction.values()).map(Eviction::label).iterator();
-        }
-    }
-
-    static final class LimitKeys implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return Values.LIMIT_KEYS.iterator();
-        }
-    }
-
-    /**
-     * The value of an option.
-     *
-     * @param source the flag or variable that set it; the flag if none did
-     * @param text null if it is not set
-     */
-    record Value(String source, @Nullable String text) {
-        static final Value NONE = new Value("", null);
-    }
+    /** A value, and the flag or variable that has set it. */
+    record Value(String source, String text) {}
 
     private Options(Map<String, String> environment) {
         this.environment = Map.copyOf(environment);
+        CommandSpec command = CommandSpec.forAnnotatedObject(this);
+        List<ArgGroupSpec.Builder> groups = new ArrayList<>();
+        for (Flag flag : Flag.values()) {
+            if (Flag.HEADINGS.containsKey(flag)) {
+                groups.add(group(Flag.HEADINGS.get(flag)));
+            }
+            var option = OptionSpec.builder(flag.toString()).paramLabel(flag.label);
+            if (flag == Flag.LIMIT) {
+                option.type(String[].class).splitRegex(",").hideParamSyntax(true);
+            }
+            groups.getLast().addArg(option.arity("1").description(flag.help).build());
+        }
+        groups.add(
+                group("Other")
+                        .addArg(
+                                OptionSpec.builder("--check-config")
+                                        .description(
+                                                "Check the configuration and exit with 0 or 2.")
+                                        .build())
+                        .addArg(
+                                OptionSpec.builder("--version")
+                                        .versionHelp(true)
+                                        .description("Print the version.")
+                                        .build())
+                        .addArg(
+                                OptionSpec.builder("-h", "--help")
+                                        .usageHelp(true)
+                                        .description("Print this help.")
+                                        .build()));
+        groups.forEach(group -> command.addArgGroup(group.build()));
+        line = new CommandLine(command).setExpandAtFiles(false).setOverwrittenOptionsAllowed(true);
+    }
+
+    private static ArgGroupSpec.Builder group(String heading) {
+        return ArgGroupSpec.builder().validate(false).heading("%n" + heading + ":%n");
     }
 
     /**
@@ -332,39 +103,49 @@ public final class Options {
      */
     public static Options parse(List<String> args, Map<String, String> environment) {
         Options options = new Options(environment);
-        CommandLine line =
-                new CommandLine(options)
-                        .setExpandAtFiles(false)
-                        .registerConverter(Value.class, text -> new Value("", text))
-                        .setOverwrittenOptionsAllowed(true);
-        line.parseArgs(args.toArray(String[]::new));
-        for (OptionSpec option : line.getCommandSpec().options()) {
-            if (option.auxiliaryTypes()[0] == Value.class) {
-                options.complete(option, line);
-            }
+        options.line.parseArgs(args.toArray(String[]::new));
+        for (Flag flag : Flag.values()) {
+            options.values.put(flag, options.read(flag));
         }
         return options;
     }
 
-    /** Sets the field of an option to its values with their sources. */
-    private void complete(OptionSpec option, CommandLine line) {
-        String flag = option.longestName();
+    private List<Value> read(Flag flag) {
+        OptionSpec option = line.getCommandSpec().findOption(flag.toString());
         List<String> given = option.stringValues();
         if (given.size() > 1 && !option.isMultiValue()) {
             throw new ParameterException(
                     line, flag + " was given " + given.size() + " times, expected once");
         }
-        String variable = "NEURO_" + flag.substring(2).toUpperCase(Locale.ROOT).replace('-', '_');
+        String variable = "NEURO_" + flag.name();
         String inherited = environment(variable);
-        List<Value> values = new ArrayList<>();
+        List<Value> all = new ArrayList<>();
         if (!inherited.isEmpty()) {
             for (String text : inherited.split(",", option.isMultiValue() ? -1 : 1)) {
-                values.add(new Value(variable, text));
+                all.add(new Value(variable, text));
             }
         }
-        given.forEach(text -> values.add(new Value(flag, text)));
-        Value last = values.isEmpty() ? new Value(flag, null) : values.getLast();
-        option.setValue(option.isMultiValue() ? values : last);
+        given.forEach(text -> all.add(new Value(flag.toString(), text)));
+        return all;
+    }
+
+    /** Returns the values of a flag. The last one wins. */
+    List<Value> all(Flag flag) {
+        return Objects.requireNonNull(values.get(flag));
+    }
+
+    boolean has(Flag flag) {
+        return !all(flag).isEmpty();
+    }
+
+    /** Returns the value of a flag; empty if it has none. */
+    String text(Flag flag) {
+        return has(flag) ? all(flag).getLast().text() : "";
+    }
+
+    /** Returns the flag, or the variable if only that is set. */
+    String source(Flag flag) {
+        return has(flag) ? all(flag).getLast().source() : flag.toString();
     }
 
     /** Returns an environment variable, or "" if it is not set. */
@@ -377,20 +158,15 @@ public final class Options {
         return !sites.isEmpty();
     }
 
-    /** Returns whether a flag or variable sets the zone. */
     public boolean hasZone() {
-        return node.zone.text() != null;
+        return has(Flag.ZONE);
     }
 
     public boolean isCheck() {
-        return other.isCheck;
+        return line.getParseResult().matchedOptionValue("--check-config", false);
     }
 
-    public boolean isVersion() {
-        return other.isVersion;
-    }
-
-    public boolean isHelp() {
-        return other.isHelp;
+    public CommandLine line() {
+        return line;
     }
 }

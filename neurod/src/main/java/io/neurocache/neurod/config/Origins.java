@@ -5,6 +5,8 @@ import io.neurocache.base.x509.InvalidCertificateException;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Site;
+import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.edge.tls.DevelopmentCertificates;
 import io.neurocache.edge.tls.PemFiles;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +108,7 @@ public record Origins(
     /** Says where the certificate that a host uses is from, or that it still waits for one. */
     public String describeCertificate(String host, ServerCertificate used) {
         boolean isOwn = isOwn(used);
-        String source = OriginsText.certificate(this, host);
+        String source = certificate(host);
         if (acme != null && acme.hosts().contains(host) && isOwn) {
             return "waiting for one "
                     + source
@@ -134,5 +137,60 @@ public record Origins(
                     .warn("ignored a damaged certificate: {}", e.getMessage());
             return null;
         }
+    }
+
+    /** Returns one line for each listener, site and route, in the order in which they apply. */
+    public List<String> describe() {
+        List<String> lines = new ArrayList<>();
+        listeners.forEach(listener -> lines.add("listen " + line(listener)));
+        for (Site site : routes.sites().values()) {
+            lines.add("site " + String.join(", ", site.hosts()) + ":");
+            site.hosts().stream()
+                    .map(host -> "  certificate: " + certificate(host))
+                    .distinct()
+                    .forEach(lines::add);
+            if (site.needsClientCertificate()) {
+                lines.add(
+                        "  clients: with a certificate by "
+                                + clientAuthorities.find(site.hosts().getFirst()));
+            }
+            if (site.servesHttp()) {
+                lines.add("  http: served, not redirected");
+            }
+            site.rules().forEach(rule -> lines.add("  " + rule.describe(rule.keys())));
+        }
+        if (!routes.list().isEmpty()) {
+            lines.add(routes.sites().values().isEmpty() ? "routes:" : "routes for other hosts:");
+            routes.list().forEach(rule -> lines.add("  " + rule.describe(rule.keys())));
+        }
+        return lines;
+    }
+
+    private String certificate(String host) {
+        CertificateSource.Files files = certificates.findNamed(host);
+        if (files != null) {
+            return files.certificate().toString();
+        }
+        if (host.equals(HostMap.ANY)) {
+            return "that of the node";
+        }
+        return acme != null && acme.hosts().contains(host)
+                ? "from " + acme.directory().getHost()
+                : "by the development CA";
+    }
+
+    private static String line(Listener listener) {
+        List<String> parts = new ArrayList<>();
+        parts.add(Units.label(listener.scheme()) + " " + listener.address());
+        if (listener.http3()) {
+            parts.add("http3");
+        }
+        if (listener.publicPort() != 0) {
+            parts.add("public port " + listener.publicPort());
+        }
+        if (!listener.proxies().isEmpty()) {
+            parts.add("PROXY protocol from " + listener.proxies().size() + " ranges");
+        }
+        return String.join(", ", parts);
     }
 }

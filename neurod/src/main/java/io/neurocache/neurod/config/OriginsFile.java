@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.HostPort;
@@ -90,10 +91,7 @@ public final class OriginsFile {
             checkSockets(routes, mapping);
         }
         List<AddressRange> trustedProxies =
-                mapping.atMost(
-                        "trusted-proxies",
-                        Routes.MAX_TRUSTED_PROXIES,
-                        mapping.strings("trusted-proxies", AddressRange::parse));
+                mapping.list("trusted-proxies", Routes.MAX_TRUSTED_PROXIES, AddressRange::parse);
         try {
             return new Origins(
                     new Routes(sites.sites(), routes, trustedProxies),
@@ -172,9 +170,7 @@ public final class OriginsFile {
     }
 
     static String host(String text) {
-        if (text.matches("[^:\\[\\]]+:\\d*")) {
-            throw new IllegalArgumentException("must be a host name without a port");
-        }
+        Check.argument(!text.matches("[^:\\[\\]]+:\\d*"), "must be a host name without a port");
         // Host names follow the same rules as in an address.
         String bare =
                 text.startsWith("[") && text.endsWith("]")

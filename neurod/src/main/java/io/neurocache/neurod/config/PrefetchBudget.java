@@ -1,5 +1,7 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.Check;
+
 /**
  * The extra requests that prefetching may send to each origin.
  *
@@ -13,9 +15,9 @@ public record PrefetchBudget(int percent) {
     /** Parses a percentage such as {@code 25%}, or {@code 0}. */
     static PrefetchBudget parse(String text) {
         int percent = text.matches("0|\\d{1,4}%") ? Integer.parseInt(text.replace("%", "")) : -1;
-        if (percent < 0 || percent > MAX_PERCENT) {
-            throw new IllegalArgumentException("must be between 0% and " + MAX_PERCENT + "%");
-        }
+        Check.argument(
+                percent >= 0 && percent <= MAX_PERCENT,
+                "must be between 0% and " + MAX_PERCENT + "%");
         return new PrefetchBudget(percent);
     }
 

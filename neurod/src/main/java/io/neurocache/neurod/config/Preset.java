@@ -1,7 +1,9 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.config.Units;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,11 +89,10 @@ enum Preset {
     }
 
     static Preset parse(String name) {
-        if (name.equalsIgnoreCase("magento")) {
-            throw new IllegalArgumentException(
-                    "Magento needs ESI, which is not supported; must be wordpress, drupal or"
-                            + " nextjs");
-        }
+        Check.argument(
+                !name.equalsIgnoreCase("magento"),
+                "Magento needs ESI, which is not supported; must be wordpress, drupal or"
+                        + " nextjs");
         return Values.oneOf(Preset.class).apply(name);
     }
 
@@ -102,13 +103,13 @@ enum Preset {
      * @param line where it selects the preset
      */
     List<Rule> around(Rule rule, int line, ConfigErrors configErrors) {
-        String file = "preset " + Values.label(this);
+        String file = "preset " + Units.label(this);
         Node node = YamlFile.parse(Path.of(file), yaml + COMMON, "routes", configErrors);
         YamlMapping mapping =
                 Objects.requireNonNull(
                         YamlMapping.of(Path.of(file), configErrors, node, file, List.of()));
         RuleReader reader = new RuleReader();
-        Rule.Source source = new Rule.Source(line, Values.label(this), false);
+        Rule.Source source = new Rule.Source(line, Units.label(this), false);
         List<Rule> rules = new ArrayList<>();
         // A preset makes no exception from the operator's "cache: off".
         boolean isOff = Boolean.FALSE.equals(rule.find(RouteKey.CACHE));

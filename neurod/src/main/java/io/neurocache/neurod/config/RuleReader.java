@@ -9,8 +9,8 @@ import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.S3Access;
 import io.neurocache.edge.config.TlsSettings;
+import io.neurocache.edge.config.Units;
 import io.neurocache.edge.glob.Glob;
-import io.neurocache.edge.http.Tokens;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +19,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -95,8 +95,7 @@ final class RuleReader {
 
     /** Reads a route, as one rule for each path. If there are errors, the result is incomplete. */
     List<Rule> route(YamlMapping mapping, String pathKey, Rule.Source source) {
-        List<Glob> paths =
-                mapping.atMost(pathKey, MAX_PATHS, mapping.strings(pathKey, RuleReader::pattern));
+        List<Glob> paths = mapping.list(pathKey, MAX_PATHS, RuleReader::pattern);
         Conditions conditions = conditions(mapping);
         int before = mapping.errors().count();
         int earlierLimits = rateLimitCount;
@@ -118,9 +117,9 @@ final class RuleReader {
                 (host == null ? Conditions.NONE : Conditions.ofHost(host))
                         .and(Conditions.ofMethods(mapping.strings("method", Conditions::method)));
         for (NamedPattern.Place place : NamedPattern.Place.values()) {
-            Conditions more =
-                    mapping.string(Tokens.lower(place.name()), text -> Conditions.of(place, text));
-            conditions = more == null ? conditions : conditions.and(more);
+            Function<String, Conditions> parser = text -> Conditions.of(place, text);
+            conditions =
+                    conditions.and(mapping.string(Units.label(place), parser, Conditions.NONE));
         }
         return conditions;
     }
@@ -129,8 +128,7 @@ final class RuleReader {
     Rule read(YamlMapping mapping, Rule empty) {
         int before = mapping.errors().count();
         Rule rule = empty.withKeysOf(mapping);
-        List<OriginAddress> origins =
-                Objects.requireNonNullElse(rule.find(RouteKey.ORIGIN), List.of());
+        List<OriginAddress> origins = rule.get(RouteKey.ORIGIN, List.of());
         List<Integer> weights = rule.find(RouteKey.WEIGHTS);
         if (weights != null
                 && !origins.isEmpty()
@@ -152,7 +150,7 @@ final class RuleReader {
         if (rule.has(RouteKey.TTL) && rule.has(RouteKey.DEFAULT_TTL)) {
             mapping.addAtKey("default-ttl", "default-ttl has no effect beside ttl; remove one");
         }
-        if (mapping.has("ttl") && Boolean.FALSE.equals(rule.find(RouteKey.CACHE))) {
+        if (mapping.has("ttl") && !rule.get(RouteKey.CACHE, true)) {
             mapping.addAtKey("ttl", "ttl has no effect beside cache: off; remove one");
         }
         List<RouteKey<?>> destinations =
@@ -194,7 +192,7 @@ final class RuleReader {
     }
 
     private static @Nullable String missingKey(Rule rule, List<Rule> all) {
-        if (Boolean.TRUE.equals(rule.find(RouteKey.INTERCEPT_ERRORS))
+        if (rule.get(RouteKey.INTERCEPT_ERRORS, false)
                 && all.stream().noneMatch(other -> other.has(RouteKey.ERROR_PAGE))) {
             return "intercept-errors has no effect without an error-page";
         }
@@ -224,7 +222,12 @@ final class RuleReader {
                 .noneMatch(other -> other.keys().stream().anyMatch(RouteKey::isDestination))) {
             return route + " needs an origin, because no route for all its requests has one";
         }
-        Rule smaller = smallerUploadLimit(rule, covering);
+        long own = rule.get(RouteKey.MAX_UPLOAD, 0L);
+        Rule smaller =
+                covering.stream()
+                        .filter(other -> other.get(RouteKey.MAX_UPLOAD, own) < own)
+                        .findFirst()
+                        .orElse(null);
         if (smaller != null
                 && covering.stream().noneMatch(other -> other.lifts(RouteKey.MAX_UPLOAD))) {
             return "max-upload of "
@@ -241,24 +244,13 @@ final class RuleReader {
         boolean hasLifetime =
                 Stream.of(RouteKey.TTL, RouteKey.TTL_BY_STATUS, RouteKey.DEFAULT_TTL)
                         .anyMatch(rule::has);
-        return hasLifetime
-                        && !decider.equals(rule)
-                        && Boolean.FALSE.equals(decider.find(RouteKey.CACHE))
+        return hasLifetime && !decider.equals(rule) && !decider.get(RouteKey.CACHE, true)
                 ? "the lifetime of "
                         + route
                         + " is never used, because line "
                         + decider.source().line()
                         + " turns the cache off; add cache: on"
                 : null;
-    }
-
-    private static @Nullable Rule smallerUploadLimit(Rule rule, List<Rule> covering) {
-        long own = Objects.requireNonNullElse(rule.find(RouteKey.MAX_UPLOAD), 0L);
-        return covering.stream()
-                .filter(other ->
-                        Objects.requireNonNullElse(other.find(RouteKey.MAX_UPLOAD), own) < own)
-                .findFirst()
-                .orElse(null);
     }
 
     /** Parses the pattern of a path. Rejects regular expressions, which would match nothing. */
@@ -292,10 +284,8 @@ final class RuleReader {
     private static @Nullable S3Access s3(YamlMapping mapping, List<OriginAddress> origins) {
         String region = mapping.string("s3-region", text -> text);
         Path file = mapping.string("s3-credentials", mapping::path);
+        mapping.requireFor("s3-credentials", "s3-region");
         if (region == null) {
-            if (mapping.has("s3-credentials")) {
-                mapping.addAtKey("s3-credentials", "s3-credentials requires s3-region");
-            }
             return null;
         }
         if (origins.stream().anyMatch(origin -> origin.path().isEmpty())) {
@@ -307,9 +297,13 @@ final class RuleReader {
             return null;
         }
         try {
-            Map<String, String> values = file == null ? environment() : credentials(file);
-            String accessKey = values.getOrDefault(ACCESS_KEY, "");
-            String secretKey = values.getOrDefault(SECRET_KEY, "");
+            Map<String, String> values = file == null ? System.getenv() : credentials(file);
+            UnaryOperator<String> value =
+                    name ->
+                            values.getOrDefault(
+                                    file == null ? name.toUpperCase(Locale.ROOT) : name, "");
+            String accessKey = value.apply(ACCESS_KEY);
+            String secretKey = value.apply(SECRET_KEY);
             if (accessKey.isEmpty() || secretKey.isEmpty()) {
                 mapping.addAtKey(
                         file == null ? "s3-region" : "s3-credentials",
@@ -319,22 +313,13 @@ final class RuleReader {
                                 : file + " must contain " + ACCESS_KEY + " and " + SECRET_KEY);
                 return null;
             }
-            return new S3Access(region, accessKey, secretKey, values.getOrDefault(TOKEN, ""));
+            return new S3Access(region, accessKey, secretKey, value.apply(TOKEN));
         } catch (IOException e) {
             mapping.addAtValue("s3-credentials", "cannot read " + file);
         } catch (IllegalArgumentException e) {
             mapping.addAtKey("s3-region", String.valueOf(e.getMessage()));
         }
         return null;
-    }
-
-    private static Map<String, String> environment() {
-        Map<String, String> values = new HashMap<>();
-        for (String name : List.of(ACCESS_KEY, SECRET_KEY, TOKEN)) {
-            String value = System.getenv(name.toUpperCase(Locale.ROOT));
-            values.put(name, value == null ? "" : value);
-        }
-        return values;
     }
 
     /** Reads the first profile of a file in the format of {@code ~/.aws/credentials}. */

@@ -228,11 +228,6 @@ public record Settings(
                 && raftListen.isLoopback();
     }
 
-    /** Returns one line for each listener, site and route, in the order in which they apply. */
-    public List<String> describeOrigins() {
-        return OriginsText.lines(origins);
-    }
-
     /** Returns the active configuration in one line, for the log. */
     public String describe() {
         StringBuilder line = new StringBuilder();
@@ -241,7 +236,7 @@ public record Settings(
         line.append(" data-dir=").append(dataDirectory);
         line.append(" slab-size=").append(Units.formatSize(slabBytes()));
         line.append(" eviction=").append(eviction.label());
-        line.append(" objective=").append(Values.label(objective));
+        line.append(" objective=").append(Units.label(objective));
         line.append(" prefetch-budget=").append(prefetchBudget);
 
         line.append(" nodes=").append(Math.max(1, nodes.size()));
@@ -253,7 +248,7 @@ public record Settings(
         for (Map.Entry<Limit, Long> entry : limits.values().entrySet()) {
             Limit limit = entry.getKey();
             line.append(' ').append(limit.key()).append('=');
-            line.append(Values.format(limit.unit(), entry.getValue()));
+            line.append(limit.unit().format(entry.getValue()));
         }
         return line.toString();
     }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.base.Suggestion;
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.edge.address.HostPort;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class SettingsReader {
     private static final int DEFAULT_ID = 1;
     private static final long DEFAULT_SLAB_BYTES = 1L << 30;
+    private static final Function<String, Long> SLAB_BYTES =
+            Limit.Unit.BYTES.range(SlabConfig.MIN_SIZE_BYTES, SlabConfig.MAX_SIZE_BYTES);
     private static final Pattern DISK = Pattern.compile("(.+):(\\d\\w*)(:sparse)?");
 
     /** An object may take at most the slab size divided by this. */
@@ -44,8 +47,6 @@ final class SettingsReader {
     /** HAProxy's default checks need up to 6 s to notice a stop. */
     private static final Duration REMOTE_DRAIN_DELAY = Duration.ofSeconds(7);
 
-    private static final Duration MAX_DRAIN_DELAY = Duration.ofMinutes(10);
-
     private final Instant readAt = Instant.now();
     private final Options options;
     private final ConfigErrors configErrors = new ConfigErrors();
@@ -55,12 +56,12 @@ final class SettingsReader {
     }
 
     Settings read() throws ConfigException {
-        Path nodesFile = value(options.node.config, Values::path);
+        Path nodesFile = value(Flag.CONFIG, Values::path);
         Nodes nodes = nodesFile == null ? Nodes.NONE : NodesFile.read(nodesFile, configErrors);
         int id = id(nodes, nodesFile);
         Path dataDirectory = dataDirectory(id);
         Path clusterOrigins = Settings.clusterOrigins(dataDirectory);
-        Path originsFile = value(options.site.origins, Values::path);
+        Path originsFile = value(Flag.ORIGINS, Values::path);
         CommandLineSites sites = new CommandLineSites(options.sites, configErrors);
         String arguments = originsText(sites);
         boolean isShared = Files.exists(clusterOrigins);
@@ -79,38 +80,42 @@ final class SettingsReader {
         boolean hasOrigins = originsErrors.count() == before;
         Origins origins = hasOrigins || !isShared ? parsed : Origins.NONE;
         List<Disk> disks = disks(dataDirectory);
-        Eviction eviction = choice(options.cache.eviction, Eviction.PPO);
+        Eviction eviction = choice(Flag.EVICTION, Eviction.PPO);
         SecurityFiles raftSecurity = raftSecurity();
-        HostPort listen = listen(nodes, id, sites.loopback(DEFAULT_EDGE_PORT));
+        Nodes.Member listed = nodes.find(id);
+        HostPort edge = listed == null ? null : listed.edge();
+        HostPort listen =
+                value(
+                        Flag.EDGE_LISTEN,
+                        HostPort::parse,
+                        edge == null ? sites.loopback(DEFAULT_EDGE_PORT) : edge);
         HostPort raftListen = raftListen(nodes, id, nodesFile, raftSecurity);
         JoinSettings join = join(raftListen, raftSecurity, dataDirectory, id);
         Settings settings =
                 new Settings(
                         nodesFile == null ? join.identity().id() : id,
-                        zone(nodes.find(id), join.identity()),
+                        value(
+                                Flag.ZONE,
+                                Zones::parse,
+                                listed == null ? join.identity().zone() : listed.zone()),
                         dataDirectory,
                         disks,
                         eviction,
                         objective(eviction),
-                        value(
-                                options.cache.prefetchBudget,
-                                PrefetchBudget::parse,
-                                PrefetchBudget.DEFAULT),
+                        value(Flag.PREFETCH_BUDGET, PrefetchBudget::parse, PrefetchBudget.DEFAULT),
                         raftListen,
                         raftSecurity,
                         nodes.list(),
                         nodes.timing(),
                         listen,
                         certificates(dataDirectory),
-                        limits(
-                                nodes,
-                                disks.stream().mapToLong(Disk::sizeBytes).min().orElseThrow()),
+                        limits(nodes, disks),
                         originsFile,
                         arguments,
                         origins,
                         value(
-                                options.edge.drainDelay,
-                                Values.duration(Duration.ZERO, MAX_DRAIN_DELAY),
+                                Flag.DRAIN_DELAY,
+                                Units.durations("0s", "10m"),
                                 listen.isLoopback() ? Duration.ZERO : REMOTE_DRAIN_DELAY),
                         log(),
                         accessLog(dataDirectory),
@@ -120,7 +125,7 @@ final class SettingsReader {
                         options);
         String rejection = settings.reject(origins);
         if (hasOrigins && !rejection.isEmpty()) {
-            String source = options.site.origins.source();
+            String source = options.source(Flag.ORIGINS);
             configErrors.add(Objects.toString(activeOrigins, source), rejection);
         }
         configErrors.throwIfAny();
@@ -129,104 +134,84 @@ final class SettingsReader {
 
     /** Returns the origins.yaml that the arguments abbreviate; empty if they name no site. */
     private String originsText(CommandLineSites sites) {
-        Options.SitesGroup site = options.site;
-        for (Options.Value option : List.of(site.acme, site.listen, site.defaultTtl)) {
-            if (option.text() != null && !options.hasSites()) {
-                configErrors.add(
-                        option.source(),
+        for (Flag option : List.of(Flag.ACME, Flag.LISTEN, Flag.DEFAULT_TTL)) {
+            if (options.has(option) && !options.hasSites()) {
+                reject(
+                        option,
                         "requires a site, such as shop.example=localhost:3000; a file has its own"
                                 + " keys");
             }
         }
-        if (options.hasSites() && site.origins.text() != null) {
-            configErrors.add(site.origins.source(), "cannot be combined with sites as arguments");
-        } else if (options.hasSites() && site.acme.text() != null && !sites.hasHosts()) {
-            configErrors.add(
-                    site.acme.source(), "requires a host, as in shop.example=localhost:3000");
+        if (options.hasSites() && options.has(Flag.ORIGINS)) {
+            reject(Flag.ORIGINS, "cannot be combined with sites as arguments");
+        } else if (options.hasSites() && options.has(Flag.ACME) && !sites.hasHosts()) {
+            reject(Flag.ACME, "requires a host, as in shop.example=localhost:3000");
         }
         return sites.text(
-                value(site.listen, ListenersReader::address),
-                value(site.acme, CommandLineSites::word),
-                value(site.defaultTtl, CommandLineSites::word));
+                value(Flag.LISTEN, ListenersReader::address),
+                value(Flag.ACME, CommandLineSites::word),
+                value(Flag.DEFAULT_TTL, CommandLineSites::word));
     }
 
     private JoinSettings join(HostPort raftListen, SecurityFiles security, Path data, int id) {
-        Options.NodeGroup node = options.node;
-        HostPort name =
-                value(
-                        node.join,
-                        text ->
-                                text.contains(":")
-                                        ? HostPort.parse(text)
-                                        : new HostPort(text, raftListen.port()));
+        Function<String, HostPort> withPort =
+                text ->
+                        text.contains(":")
+                                ? HostPort.parse(text)
+                                : new HostPort(text, raftListen.port());
+        HostPort name = value(Flag.JOIN, withPort);
         long expect =
-                value(
-                        node.expect,
-                        text ->
-                                Values.parse(
-                                        Limit.Unit.COUNT, 1, ClientConfig.MAX_ENDPOINTS - 1, text),
-                        0L);
-        if (name != null && (node.config.text() != null || security.tls() != null)) {
-            configErrors.add(node.join.source(), "cannot be used with --config or --raft-tls-cert");
+                value(Flag.EXPECT, Limit.Unit.COUNT.range(1, ClientConfig.MAX_ENDPOINTS - 1), 0L);
+        if (name != null && (options.has(Flag.CONFIG) || security.tls() != null)) {
+            reject(Flag.JOIN, "cannot be used with --config or --raft-tls-cert");
         } else if (name != null && security.secret() == null) {
-            configErrors.add(
-                    node.join.source(), "requires --raft-secret-file, the same on all nodes");
-        } else if (expect > 0 && node.join.text() == null) {
-            configErrors.add(node.expect.source(), "requires --join");
+            reject(Flag.JOIN, "requires --raft-secret-file, the same on all nodes");
+        } else if (expect > 0 && !options.has(Flag.JOIN)) {
+            reject(Flag.EXPECT, "requires --join");
         }
         Identity identity = Identity.first(id);
         try {
             identity = Identity.read(data).orElse(identity);
         } catch (IOException e) {
-            configErrors.add(node.dataDir.source(), String.valueOf(e.getMessage()));
+            reject(Flag.DATA_DIR, String.valueOf(e.getMessage()));
         }
         return new JoinSettings(
-                name, (int) expect, value(node.advertise, JoinSettings::parseHost, ""), identity);
-    }
-
-    private String zone(Nodes.@Nullable Member listed, Identity identity) {
-        return value(
-                options.node.zone, Zones::parse, listed == null ? identity.zone() : listed.zone());
+                name, (int) expect, value(Flag.ADVERTISE, JoinSettings::parseHost, ""), identity);
     }
 
     private CacheObjective objective(Eviction eviction) {
-        CacheObjective objective =
-                value(options.cache.objective, Values.oneOf(CacheObjective.class));
+        CacheObjective objective = value(Flag.OBJECTIVE, Values.oneOf(CacheObjective.class));
         if (objective != null && eviction.kind() != PolicyKind.LEARNED) {
-            configErrors.add(
-                    options.cache.objective.source(), "only --eviction ppo has an objective");
+            reject(Flag.OBJECTIVE, "only --eviction ppo has an objective");
         }
         return objective == null ? CacheObjective.HITS : objective;
     }
 
     private int id(Nodes nodes, @Nullable Path nodesFile) {
-        Options.Value raw = options.node.id;
-        Integer id = value(options.node.id, Nodes::parseId);
+        Integer id = value(Flag.ID, Nodes::parseId);
         if (nodes.list().isEmpty()) {
             return id == null ? DEFAULT_ID : id;
         }
         String ids =
                 String.join(
                         ", ", nodes.list().stream().map(m -> Integer.toString(m.id())).toList());
-        if (raw.text() == null && nodes.list().size() == 1) {
+        if (!options.has(Flag.ID) && nodes.list().size() == 1) {
             return nodes.list().getFirst().id();
         }
-        if (raw.text() == null) {
-            configErrors.add("--id", "required; " + nodesFile + " has nodes " + ids);
+        if (!options.has(Flag.ID)) {
+            reject(Flag.ID, "required; " + nodesFile + " has nodes " + ids);
         } else if (id != null && nodes.find(id) == null) {
-            configErrors.add(
-                    raw.source(),
-                    "no node " + id + " in " + nodesFile + ", which has nodes " + ids);
+            reject(Flag.ID, "no node " + id + " in " + nodesFile + ", which has nodes " + ids);
         }
         return id == null ? DEFAULT_ID : id;
     }
 
     /** Also loads the files, so that errors in them are reported before the start. */
     private SecurityFiles raftSecurity() {
-        Path secret = value(options.node.raftSecretFile, Values::path);
-        Path certificate = value(options.node.raftTlsCert, Values::path);
-        Path key = value(options.node.raftTlsKey, Values::path);
-        Path authority = value(options.node.raftTlsCa, Values::path);
+        Path secret = value(Flag.RAFT_SECRET_FILE, Values::path);
+        Path certificate = value(Flag.RAFT_TLS_CERT, Values::path);
+        Path key = value(Flag.RAFT_TLS_KEY, Values::path);
+        Path authority = value(Flag.RAFT_TLS_CA, Values::path);
         TlsFiles tls = null;
         if (certificate != null && key != null && authority != null) {
             tls = new TlsFiles(certificate, key, authority);
@@ -250,10 +235,10 @@ final class SettingsReader {
      */
     private HostPort raftListen(
             Nodes nodes, int id, @Nullable Path nodesFile, SecurityFiles security) {
-        HostPort configured = value(options.node.raftListen, HostPort::parse);
+        HostPort configured = value(Flag.RAFT_LISTEN, HostPort::parse);
         Nodes.Member member = nodes.find(id);
         HostPort listen = DEFAULT_RAFT_LISTEN;
-        String source = options.node.raftListen.source();
+        String source = options.source(Flag.RAFT_LISTEN);
         if (configured != null) {
             listen = configured;
         } else if (member != null) {
@@ -270,14 +255,8 @@ final class SettingsReader {
         return listen;
     }
 
-    private HostPort listen(Nodes nodes, int id, HostPort fallback) {
-        Nodes.Member member = nodes.find(id);
-        HostPort edge = member == null ? null : member.edge();
-        return value(options.edge.edgeListen, HostPort::parse, edge == null ? fallback : edge);
-    }
-
     private Path dataDirectory(int id) {
-        Path configured = value(options.node.dataDir, Values::path);
+        Path configured = value(Flag.DATA_DIR, Values::path);
         if (configured != null) {
             return configured.toAbsolutePath().normalize();
         }
@@ -286,9 +265,7 @@ final class SettingsReader {
         // The XDG specification requires relative paths to be ignored.
         if (!state.startsWith("/")) {
             if (!home.startsWith("/")) {
-                configErrors.add(
-                        options.node.dataDir.source(),
-                        "required, because neither XDG_STATE_HOME nor HOME is set");
+                reject(Flag.DATA_DIR, "required, because neither XDG_STATE_HOME nor HOME is set");
                 return Path.of("/");
             }
             state = home + "/.local/state";
@@ -297,27 +274,28 @@ final class SettingsReader {
     }
 
     private CertificateSource certificates(Path dataDirectory) {
-        Path certificate = value(options.edge.tlsCert, Values::path);
-        Path key = value(options.edge.tlsKey, Values::path);
+        Path certificate = value(Flag.TLS_CERT, Values::path);
+        Path key = value(Flag.TLS_KEY, Values::path);
         if (certificate != null && key != null) {
             return new CertificateSource.Files(certificate, key);
         }
         if (certificate != null) {
-            configErrors.add(options.edge.tlsCert.source(), "requires --tls-key");
+            reject(Flag.TLS_CERT, "requires --tls-key");
         }
         if (key != null) {
-            configErrors.add(options.edge.tlsKey.source(), "requires --tls-cert");
+            reject(Flag.TLS_KEY, "requires --tls-cert");
         }
         return new CertificateSource.Development(dataDirectory.resolve(Settings.TLS_DIRECTORY));
     }
 
-    private Limits limits(Nodes nodes, long slabBytes) {
+    private Limits limits(Nodes nodes, List<Disk> disks) {
+        long slabBytes = disks.stream().mapToLong(Disk::sizeBytes).min().orElseThrow();
         long largestObject = Math.min(slabBytes / LARGEST_OBJECT_DIVISOR, Limit.MAX_BODY.max());
         Map<Limit, Long> values = new EnumMap<>(Limit.class);
         values.put(Limit.MAX_BODY, largestObject);
         values.putAll(nodes.limits());
-        for (Options.Value limit : options.edge.limits) {
-            readLimit(String.valueOf(limit.text()), limit.source(), values);
+        for (Options.Value limit : options.all(Flag.LIMIT)) {
+            readLimit(limit.text(), limit.source(), values);
         }
         long body = values.getOrDefault(Limit.MAX_BODY, largestObject);
         if (body > largestObject) {
@@ -342,26 +320,24 @@ final class SettingsReader {
         String text = setting.substring(equals + 1).strip();
         Limit limit = Limit.ofKey(key);
         if (limit == null) {
-            String suggestion = Suggestion.of(key, Values.LIMIT_KEYS);
+            String suggestion = Suggestion.of(key, Limit.KEYS);
             configErrors.add(source, "unknown limit " + ConfigErrors.quoted(key) + suggestion);
             return;
         }
         try {
-            values.put(limit, Values.limit(limit, text));
+            values.put(limit, limit.parse(text));
         } catch (IllegalArgumentException e) {
             configErrors.add(source, key + " " + ConfigErrors.quoted(text) + ": " + e.getMessage());
         }
     }
 
     private List<Disk> disks(Path dataDirectory) {
-        Options.CacheGroup cache = options.cache;
-        if (cache.slab.text() != null && cache.slabSize.text() != null) {
-            configErrors.add(
-                    cache.slab.source(), "cannot be combined with " + cache.slabSize.source());
+        if (options.has(Flag.SLAB) && options.has(Flag.SLAB_SIZE)) {
+            reject(Flag.SLAB, "cannot be combined with " + options.source(Flag.SLAB_SIZE));
         }
-        long bytes = value(cache.slabSize, SettingsReader::slabBytes, DEFAULT_SLAB_BYTES);
+        long bytes = value(Flag.SLAB_SIZE, SLAB_BYTES, DEFAULT_SLAB_BYTES);
         return value(
-                cache.slab,
+                Flag.SLAB,
                 SettingsReader::disks,
                 List.of(new Disk(Settings.slabFile(dataDirectory), bytes, false)));
     }
@@ -370,12 +346,10 @@ final class SettingsReader {
         List<Disk> disks = new ArrayList<>();
         for (String each : text.split(",", -1)) {
             Matcher parts = DISK.matcher(each.strip());
-            if (!parts.matches()) {
-                throw new IllegalArgumentException(
-                        "must be directories with sizes, such as /mnt/a:2t,/mnt/b:2t");
-            }
+            Check.argument(
+                    parts.matches(), "must be directories with sizes, such as /mnt/a:2t,/mnt/b:2t");
             Path file = Values.path(parts.group(1)).resolve(Settings.SLAB_FILE).normalize();
-            disks.add(new Disk(file, slabBytes(parts.group(2)), parts.group(3) != null));
+            disks.add(new Disk(file, SLAB_BYTES.apply(parts.group(2)), parts.group(3) != null));
         }
         if (disks.size() > SlabConfig.MAX_DISKS
                 || disks.stream().map(Disk::file).distinct().count() < disks.size()) {
@@ -385,58 +359,53 @@ final class SettingsReader {
         return disks;
     }
 
-    private static long slabBytes(String text) {
-        return Values.parse(
-                Limit.Unit.BYTES, SlabConfig.MIN_SIZE_BYTES, SlabConfig.MAX_SIZE_BYTES, text);
-    }
-
     private LogSettings log() {
-        LogSettings.Format format = choice(options.log.logFormat, LogSettings.Format.PLAIN);
+        LogSettings.Format format = choice(Flag.LOG_FORMAT, LogSettings.Format.PLAIN);
         LogSettings defaults = LogSettings.parse(options.hasSites() ? "warn" : "info", format);
-        return value(options.log.logLevel, text -> LogSettings.parse(text, format), defaults);
+        return value(Flag.LOG_LEVEL, text -> LogSettings.parse(text, format), defaults);
     }
 
     private Optional<Path> snapshots(Path dataDirectory) {
-        Options.Value option = options.node.snapshotDir;
-        return "off".equals(option.text())
+        return options.text(Flag.SNAPSHOT_DIR).equals("off")
                 ? Optional.empty()
-                : Optional.of(value(option, Values::path, dataDirectory.resolve("snapshots")));
+                : Optional.of(
+                        value(Flag.SNAPSHOT_DIR, Values::path, dataDirectory.resolve("snapshots")));
     }
 
     private Optional<AccessLogSettings> accessLog(Path dataDirectory) {
-        var format = choice(options.log.accessLogFormat, AccessLogSettings.Format.JSON);
-        String target = options.log.accessLog.text();
-        if (target == null) {
+        var format = choice(Flag.ACCESS_LOG_FORMAT, AccessLogSettings.Format.JSON);
+        if (!options.has(Flag.ACCESS_LOG)) {
             return Optional.of(
                     new AccessLogSettings(dataDirectory.resolve("access.log"), format, true));
         }
-        return switch (target) {
+        return switch (options.text(Flag.ACCESS_LOG)) {
             case "off" -> Optional.empty();
             case "-" -> Optional.of(new AccessLogSettings(null, format, false));
             default ->
-                    Optional.ofNullable(value(options.log.accessLog, Values::path))
+                    Optional.ofNullable(value(Flag.ACCESS_LOG, Values::path))
                             .map(file -> new AccessLogSettings(file, format, false));
         };
     }
 
     /** Parses an option; returns null if it is not set, or if it is invalid and reported. */
-    private <T> @Nullable T value(Options.Value option, Function<String, T> parser) {
-        String text = option.text();
+    private <T> @Nullable T value(Flag flag, Function<String, T> parser) {
         try {
-            return text == null ? null : parser.apply(text);
+            return options.has(flag) ? parser.apply(options.text(flag)) : null;
         } catch (IllegalArgumentException e) {
-            configErrors.add(
-                    option.source(),
-                    ConfigErrors.quoted(String.valueOf(text)) + ": " + e.getMessage());
+            reject(flag, ConfigErrors.quoted(options.text(flag)) + ": " + e.getMessage());
             return null;
         }
     }
 
-    private <T> T value(Options.Value option, Function<String, T> parser, T defaultValue) {
+    private <T> T value(Flag option, Function<String, T> parser, T defaultValue) {
         return Objects.requireNonNullElse(value(option, parser), defaultValue);
     }
 
-    private <E extends Enum<E>> E choice(Options.Value option, E defaultValue) {
+    private <E extends Enum<E>> E choice(Flag option, E defaultValue) {
         return value(option, Values.oneOf(defaultValue.getDeclaringClass()), defaultValue);
+    }
+
+    private void reject(Flag flag, String message) {
+        configErrors.add(options.source(flag), message);
     }
 }

@@ -58,9 +58,9 @@ public record SiteEditor(String text) {
     /** Returns the text with an ACME account, unless it has one for this address. */
     public SiteEditor withAcme(String email) {
         Optional<Node> acme = value(root(), "acme").map(node -> value(node, "email").orElse(node));
-        if (acme.isPresent() && !scalars(acme.get()).equals(List.of(email))) {
-            throw new IllegalArgumentException("acme has another address; leave out --acme");
-        }
+        Check.argument(
+                acme.isEmpty() || scalars(acme.get()).equals(List.of(email)),
+                "acme has another address; leave out --acme");
         return acme.isPresent() ? this : insert(root(), "acme: " + quoted(email));
     }
 

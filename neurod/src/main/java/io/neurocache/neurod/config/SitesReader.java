@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Conditions;
@@ -41,7 +42,7 @@ final class SitesReader {
     private final Map<String, Site> sites = new LinkedHashMap<>();
     private final Map<String, CertificateSource.Files> certificates = new LinkedHashMap<>();
     private final Map<String, Path> clientAuthorities = new LinkedHashMap<>();
-    private final Map<String, Integer> lineOfHost = new HashMap<>();
+    private final Map<String, Integer> firstLines = new HashMap<>();
 
     SitesReader(RuleReader reader) {
         this.reader = reader;
@@ -93,10 +94,9 @@ final class SitesReader {
             add(byHost, key, readSite(settings, hosts, byHost.line(key)));
             return;
         }
-        List<OriginAddress> origins =
-                byHost.atMost(key, RouteKey.MAX_ORIGINS, byHost.strings(key, OriginAddress::parse));
+        List<OriginAddress> origins = byHost.list(key, RouteKey.MAX_ORIGINS, OriginAddress::parse);
         if (!origins.isEmpty()) {
-            Rule rule = defaults(byHost.line(key)).with(RouteKey.ORIGIN, List.copyOf(origins));
+            Rule rule = defaults(byHost.line(key)).with(RouteKey.ORIGIN, origins);
             add(byHost, key, new Site(hosts, false, List.of(rule)));
         }
     }
@@ -109,7 +109,12 @@ final class SitesReader {
         boolean servesHttp = mapping.string("http", Values.oneOf(Http.class)) == Http.SERVE;
         CertificateSource.Files files = certificate(mapping, hosts);
         Preset preset = mapping.string("preset", Preset::parse);
-        Path clientAuthority = clientAuthority(mapping, servesHttp);
+        if (servesHttp && mapping.has("client-ca")) {
+            mapping.addAtKey(
+                    "client-ca",
+                    "client-ca needs https, where clients have certificates; remove http");
+        }
+        Path clientAuthority = mapping.file("client-ca", SitesReader::clientAuthority);
         Rule own = sharingHosts(mapping, hosts, reader.read(mapping, defaults(line)));
         List<Rule> routes =
                 reader.routes(mapping, route -> new Rule.Source(route.line(), "", false));
@@ -139,8 +144,7 @@ final class SitesReader {
 
     /** Returns the rule of a site, with the host whose pages all hosts share if it says so. */
     private static Rule sharingHosts(YamlMapping site, List<String> hosts, Rule rule) {
-        Boolean areShared = site.string("share-hosts", Units::parseOnOrOff);
-        if (areShared == null || !areShared || hosts.isEmpty()) {
+        if (!site.string("share-hosts", Units::parseOnOrOff, false) || hosts.isEmpty()) {
             return rule;
         }
         String host = hosts.getFirst();
@@ -154,59 +158,36 @@ final class SitesReader {
     }
 
     /**
-     * Reads the certificate of a site and checks that it is for all of its hosts. Paths are
-     * relative to this file. The key may be in the same file as the certificate.
+     * Reads the certificate of a site and checks that it is for all of its hosts. The key may be in
+     * the same file.
      */
-    private CertificateSource.@Nullable Files certificate(YamlMapping site, List<String> hosts) {
-        Path certificateFile = site.string("cert", site::path);
+    private static CertificateSource.@Nullable Files certificate(
+            YamlMapping site, List<String> hosts) {
         Path keyFile = site.string("key", site::path);
-        if (certificateFile == null) {
-            if (keyFile != null) {
-                site.addAtKey("key", "key requires cert");
-            }
-            return null;
-        }
-        if (site.has("key") && keyFile == null) {
-            return null;
-        }
-        CertificateSource.Files files =
-                new CertificateSource.Files(
-                        certificateFile, keyFile == null ? certificateFile : keyFile);
-        try {
-            List<String> names = PemFiles.read(files.certificate(), files.key()).hosts();
-            for (String host : hosts) {
-                if (HostMap.isName(host) && !HostMap.covers(names, host)) {
-                    site.addAtValue(
-                            "cert",
-                            certificateFile
-                                    + " is for "
-                                    + String.join(", ", names)
-                                    + ", not for "
-                                    + host);
-                }
-            }
-        } catch (IOException e) {
-            site.addAtValue("cert", String.valueOf(e.getMessage()));
-        }
-        return files;
+        site.requireFor("key", "cert");
+        return site.file(
+                "cert",
+                file ->
+                        site.has("key") && keyFile == null
+                                ? null
+                                : check(site, hosts, file, keyFile == null ? file : keyFile));
     }
 
-    /** Reads the file with the authorities that sign the certificates of a site's clients. */
-    private @Nullable Path clientAuthority(YamlMapping site, boolean servesHttp) {
-        Path file = site.string("client-ca", site::path);
-        if (file == null) {
-            return null;
+    private static CertificateSource.Files check(
+            YamlMapping site, List<String> hosts, Path file, Path keyFile) throws IOException {
+        List<String> names = PemFiles.read(file, keyFile).hosts();
+        for (String host : hosts) {
+            if (HostMap.isName(host) && !HostMap.covers(names, host)) {
+                site.addAtValue(
+                        "cert", file + " is for " + String.join(", ", names) + ", not for " + host);
+            }
         }
-        if (servesHttp) {
-            site.addAtKey(
-                    "client-ca",
-                    "client-ca needs https, where clients have certificates; remove http");
-        }
-        try {
-            PemFiles.readAuthorities(file);
-        } catch (IOException e) {
-            site.addAtValue("client-ca", String.valueOf(e.getMessage()));
-        }
+        return new CertificateSource.Files(file, keyFile);
+    }
+
+    /** Checks the file with the authorities that sign the certificates of a site's clients. */
+    private static Path clientAuthority(Path file) throws IOException {
+        PemFiles.readAuthorities(file);
         return file;
     }
 
@@ -215,19 +196,14 @@ final class SitesReader {
             return;
         }
         for (String host : site.hosts()) {
-            Integer first = lineOfHost.putIfAbsent(host, mapping.line(key));
-            if (first == null) {
+            if (mapping.requireUnique(key, "host " + host, firstLines)) {
                 sites.put(host, site);
-            } else {
-                mapping.addAtValue(key, "duplicate host " + host + ", first used in line " + first);
             }
         }
     }
 
     static String host(String text) {
-        if (text.contains("://") || text.contains("/")) {
-            throw new IllegalArgumentException("must be a host name without scheme and path");
-        }
+        Check.argument(!text.contains("/"), "must be a host name without scheme and path");
         if (text.equals(HostMap.ANY)) {
             return text;
         }

@@ -1,10 +1,10 @@
 package io.neurocache.neurod.config;
 
 import io.neurocache.cluster.server.ClusterServerConfig;
+import io.neurocache.edge.config.Units;
 import io.neurocache.raft.server.RaftServerConfig;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The contents of {@code timing:} in nodes.yaml.
@@ -17,8 +17,6 @@ public record Timing(Duration electionTimeout, Duration lease) {
 
     private static final String ELECTION_TIMEOUT = "election-timeout";
     private static final String LEASE = "lease";
-    private static final Duration MIN_LEASE = Duration.ofSeconds(1);
-    private static final Duration MAX = Duration.ofMinutes(1);
 
     /** Returns the valid parts of a file's {@code timing:}, and adds the errors of the others. */
     static Timing read(YamlMapping file) {
@@ -26,13 +24,10 @@ public record Timing(Duration electionTimeout, Duration lease) {
         if (timing == null) {
             return DEFAULT;
         }
-        Duration election =
-                timing.string(
-                        ELECTION_TIMEOUT,
-                        Values.duration(RaftServerConfig.MIN_ELECTION_TIMEOUT, MAX));
-        Duration lease = timing.string(LEASE, Values.duration(MIN_LEASE, MAX));
+        String least = Units.formatDuration(RaftServerConfig.MIN_ELECTION_TIMEOUT);
         return new Timing(
-                Objects.requireNonNullElse(election, DEFAULT.electionTimeout),
-                Objects.requireNonNullElse(lease, DEFAULT.lease));
+                timing.string(
+                        ELECTION_TIMEOUT, Units.durations(least, "1m"), DEFAULT.electionTimeout),
+                timing.string(LEASE, Units.durations("1s", "1m"), DEFAULT.lease));
     }
 }

@@ -26,9 +26,8 @@ public final class TrackingParameters {
         for (String parameter : url.substring(mark < 0 ? url.length() : mark + 1).split("&", -1)) {
             String name = parameter.split("=", 2)[0];
             for (String pattern : PATTERNS) {
-                boolean isPrefix = pattern.endsWith("*");
-                if (isPrefix
-                        ? name.startsWith(pattern.substring(0, pattern.length() - 1))
+                if (pattern.endsWith("*")
+                        ? name.startsWith(pattern.replace("*", ""))
                         : name.equals(pattern)) {
                     found.add(pattern);
                 }

@@ -48,10 +48,9 @@ record Variables(Map<String, String> environment, String prefix) {
             return reference.group().replace("$${", "${");
         }
         String name = reference.group(1);
-        if (name == null) {
-            throw new IllegalArgumentException(
-                    "a variable must be ${NAME} or ${NAME:-default}; write $${ for the text ${");
-        }
+        Check.argument(
+                name != null,
+                "a variable must be ${NAME} or ${NAME:-default}; write $${ for the text ${");
         Check.argument(
                 name.startsWith(prefix),
                 "a file for all nodes may only use variables whose names start with " + prefix);

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.AliasEvent;
@@ -101,14 +102,21 @@ final class YamlFile {
             }
             return root;
         } catch (MarkedYAMLException e) {
-            addSyntaxError(e);
+            String context = e.getContext() == null ? "" : e.getContext() + ": ";
+            String advice =
+                    context.contains("scanning an alias")
+                            ? "; quote a value that starts with *"
+                            : "";
+            configErrors.add(
+                    name, e.getProblemMark(), "invalid YAML: " + context + e.getProblem() + advice);
         } catch (ReaderException e) {
             addCharacterError(text, e);
         } catch (YAMLException e) {
             configErrors.add(name, String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             // For example, SnakeYAML does not check that digits follow "\\x".
-            addParserFailure();
+            Mark mark = last == null ? null : last.getEndMark();
+            configErrors.add(name, mark, "invalid YAML: cannot parse the next value");
         }
         return null;
     }
@@ -144,28 +152,6 @@ final class YamlFile {
 
     private void addAt(Event event, String message) {
         configErrors.add(name, event.getStartMark(), message);
-    }
-
-    private void addSyntaxError(MarkedYAMLException e) {
-        String context = e.getContext() == null ? "" : e.getContext() + ": ";
-        String advice =
-                context.contains("scanning an alias") ? "; quote a value that starts with *" : "";
-        String message = "invalid YAML: " + context + e.getProblem() + advice;
-        if (e.getProblemMark() == null) {
-            configErrors.add(name, message);
-        } else {
-            configErrors.add(name, e.getProblemMark(), message);
-        }
-    }
-
-    /** Adds an error where the parser failed without a message, right after the last event. */
-    private void addParserFailure() {
-        String message = "invalid YAML: cannot parse the next value";
-        if (last == null) {
-            configErrors.add(name, message);
-        } else {
-            configErrors.add(name, last.getEndMark(), message);
-        }
     }
 
     private void addCharacterError(String text, ReaderException e) {

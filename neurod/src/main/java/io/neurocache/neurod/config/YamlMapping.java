@@ -2,21 +2,27 @@ package io.neurocache.neurod.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.base.Suggestion;
+import io.neurocache.base.x509.Certificates;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.ErrorPage;
 import io.neurocache.edge.config.Mapping;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.TlsSettings;
 import io.neurocache.edge.config.Units;
+import io.neurocache.edge.tls.PemFiles;
+import io.neurocache.edge.tls.ServerCertificate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -93,10 +99,9 @@ final class YamlMapping implements Mapping {
             return null;
         }
         if (!(node instanceof MappingNode mappingNode)) {
+            String instead = SECRET.contains(subject) ? "" : ", not " + describe(node);
             configErrors.add(
-                    file.toString(),
-                    node.getStartMark(),
-                    subject + " must be a mapping" + instead(subject, node));
+                    file.toString(), node.getStartMark(), subject + " must be a mapping" + instead);
             return null;
         }
         YamlMapping result = new YamlMapping(file, configErrors, node, subject);
@@ -217,11 +222,51 @@ final class YamlMapping implements Mapping {
         addAt(mapping, message);
     }
 
-    /** Adds an error if the key is missing. */
-    void require(String key) {
-        if (!has(key)) {
-            addAtStart("missing key \"" + key + "\"");
+    /** Adds an error for each of these keys that is missing. */
+    void require(String... required) {
+        for (String key : required) {
+            if (!has(key)) {
+                addAtStart("missing key \"" + key + "\"");
+            }
         }
+    }
+
+    /** Adds an error if a key is there without another one. */
+    void requireFor(String key, String other) {
+        if (has(key) && !has(other)) {
+            addAtKey(key, key + " requires " + other);
+        }
+    }
+
+    /** Returns whether the value of a key is new to the file. Adds an error if it is not. */
+    boolean requireUnique(String key, String value, Map<String, Integer> firstLines) {
+        Integer first = firstLines.putIfAbsent(value, line(key));
+        if (first != null) {
+            addAtValue(key, "duplicate " + value + ", first used in line " + first);
+        }
+        return first == null;
+    }
+
+    /** Adds an error if a key is there beside one that overrides it. */
+    void exclude(String key, String other) {
+        if (has(key) && has(other)) {
+            addAtKey(key, key + " has no effect beside " + other + "; remove one");
+        }
+    }
+
+    /** Reads a file that a key names; null if the key is missing, or the file cannot be used. */
+    <T> @Nullable T file(String key, FileReader<T> reader) {
+        Path named = string(key, this::path);
+        try {
+            return named == null ? null : reader.read(named);
+        } catch (IOException e) {
+            addAtValue(key, String.valueOf(e.getMessage()));
+            return null;
+        }
+    }
+
+    interface FileReader<T> {
+        @Nullable T read(Path file) throws IOException;
     }
 
     @Override
@@ -286,7 +331,29 @@ final class YamlMapping implements Mapping {
 
     @Override
     public @Nullable TlsSettings originTls(List<OriginAddress> origins) {
-        return OriginTlsReader.read(this, origins);
+        String key = RouteKey.ORIGIN_TLS.name();
+        YamlMapping tls = mapping(key, List.of("server-name", "ca", "pin", "cert", "key"));
+        if (tls == null) {
+            return null;
+        }
+        if (!origins.isEmpty() && origins.stream().noneMatch(OriginAddress::tls)) {
+            addAtKey(key, key + " has no effect without an https:// origin");
+        }
+        tls.exclude("ca", "pin");
+        Path keyFile = tls.string("key", tls::path);
+        tls.requireFor("key", "cert");
+        ServerCertificate client =
+                tls.file("cert", cert -> PemFiles.read(cert, keyFile == null ? cert : keyFile));
+        return new TlsSettings(
+                tls.string("server-name", OriginsFile::host, ""),
+                tls.certificates("ca"),
+                tls.certificates("pin"),
+                client == null ? null : client.key(),
+                client == null ? List.of() : client.chain());
+    }
+
+    private List<X509Certificate> certificates(String key) {
+        return List.copyOf(Objects.requireNonNullElse(file(key, Certificates::read), List.of()));
     }
 
     private <T> @Nullable T parsed(String key, Node node, Function<String, T> parser) {
@@ -308,26 +375,15 @@ final class YamlMapping implements Mapping {
         configErrors.add(file.toString(), node.getStartMark(), message);
     }
 
-    private static String instead(String key, Node node) {
-        return SECRET.contains(key) ? "" : ", not " + describe(node);
-    }
-
     static String describe(Node node) {
-        if (node instanceof MappingNode) {
-            return "a mapping";
-        }
-        if (node instanceof SequenceNode) {
-            return "a list";
+        if (!(node instanceof ScalarNode scalar)) {
+            return node instanceof MappingNode ? "a mapping" : "a list";
         }
         Tag tag = node.getTag();
-        String text = ((ScalarNode) node).getValue();
-        if (tag.equals(Tag.NULL)) {
-            return "an empty value";
-        }
-        if (tag.equals(Tag.BOOL)) {
-            return "the boolean " + ConfigErrors.quoted(text);
-        }
-        boolean number = tag.equals(Tag.INT) || tag.equals(Tag.FLOAT);
-        return (number ? "the number " : "") + ConfigErrors.quoted(text);
+        boolean isNumber = tag.equals(Tag.INT) || tag.equals(Tag.FLOAT);
+        String type = isNumber ? "the number " : tag.equals(Tag.BOOL) ? "the boolean " : "";
+        return tag.equals(Tag.NULL)
+                ? "an empty value"
+                : type + ConfigErrors.quoted(scalar.getValue());
     }
 }

@@ -721,12 +721,12 @@ final class SitesReaderTest {
                         "  **: compress on; origin http://10.0.0.5:8000, http://10.0.0.6:8000",
                         "routes for other hosts:",
                         "  *.js, host a.example: default-ttl 10m; origin https://b.example"),
-                OriginsText.lines(
-                        OriginsFile.read(
+                OriginsFile.read(
                                 write(
                                         SHOP
                                                 + "origins: [{ pattern: '*.js', host: a.example,"
                                                 + " default-ttl: 10m,"
-                                                + " origin: 'https://b.example' }]\n"))));
+                                                + " origin: 'https://b.example' }]\n"))
+                        .describe());
     }
 }
