@@ -63,12 +63,10 @@ class OpenApiTest {
     @Test
     void itHasEveryPathOfTheOperatorsApi() throws IOException {
         Set<String> served = new TreeSet<>(Set.of("/purge", "/purge/{index}", "/cache/{key}"));
-        for (String name : Set.of("AdminApi.java", "OperatorHandler.java")) {
-            Pattern.compile("\"(/[\\w./]+)\"(?=, \"/| ->)")
-                    .matcher(Files.readString(HANDLERS.resolve(name)))
-                    .results()
-                    .forEach(path -> served.add(path.group(1)));
-        }
+        Pattern.compile("\"(/[\\w./]+)\"(?=, \"/| ->)")
+                .matcher(Files.readString(HANDLERS.resolve("OperatorHandler.java")))
+                .results()
+                .forEach(path -> served.add(path.group(1)));
         Set<String> described = new TreeSet<>(INTERNAL);
         template().get("paths").fieldNames().forEachRemaining(described::add);
         assertEquals(served, described);

@@ -14,7 +14,6 @@ import io.neurocache.edge.CacheInspector.StoredObject;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.access.AccessTokens.Scope;
 import io.neurocache.edge.exchange.Exchange;
-import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.neurod.admin.ObjectSearch.Page;
 import io.neurocache.neurod.cluster.TopEntries;
@@ -97,11 +96,7 @@ final class CatalogApi {
             @JsonUnwrapped CachedObject object, List<Integer> missingNodes, @Nullable Copy here) {}
 
     /** The copy on this edge, and when it was stored. */
-    private record Copy(boolean fresh, long stored, long bytes) {
-        static Copy of(StoredObject object) {
-            return new Copy(object.isFresh(), object.storedAtMillis(), object.bytes());
-        }
-    }
+    private record Copy(boolean fresh, long stored, long bytes) {}
 
     /**
      * The objects that a request names: by "key", by "prefix", or else all.
@@ -117,7 +112,7 @@ final class CatalogApi {
 
     /** Responds with the result of a search. May block. */
     interface Receiver {
-        void accept(Listing listing) throws IOException, InterruptedException;
+        void accept(Listing listing) throws RequestException, IOException, InterruptedException;
     }
 
     CatalogApi(Edge edge, ClusterServer cluster, RelayApi relay, Function<Exchange, Scope> scopes) {
@@ -137,8 +132,7 @@ final class CatalogApi {
             List<String> prefixes =
                     prefix.isEmpty() ? List.of("") : edge.names().storedPrefixes(prefix);
             if (scopes.apply(exchange) == Scope.READ && prefixes.stream().anyMatch(PARAMETERS)) {
-                throw new RequestException(
-                        403, "A prefix with parameters needs the scope purge.", Fields.EMPTY);
+                throw new RequestException(403, "A prefix with parameters needs the scope purge.");
             }
             return new Selection(false, prefixes, "prefix=" + encode(prefix));
         } catch (IllegalArgumentException e) {
@@ -160,15 +154,12 @@ final class CatalogApi {
                                         * (isByBytes ? entry.object().size() : 1)
                                 : -1;
         new TopEntries(cluster, query.count("limit", DEFAULT_TOP, MAX_TOP), rank)
-                .find((best, isComplete) -> json(exchange, new Top(shown(best), isComplete)));
-    }
-
-    private static void json(Exchange exchange, Object body) {
-        Responses.json(exchange, 200, body);
-    }
-
-    private static List<CachedObject> shown(List<CacheEntry> entries) {
-        return entries.stream().map(CatalogApi::shown).toList();
+                .find((best, isComplete) ->
+                        Responses.json(
+                                exchange,
+                                new Top(
+                                        best.stream().map(CatalogApi::shown).toList(),
+                                        isComplete)));
     }
 
     private static CachedObject shown(CacheEntry entry) {
@@ -183,12 +174,8 @@ final class CatalogApi {
 
     /** Lists objects with their full keys, which may contain secrets. */
     void list(Exchange exchange, Query query) throws RequestException {
-        search(
-                exchange,
-                query,
-                select(exchange, query),
-                query.text("after"),
-                found -> json(exchange, withRequests(found)));
+        Receiver receiver = found -> Responses.json(exchange, withRequests(found));
+        search(exchange, query, select(exchange, query), query.text("after"), receiver);
     }
 
     /** Adds the hits that the catalog has counted. */
@@ -214,30 +201,28 @@ final class CatalogApi {
 
     void object(Exchange exchange, Query query) throws RequestException {
         Selection selection = select(exchange, new Query(Map.of("key", query.text("key"))));
-        search(exchange, query, selection, "", found -> object(exchange, selection.names, found));
+        search(
+                exchange,
+                query,
+                selection,
+                "",
+                found -> Responses.json(exchange, best(selection.names, found)));
     }
 
-    private void object(Exchange exchange, List<String> keys, Listing listing)
-            throws IOException, InterruptedException {
+    private Found best(List<String> keys, Listing listing)
+            throws RequestException, IOException, InterruptedException {
         List<Integer> missing = listing.missingNodes();
         if (listing.objects().isEmpty()) {
-            String text =
-                    missing.isEmpty()
-                            ? "This object is not cached on any edge."
-                            : "It was not found, but the nodes " + missing + " did not reply.";
-            Responses.text(exchange, missing.isEmpty() ? 404 : 504, text);
-            return;
+            throw missing.isEmpty()
+                    ? new RequestException(404, "This object is not cached on any edge.")
+                    : new RequestException(
+                            504, "It was not found, but the nodes " + missing + " did not reply.");
         }
         Comparator<CachedObject> likely = Comparator.comparingInt(each -> keys.indexOf(each.key()));
         CachedObject best = Collections.min(withRequests(listing).objects(), likely);
-        Copy here =
-                inspect(() -> lookUp(List.of(best.key()))).stream()
-                        .map(Copy::of)
-                        .findAny()
-                        .orElse(null);
-        json(
-                exchange,
-                new Found(with(best, UrlText.of(best.key()), best.requests()), missing, here));
+        StoredObject own = lookUp(List.of(best.key())).stream().findAny().orElse(null);
+        Copy here = own == null ? null : new Copy(own.isFresh(), own.storedAtMillis(), own.bytes());
+        return new Found(with(best, UrlText.of(best.key()), best.requests()), missing, here);
     }
 
     /** Counts what a purge would remove. The purge itself is DELETE or POST /purge. */
@@ -247,7 +232,12 @@ final class CatalogApi {
             throw new RequestException(
                     "Specify \"key\", \"prefix\" or \"all=true\". Tags cannot be counted.");
         }
-        search(exchange, query, select(exchange, query), "", found -> json(exchange, count(found)));
+        search(
+                exchange,
+                query,
+                select(exchange, query),
+                "",
+                found -> Responses.json(exchange, count(found)));
     }
 
     static PurgeCount count(Listing listing) {
@@ -281,15 +271,13 @@ final class CatalogApi {
         Duration timeout =
                 Duration.ofMillis(
                         query.count("timeout", DEFAULT_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS));
-        BlockingRequests requests =
-                (selection.isKey ? lookups : scans)
-                        .computeIfAbsent(
-                                scopes.apply(exchange),
-                                _ ->
-                                        new BlockingRequests(
-                                                "object-search", selection.isKey ? 16 : 4));
-        requests.start(
-                exchange, () -> receiver.accept(search.run(nodes(selection, after), timeout)));
+        int max = selection.isKey ? 16 : 4;
+        (selection.isKey ? lookups : scans)
+                .computeIfAbsent(
+                        scopes.apply(exchange), _ -> new BlockingRequests("object-search", max))
+                .start(
+                        exchange,
+                        () -> receiver.accept(search.run(nodes(selection, after), timeout)));
     }
 
     private SortedMap<Integer, ObjectSearch.Source> nodes(Selection selection, String after)
@@ -298,8 +286,7 @@ final class CatalogApi {
         String start = encode(after.substring(0, Math.min(after.length(), MAX_BOUND_CHARS)));
         String path = "/admin/stored?" + selection.parameter + "&after_key=" + start;
         SortedMap<Integer, ObjectSearch.Source> nodes = new TreeMap<>();
-        List<Reply.Member> members = await(cluster::readMembers);
-        for (Reply.Member member : members) {
+        for (Reply.Member member : relay.members()) {
             nodes.put(member.id(), (from, before) -> pageOf(member, path, from, before));
         }
         nodes.put(cluster.status().node(), (from, before) -> page(selection, after, from, before));
@@ -319,14 +306,13 @@ final class CatalogApi {
         int from = query.count("from", 1, Integer.MAX_VALUE);
         String after = query.text("after_key");
         String before = query.text("before_key");
-        pages.start(exchange, () -> json(exchange, page(selection, after, from, before)));
+        pages.start(exchange, () -> Responses.json(exchange, page(selection, after, from, before)));
     }
 
     private Page page(Selection selection, String after, int from, String before)
             throws IOException, InterruptedException {
         if (selection.isKey) {
-            return new Page(
-                    inspect(() -> lookUp(selection.names)).stream().map(this::copy).toList(), 0);
+            return new Page(lookUp(selection.names).stream().map(this::copy).toList(), 0);
         }
         Predicate<String> wanted =
                 key -> selection.covers(key) && ObjectSearch.isBetween(after, key, before);
@@ -352,8 +338,9 @@ final class CatalogApi {
                 object.key(), object.bytes(), hash, object.expiresMillis(), 0, self);
     }
 
-    private List<StoredObject> lookUp(List<String> keys) {
-        return keys.stream().map(edge.inspector()::find).filter(Objects::nonNull).toList();
+    private List<StoredObject> lookUp(List<String> keys) throws IOException, InterruptedException {
+        return inspect(
+                () -> keys.stream().map(edge.inspector()::find).filter(Objects::nonNull).toList());
     }
 
     private <T> T inspect(Supplier<T> task) throws IOException, InterruptedException {
@@ -366,8 +353,7 @@ final class CatalogApi {
         return await(result);
     }
 
-    private static <T> T await(CompletableFuture<T> result)
-            throws IOException, InterruptedException {
+    static <T> T await(CompletableFuture<T> result) throws IOException, InterruptedException {
         try {
             return result.get(1, TimeUnit.MINUTES);
         } catch (ExecutionException | TimeoutException e) {

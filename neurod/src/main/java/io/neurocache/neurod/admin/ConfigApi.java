@@ -3,9 +3,11 @@ package io.neurocache.neurod.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.cluster.admin.AdminReply.ConfigVersion;
 import io.neurocache.edge.exchange.BodyAggregator;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ClusterConfig.Version;
 import io.neurocache.neurod.cluster.EdgeMembership;
@@ -14,6 +16,7 @@ import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.SiteEditor;
 import io.neurocache.neurod.http.BlockingRequests;
 import io.neurocache.neurod.http.Query;
+import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,7 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Serves {@code /admin/config}: the origins.yaml that all nodes use. The caller has checked that
@@ -31,8 +34,6 @@ import java.util.Optional;
 final class ConfigApi {
     /** More than a node needs, unless it is down. */
     private static final Duration NODES_TIMEOUT = Duration.ofSeconds(4);
-
-    private static final int MAX_REQUESTS = 16;
 
     /** The node may have joined later, or was restarted without the file that it ignores. */
     private static final String NO_OWN_FILE =
@@ -43,7 +44,7 @@ final class ConfigApi {
     private final EdgeMembership members;
     private final Settings settings;
 
-    private final BlockingRequests requests = new BlockingRequests("config-api", MAX_REQUESTS);
+    private final BlockingRequests requests = new BlockingRequests("config-api", 16);
 
     ConfigApi(ClusterConfig config, EdgeMembership members, Settings settings) {
         this.config = config;
@@ -51,60 +52,67 @@ final class ConfigApi {
         this.settings = settings;
     }
 
-    /** Sends the current version, or the one with a number. Version 0 is this node's own file. */
-    void show(Exchange exchange, String number) {
-        requests.start(
-                exchange,
-                () -> {
-                    Version found =
-                            number.isEmpty()
-                                    ? config.current()
-                                    : config.version(Query.parseNumber("version", number))
-                                            .orElse(null);
-                    String text = found == null ? "" : textOf(found);
-                    if (found == null) {
-                        Responses.text(exchange, 404, "No such version.");
-                    } else if (text.isBlank() && !number.isEmpty()) {
-                        Responses.text(exchange, 404, NO_OWN_FILE);
-                    } else {
-                        send(exchange, found.number(), text.isBlank() ? "sites: {}\n" : text);
-                    }
-                });
+    /** Serves {@code GET} and {@code PUT}. */
+    void handle(Exchange exchange, Query query) throws RequestException {
+        RequestHead request = exchange.request();
+        String base = String.valueOf(request.fields().first("If-Match")).replace("\"", "");
+        if (request.isRead()) {
+            requests.start(exchange, () -> show(exchange, query));
+        } else if (base.matches("\\d{1,18}")) {
+            BodyAggregator.collect(
+                    exchange,
+                    ClusterConfig.MAX_BYTES,
+                    file ->
+                            requests.start(
+                                    exchange,
+                                    () ->
+                                            Responses.json(
+                                                    exchange,
+                                                    apply(file, Long.parseLong(base), query))),
+                    () -> Responses.text(exchange, 413, "The file is larger than 512 KiB."));
+        } else {
+            throw new RequestException(
+                    428, "If-Match must have the version that this one replaces, 0 for the first.");
+        }
+    }
+
+    /**
+     * Sends the current version, as it would be with a site added, changed or removed, or the
+     * version with a number. Version 0 is this node's own file.
+     */
+    private void show(Exchange exchange, Query query)
+            throws RequestException, IOException, InterruptedException {
+        boolean isEdit = Stream.of("add", "site", "remove").anyMatch(query.values()::containsKey);
+        String number = isEdit ? "" : query.text("version");
+        Version found =
+                number.isEmpty()
+                        ? config.current()
+                        : config.version(Query.parseNumber("version", number))
+                                .orElseThrow(() -> new RequestException(404, "No such version."));
+        String text = textOf(found);
+        if (text.isBlank() && !number.isEmpty()) {
+            throw new RequestException(404, NO_OWN_FILE);
+        }
+        try {
+            text = isEdit ? edit(text, query) : text.isBlank() ? "sites: {}\n" : text;
+        } catch (IllegalArgumentException e) {
+            throw new RequestException(String.valueOf(e.getMessage()));
+        }
+        Fields tag = Fields.of("ETag", "\"" + found.number() + "\"");
+        Responses.send(exchange, 200, "application/yaml", text.getBytes(UTF_8), tag);
     }
 
     private String textOf(Version version) throws IOException {
         return version.number() == 0 ? settings.ownOrigins() : version.text();
     }
 
-    private static void send(Exchange exchange, long version, String text) {
-        Fields tag = Fields.of("ETag", "\"" + version + "\"");
-        Responses.send(exchange, 200, "application/yaml", text.getBytes(UTF_8), tag);
-    }
-
-    /** Sends the current version as it would be with a site added, changed or removed. */
-    void propose(Exchange exchange, Query query) {
-        requests.start(
-                exchange,
-                () -> {
-                    Version current = config.current();
-                    try {
-                        send(exchange, current.number(), edit(textOf(current), query));
-                    } catch (IllegalArgumentException e) {
-                        Responses.text(exchange, 400, String.valueOf(e.getMessage()));
-                    }
-                });
-    }
-
     static String edit(String text, Query query) {
         SiteEditor file = new SiteEditor(text);
         if (query.values().containsKey("site")) {
-            String paths = query.text("path");
+            String path = query.text("path");
+            List<String> paths = path.isEmpty() ? List.of() : List.of(path.split(" ", -1));
             for (String setting : query.text("set").split(" ", -1)) {
-                file =
-                        file.set(
-                                query.text("site"),
-                                paths.isEmpty() ? List.of() : List.of(paths.split(" ", -1)),
-                                setting);
+                file = file.set(query.text("site"), paths, setting);
             }
         } else if (query.values().containsKey("add")) {
             file = file.add(query.text("add"), query.text("origin"));
@@ -116,61 +124,43 @@ final class ConfigApi {
     }
 
     void history(Exchange exchange) {
-        requests.start(
-                exchange,
-                () -> {
-                    List<AdminReply.ConfigVersion> versions =
-                            config.history().stream()
-                                    .map(each ->
-                                            new AdminReply.ConfigVersion(
-                                                    each.number(), each.applied().toString()))
-                                    .toList();
-                    Responses.json(exchange, 200, new AdminReply.ConfigHistory(versions));
-                });
+        requests.start(exchange, () -> Responses.json(exchange, history()));
+    }
+
+    private AdminReply.ConfigHistory history() throws IOException, InterruptedException {
+        return new AdminReply.ConfigHistory(
+                config.history().stream()
+                        .map(each -> new ConfigVersion(each.number(), each.applied().toString()))
+                        .toList());
     }
 
     /**
-     * Checks a file and activates it on all nodes.
+     * Checks a file and activates it on all nodes. A dry run only lists what it changes.
      *
      * @param base the number of the version that it replaces; 0 for the first one
-     * @param isDryRun only checks the file, and lists what it changes
      */
-    void apply(Exchange exchange, long base, boolean isDryRun) {
-        BodyAggregator.collect(
-                exchange,
-                ClusterConfig.MAX_BYTES,
-                file -> requests.start(exchange, () -> apply(exchange, file, base, isDryRun)),
-                () -> Responses.text(exchange, 413, "The file is larger than 512 KiB."));
-    }
-
-    private void apply(Exchange exchange, byte[] file, long base, boolean isDryRun)
-            throws IOException, InterruptedException {
+    private Record apply(byte[] file, long base, Query query)
+            throws RequestException, IOException, InterruptedException {
         String text;
         try {
             text = UTF_8.newDecoder().decode(ByteBuffer.wrap(file)).toString();
             settings.parseClusterOrigins(text);
         } catch (CharacterCodingException e) {
-            Responses.text(exchange, 400, "the file is not valid UTF-8");
-            return;
+            throw new RequestException("the file is not valid UTF-8");
         } catch (ConfigException e) {
-            Responses.text(exchange, 400, String.join("\n", e.errors()));
-            return;
+            throw new RequestException(String.join("\n", e.errors()));
         }
-        if (isDryRun) {
-            List<String> changes = LineDiff.between(textOf(config.current()), text);
-            Responses.json(exchange, 200, new AdminReply.ConfigChecked(changes));
-            return;
+        if (query.text("dry-run").equals("true")) {
+            return new AdminReply.ConfigChecked(LineDiff.between(textOf(config.current()), text));
         }
-        Optional<Version> applied = config.apply(text, base);
-        if (applied.isEmpty()) {
-            Responses.text(
-                    exchange, 412, "Another version has been applied since. Look at it first.");
-            return;
-        }
-        long number = applied.get().number();
+        String conflict = "Another version has been applied since. Look at it first.";
+        long number =
+                config.apply(text, base)
+                        .orElseThrow(() -> new RequestException(412, conflict))
+                        .number();
         List<AdminReply.ConfigOutcome> nodes = new ArrayList<>();
         Map<Integer, String> problems = config.awaitNodes(number, members.members(), NODES_TIMEOUT);
         problems.forEach((node, problem) -> nodes.add(new AdminReply.ConfigOutcome(node, problem)));
-        Responses.json(exchange, 200, new AdminReply.ConfigApplied(number, nodes));
+        return new AdminReply.ConfigApplied(number, nodes);
     }
 }

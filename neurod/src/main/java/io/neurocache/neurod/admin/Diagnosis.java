@@ -1,8 +1,8 @@
 package io.neurocache.neurod.admin;
 
-import io.neurocache.edge.config.Redirect;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Units;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
@@ -12,9 +12,9 @@ import io.neurocache.edge.insight.UrlReport;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.neurod.config.TrackingParameters;
-import java.util.List;
-import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,6 +91,7 @@ record Diagnosis(
         SHELL
     }
 
+    private static final String NOT_ASKED = ", so the origin is not asked.";
     private static final String LIFETIME = "Cache-Control: public, max-age=60";
 
     /** The fields by which a response can differ without a copy for nearly every visitor. */
@@ -104,15 +105,12 @@ record Diagnosis(
         StoredCopy copy = report.copy();
         Route route = report.route();
         if (route != null && route.redirect() != null) {
-            return redirected(route.redirect());
+            String to = UrlText.of(route.redirect().change().to());
+            return byRoute("redirect", "Redirected", "The route redirects to " + to + NOT_ASKED);
         }
         if (route != null && route.origins().isEmpty()) {
-            return byRoute(
-                    "respond",
-                    "Fixed response",
-                    "The route responds with "
-                            + route.get(RouteKey.RESPOND)
-                            + ", so the origin is not asked.");
+            String text = "The route responds with " + route.get(RouteKey.RESPOND) + NOT_ASKED;
+            return byRoute("respond", "Fixed response", text);
         }
         if (route != null && !route.access().identityFields().isEmpty()) {
             return byRoute(
@@ -123,19 +121,7 @@ record Diagnosis(
         if (route != null && !route.isCached()) {
             return NotStored.explain(Storability.Reason.CACHE_OFF, report);
         }
-        if (copy != null) {
-            return ofCopy(report, copy, now);
-        }
-        return NotStored.explain(report);
-    }
-
-    private static Diagnosis redirected(Redirect redirect) {
-        return byRoute(
-                "redirect",
-                "Redirected",
-                "The route redirects to "
-                        + UrlText.of(redirect.change().to())
-                        + ", so the origin is not asked.");
+        return copy == null ? NotStored.explain(report) : ofCopy(report, copy, now);
     }
 
     private static Diagnosis byRoute(String code, String title, String text) {
@@ -317,14 +303,11 @@ record Diagnosis(
                 route == null
                         ? Fields.EMPTY
                         : route.storePolicy().keyFields().addToVary(Fields.EMPTY);
-        String vary = fields.first("Vary");
-        List<String> names = vary == null ? List.of() : List.of(vary.split("[, ]+"));
-        return String.join(
-                ", ",
-                names.stream()
-                        .filter(name -> !name.isEmpty() && !Tokens.has(chosen, "Vary", name))
-                        .filter(name -> !HARMLESS_VARY.contains(name.toLowerCase(Locale.ROOT)))
-                        .toList());
+        return Stream.ofNullable(fields.first("Vary"))
+                .flatMap(vary -> Stream.of(vary.split("[, ]+")))
+                .filter(name -> !name.isEmpty() && !Tokens.has(chosen, "Vary", name))
+                .filter(name -> !HARMLESS_VARY.contains(Tokens.lower(name)))
+                .collect(Collectors.joining(", "));
     }
 
     /**
@@ -346,9 +329,7 @@ record Diagnosis(
 
     /** Returns a constant as the JSON and the text of an explanation have it. */
     static String label(Enum<?> constant) {
-        return constant == Target.NOTHING
-                ? ""
-                : constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return constant == Target.NOTHING ? "" : Units.label(constant);
     }
 
     /** Returns a duration with its two largest units, such as "3 min 12 s". */

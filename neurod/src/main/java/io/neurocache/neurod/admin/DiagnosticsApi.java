@@ -8,25 +8,56 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.CyclicBufferAppender;
 import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.neurod.http.BlockingRequests;
+import io.neurocache.neurod.http.Query;
+import io.neurocache.neurod.http.RequestException;
+import io.neurocache.neurod.http.Responses;
 import io.neurocache.neurod.metrics.ProcessStatus;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import jdk.jfr.FlightRecorder;
+import jdk.jfr.Recording;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * What operators and support need to know about a node's host and process: {@code /admin/host},
- * {@code /admin/logs} and {@code /admin/threads}.
+ * {@code /admin/logs}, {@code /admin/threads} and {@code /admin/profile}.
  */
 final class DiagnosticsApi {
     /** The appender in {@code logback.xml} that keeps the last events. */
     private static final String RECENT = "recent";
 
+    private static final int DEFAULT_PROFILE_SECONDS = 10;
+    private static final int MAX_PROFILE_SECONDS = 60;
+    private static final int MAX_PROFILE_BYTES = 16 << 20;
+    private static final Duration SAMPLING_PERIOD = Duration.ofMillis(20);
+
+    /**
+     * Stack traces, locks, collections and the load of threads. Not those events that have system
+     * properties, options, variables, files or addresses, which may contain secrets.
+     */
+    private static final List<String> EVENTS =
+            List.of(
+                    "jdk.ExecutionSample",
+                    "jdk.NativeMethodSample",
+                    "jdk.ObjectAllocationSample",
+                    "jdk.JavaMonitorEnter",
+                    "jdk.VirtualThreadPinned",
+                    "jdk.GarbageCollection",
+                    "jdk.GCHeapSummary",
+                    "jdk.CPULoad",
+                    "jdk.ThreadCPULoad");
+
+    private final BlockingRequests recordings = new BlockingRequests("profile", 1);
     private final Path data;
 
     DiagnosticsApi(Path data) {
@@ -112,5 +143,36 @@ final class DiagnosticsApi {
             }
         }
         return text.toString().getBytes(UTF_8);
+    }
+
+    /** Responds with where this process spends its time, as a file of the JDK's flight recorder. */
+    void profile(Exchange exchange, Query query) throws RequestException {
+        int seconds = query.count("seconds", DEFAULT_PROFILE_SECONDS, MAX_PROFILE_SECONDS);
+        if (!FlightRecorder.isAvailable()) {
+            throw new RequestException(501, "This JVM has no flight recorder.");
+        }
+        String type = "application/octet-stream";
+        recordings.start(
+                exchange, () -> Responses.ok(exchange, type, record(Duration.ofSeconds(seconds))));
+    }
+
+    /** Records for some time and returns the file. Blocks. */
+    static byte[] record(Duration duration) throws IOException, InterruptedException {
+        try (Recording recording = new Recording()) {
+            EVENTS.forEach(recording::enable);
+            recording.enable("jdk.ExecutionSample").withPeriod(SAMPLING_PERIOD);
+            recording.enable("jdk.NativeMethodSample").withPeriod(SAMPLING_PERIOD);
+            recording.setMaxSize(MAX_PROFILE_BYTES);
+            recording.start();
+            Thread.sleep(duration);
+            recording.stop();
+            try (InputStream data = recording.getStream(null, null)) {
+                byte[] file = data == null ? new byte[0] : data.readNBytes(MAX_PROFILE_BYTES + 1);
+                if (file.length == 0 || file.length > MAX_PROFILE_BYTES) {
+                    throw new IOException("it recorded " + file.length + " bytes");
+                }
+                return file;
+            }
+        }
     }
 }

@@ -190,31 +190,21 @@ final class Findings {
     }
 
     private void examine(List<SampledRequest> some) {
-        String cookie = "A cookie keeps %s out of the cache";
         switch (some.getFirst().reason()) {
             case Causes.SET_COOKIE ->
-                    pages(
-                            some,
-                            Remedy.DROP,
-                            cookie,
-                            "The origin states a lifetime, but sets a cookie.");
+                    pages(some, Remedy.DROP, "The origin states a lifetime, but sets a cookie.");
             case Causes.COOKIE ->
-                    pages(
-                            some,
-                            Remedy.DROP,
-                            cookie,
-                            "Visitors send one, and no lifetime is stated.");
+                    pages(some, Remedy.DROP, "Visitors send one, and no lifetime is stated.");
             case Causes.LIFETIME ->
                     pages(
                             some,
                             Remedy.KEEP,
-                            "A purge could replace the short lifetime of %s",
                             "The origin keeps confirming that nothing has changed.");
             default -> parameters(some);
         }
     }
 
-    private void pages(List<SampledRequest> some, Remedy remedy, String title, String text) {
+    private void pages(List<SampledRequest> some, Remedy remedy, String text) {
         String folder = folder(some.getFirst());
         List<String> paths = top(some, each -> path(each.url()), MAX_PATHS);
         List<Fix> fixes = new ArrayList<>();
@@ -227,7 +217,11 @@ final class Findings {
             }
         }
         String place = name() + (paths.size() == 1 ? paths.getFirst() : folder + "*");
-        add(cause(some.getFirst()), title.formatted(place), text, some, fixes);
+        String title =
+                remedy == Remedy.DROP
+                        ? "A cookie keeps " + place + " out of the cache"
+                        : "A purge could replace the short lifetime of " + place;
+        add(cause(some.getFirst()), title, text, some, fixes);
     }
 
     /** Returns whether a rule would let cookies reach the origin despite pass-cookies: none. */

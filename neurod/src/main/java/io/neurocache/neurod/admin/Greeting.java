@@ -72,7 +72,7 @@ public record Greeting(Edge edge, Origins origins, PrintStream out) {
 
     private void line(String label, String text) {
         // The text may quote the origin.
-        List<String> lines = ExplainText.wrapped(text.replaceAll("[^ -~\n]", "?"));
+        List<String> lines = Explanation.wrapped(text.replaceAll("[^ -~\n]", "?"));
         out.printf("%-13s%s%n", label, String.join("\n" + " ".repeat(13), lines));
     }
 }

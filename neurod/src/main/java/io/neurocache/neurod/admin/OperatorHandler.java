@@ -1,34 +1,63 @@
 package io.neurocache.neurod.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import ch.qos.logback.classic.Level;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.neurocache.cluster.server.ClusterAccess;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.RequestReader;
+import io.neurocache.cluster.server.ClusterServer;
+import io.neurocache.edge.Edge;
 import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.access.AccessTokens.Scope;
 import io.neurocache.edge.access.DashboardHosts;
+import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.Units;
+import io.neurocache.edge.exchange.BodyAggregator;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.insight.OriginError;
+import io.neurocache.edge.insight.UrlReport;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.events.NodeEvents;
+import io.neurocache.neurod.events.archive.EventArchive;
 import io.neurocache.neurod.health.Problem;
+import io.neurocache.neurod.http.BlockingRequests;
+import io.neurocache.neurod.http.EncodedBody;
+import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
 import io.neurocache.neurod.join.JoinApi;
 import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.raft.HardState;
+import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.raft.wire.Frames;
+import io.neurocache.raft.wire.JsonRecords;
+import io.neurocache.raft.wire.WireException;
+import io.neurocache.slab.SlabMap;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the operator endpoints: {@code /health}, {@code /metrics}, {@code /wire}, {@code /ui/} and
- * {@code /admin/}. Called on the exchange's event loop; {@link #ready}, {@link #draining} and
- * {@link #replaceOrigins} are safe from any thread.
+ * {@code /admin/}, the JSON API of the dashboard. Checks the method and the scope of each request.
+ * Called on the exchange's event loop; {@link #ready}, {@link #draining} and {@link
+ * #replaceOrigins} are safe from any thread.
  */
 public final class OperatorHandler implements ExchangeHandler {
     private static final Health HEALTHY = new Health("ok", null, new Checks("ok", "ok"), null);
@@ -42,15 +71,25 @@ public final class OperatorHandler implements ExchangeHandler {
     /** The media type of the Prometheus text format. */
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
-    private final NodeMetrics metrics;
-    private final AccessControl accessControl;
-    private final ClusterAccess cluster;
-    private final EdgeMembership edgeMembership;
-    private final NodeEvents events;
+    private static final int MAX_BODY_BYTES = 64 << 10;
 
-    private final AdminApi admin;
+    private final NodeMetrics metrics;
+    private final Edge edge;
+    private final AccessControl accessControl;
+    private final ClusterServer cluster;
+    private final EdgeMembership members;
+    private final NodeEvents events;
+    private final CatalogApi catalogApi;
+    private final TrafficApi trafficApi;
+    private final ConfigApi configApi;
+    private final JoinApi joinApi;
+    private final RelayApi relayApi;
+    private final DiagnosticsApi diagnosticsApi;
+    private final ReloadApi reloads = new ReloadApi();
+    private final BlockingRequests past = new BlockingRequests("past", 16);
 
     private final Dashboard dashboard = new Dashboard();
+    private volatile Origins origins = Origins.NONE;
     private volatile boolean isDraining;
     private volatile Supplier<String> obstacle = () -> STARTING;
 
@@ -62,33 +101,26 @@ public final class OperatorHandler implements ExchangeHandler {
     @JsonInclude(JsonInclude.Include.NON_NULL)
     private record Checks(String edge, @Nullable String raft) {}
 
-    /**
-     * Creates the handler of a node that is starting.
-     *
-     * @param metrics knows the parts of the node
-     * @param edgeMembership knows whether an operator has drained the edge
-     * @param config the origins.yaml of all nodes
-     * @param settings those with which a new one is checked
-     */
+    /** Creates the handler of a node that is starting. */
     public OperatorHandler(
             NodeMetrics metrics,
-            EdgeMembership edgeMembership,
+            EdgeMembership members,
             ClusterConfig config,
             Settings settings,
             JoinApi joinApi) {
         NodeMetrics.Parts parts = metrics.parts();
         this.metrics = metrics;
-        this.accessControl = parts.edge().accessControl();
+        this.edge = parts.edge();
+        this.accessControl = edge.accessControl();
         this.cluster = parts.raft();
-        this.edgeMembership = edgeMembership;
+        this.members = members;
         this.events = parts.events();
-        this.admin =
-                new AdminApi(
-                        parts,
-                        edgeMembership,
-                        new ConfigApi(config, edgeMembership, settings),
-                        settings.dataDirectory(),
-                        joinApi);
+        this.joinApi = joinApi;
+        this.configApi = new ConfigApi(config, members, settings);
+        this.relayApi = new RelayApi(cluster, members);
+        this.catalogApi = new CatalogApi(edge, cluster, relayApi, this::checkedScope);
+        this.trafficApi = new TrafficApi(parts, relayApi, () -> origins);
+        this.diagnosticsApi = new DiagnosticsApi(settings.dataDirectory());
     }
 
     /**
@@ -103,17 +135,17 @@ public final class OperatorHandler implements ExchangeHandler {
     /** Marks the node as shutting down, so that load balancers stop using it. */
     public void draining() {
         isDraining = true;
-        admin.reloads.stop();
+        reloads.stop();
     }
 
     /** Returns the requests of operators to reload the configuration. */
     public ReloadApi reloads() {
-        return admin.reloads;
+        return reloads;
     }
 
     /** Replaces the routes that {@code /admin/origins} and {@code /admin/explain} return. */
     public void replaceOrigins(Origins origins) {
-        admin.replaceOrigins(origins);
+        this.origins = origins;
     }
 
     @Override
@@ -123,37 +155,120 @@ public final class OperatorHandler implements ExchangeHandler {
         String path = query < 0 ? request.target() : request.target().substring(0, query);
         try {
             if (path.startsWith("/admin/")) {
-                admin.handle(exchange, path);
+                admin(exchange, path);
             } else {
-                read(exchange, path);
+                page(exchange, path);
             }
         } catch (RequestException e) {
             e.send(exchange);
         }
     }
 
-    private void read(Exchange exchange, String path) throws RequestException {
-        AdminApi.requireRead(exchange);
+    private void page(Exchange exchange, String path) throws RequestException {
+        requireMethod(exchange, "GET", "GET, HEAD");
         switch (path) {
             case "/", "/ui" -> redirect(exchange, "/ui/");
             case "/health", "/health/ready" -> health(exchange);
-            case "/health/live" -> Responses.json(exchange, 200, Map.of("live", true));
-            case "/metrics.json" ->
-                    admin.read(
-                            exchange, _ -> Responses.ok(exchange, Responses.JSON, metrics.json()));
-            case "/metrics" ->
-                    admin.read(
-                            exchange,
-                            _ -> Responses.ok(exchange, PROMETHEUS, metrics.prometheus()));
+            case "/health/live" -> Responses.json(exchange, Map.of("live", true));
+            case "/metrics.json" -> send(exchange, Responses.JSON, metrics::json);
+            case "/metrics" -> send(exchange, PROMETHEUS, metrics::prometheus);
             case "/metrics/history" ->
-                    admin.readPast(
+                    sendPast(
                             exchange,
                             query -> metrics.history().json(query, System.currentTimeMillis()));
-            case "/wire" ->
-                    admin.read(
-                            exchange, _ -> events.bus().stream(exchange, () -> isReader(exchange)));
-            case "/wire/history" -> admin.read(exchange, _ -> events.bus().history(exchange));
+            case "/wire" -> {
+                read(exchange);
+                events.bus().stream(exchange, () -> isReader(exchange));
+            }
+            case "/wire/history" -> {
+                read(exchange);
+                events.bus().history(exchange);
+            }
             default -> ui(exchange, path);
+        }
+    }
+
+    private void admin(Exchange exchange, String path) throws RequestException {
+        switch (path) {
+            case "/admin/origins" -> json(exchange, _ -> OriginsJson.routes(origins.routes()));
+            case "/admin/sites" -> json(exchange, _ -> OriginsJson.sites(origins, edge));
+            case "/admin/slab" -> json(exchange, _ -> slab());
+            case "/admin/traffic" -> trafficApi.lists(exchange, read(exchange));
+            case "/admin/findings" -> trafficApi.findings(exchange, read(exchange));
+            case "/admin/sample" -> trafficApi.sample(exchange, readSecrets(exchange));
+            case "/admin/top" -> catalogApi.top(exchange, read(exchange));
+            case "/admin/object" -> catalogApi.object(exchange, read(exchange));
+            case "/admin/explain" -> explain(exchange, read(exchange));
+            case "/admin/purge" -> catalogApi.count(exchange, read(exchange));
+            case "/admin/host" -> json(exchange, _ -> diagnosticsApi.host());
+            case "/admin/objects" -> catalogApi.list(exchange, readSecrets(exchange));
+            case "/admin/stored" -> catalogApi.stored(exchange, readSecrets(exchange));
+            case "/admin/logs" -> json(exchange, this::logs);
+            case "/admin/threads" -> send(exchange, Responses.TEXT, DiagnosticsApi::threads);
+            case "/admin/profile" -> diagnosticsApi.profile(exchange, read(exchange));
+            case "/admin/session" -> session(exchange);
+            case "/admin/raft" -> relayToRaftPort(exchange);
+            case "/admin/relay" -> relayToEdge(exchange);
+            case "/admin/events" ->
+                    sendPast(exchange, query -> JsonRecords.bytes(events.archive().find(query)));
+            case "/admin/annotations" ->
+                    post(exchange, Scope.PURGE, body -> annotate(exchange, body));
+            case "/admin/reload" -> post(exchange, Scope.ADMIN, _ -> reloads.request(exchange));
+            case "/admin/invite", "/admin/join", "/admin/leave" ->
+                    post(exchange, Scope.ADMIN, body -> joinApi.handle(exchange, path, body));
+            case "/admin/config" -> {
+                requireMethod(exchange, "GET or PUT", "GET, HEAD, PUT");
+                // Also to read it: it may have passwords and the keys of buckets.
+                require(Scope.ADMIN, exchange);
+                configApi.handle(exchange, Query.of(exchange.request().target()));
+            }
+            case "/admin/config/history" -> {
+                read(exchange);
+                configApi.history(exchange);
+            }
+            default -> Responses.text(exchange, 404, "Page not found.");
+        }
+    }
+
+    /** Returns the query of a GET or HEAD request of a client that may read; rejects others. */
+    private Query read(Exchange exchange) throws RequestException {
+        requireMethod(exchange, "GET", "GET, HEAD");
+        require(Scope.READ, exchange);
+        return Query.of(exchange.request().target());
+    }
+
+    private Query readSecrets(Exchange exchange) throws RequestException {
+        require(Scope.ADMIN, exchange);
+        return read(exchange);
+    }
+
+    /** Returns the body of a response. */
+    private interface Body<T> {
+        T of(Query query) throws RequestException;
+    }
+
+    private void json(Exchange exchange, Body<Object> body) throws RequestException {
+        Responses.json(exchange, body.of(read(exchange)));
+    }
+
+    private void send(Exchange exchange, String type, Supplier<byte[]> body)
+            throws RequestException {
+        read(exchange);
+        Responses.ok(exchange, type, body.get());
+    }
+
+    /** Sends JSON from the archive or the history, off the event loop and compressed. */
+    private void sendPast(Exchange exchange, Body<byte[]> body) throws RequestException {
+        Query query = read(exchange);
+        past.start(
+                exchange,
+                () -> EncodedBody.of(exchange, body.of(query)).send(exchange, Responses.JSON));
+    }
+
+    private static void requireMethod(Exchange exchange, String suggested, String allowed)
+            throws RequestException {
+        if (!List.of(allowed.split(", ")).contains(exchange.request().method())) {
+            throw new RequestException(405, "Use " + suggested + ".", Fields.of("Allow", allowed));
         }
     }
 
@@ -163,7 +278,7 @@ public final class OperatorHandler implements ExchangeHandler {
 
     private void ui(Exchange exchange, String path) throws RequestException {
         if (!path.startsWith(Dashboard.PATH)) {
-            throw new RequestException(404, "Page not found.", Fields.EMPTY);
+            throw new RequestException(404, "Page not found.");
         }
         RequestHead request = exchange.request();
         String authority = request.authority();
@@ -190,14 +305,12 @@ public final class OperatorHandler implements ExchangeHandler {
         if (isDraining) {
             Responses.json(exchange, 503, DRAINING);
         } else if (!reason.isEmpty()) {
-            Responses.json(
-                    exchange,
-                    503,
-                    report(reason.equals(STARTING) ? "starting" : "unavailable", reason, exchange));
-        } else if (edgeMembership.isDrained()) {
+            String status = reason.equals(STARTING) ? "starting" : "unavailable";
+            Responses.json(exchange, 503, report(status, reason, exchange));
+        } else if (members.isDrained()) {
             Responses.json(exchange, 503, DRAINED);
         } else {
-            Responses.json(exchange, 200, serving(exchange));
+            Responses.json(exchange, serving(exchange));
         }
     }
 
@@ -231,5 +344,204 @@ public final class OperatorHandler implements ExchangeHandler {
 
     private boolean isReader(Exchange exchange) {
         return accessControl.check(Scope.READ, exchange.request(), exchange::isFromOwnUser) == null;
+    }
+
+    private void require(Scope scope, Exchange exchange) throws RequestException {
+        AccessControl.Denial denial =
+                accessControl.check(scope, exchange.request(), exchange::isFromOwnUser);
+        if (denial != null) {
+            throw new RequestException(denial.status(), denial.message(), denial.fields());
+        }
+    }
+
+    private AdminReply.Slab slab() {
+        SlabMap map = edge.storageMap(1);
+        List<AdminReply.SizeClass> classes = new ArrayList<>();
+        for (var each : map.classes()) {
+            classes.add(
+                    new AdminReply.SizeClass(
+                            each.slotBytes(), each.pages(), each.slots(), each.usedSlots()));
+        }
+        return new AdminReply.Slab(map.pageBytes(), map.pages(), classes);
+    }
+
+    /** Returns what a client may do, which is at least to read. */
+    private Scope scopeOf(Exchange exchange) throws RequestException {
+        require(Scope.READ, exchange);
+        return checkedScope(exchange);
+    }
+
+    private Scope checkedScope(Exchange exchange) {
+        Scope scope = accessControl.scopeOf(exchange.request(), exchange::isFromOwnUser);
+        return scope == null ? Scope.READ : scope; // It was revoked just now.
+    }
+
+    private void session(Exchange exchange) throws RequestException {
+        requireMethod(exchange, "GET, POST or DELETE", "GET, HEAD, POST, DELETE");
+        RequestHead request = exchange.request();
+        boolean isSecure = exchange.visitor().scheme().equals("https");
+        switch (request.method()) {
+            case "GET", "HEAD" -> {
+                String scope = Units.label(scopeOf(exchange));
+                String authority = cluster.security().requireSecret().authority().hash();
+                Responses.json(exchange, new AdminReply.Session(scope, authority));
+            }
+            case "POST" -> {
+                require(Scope.READ, exchange);
+                Fields session =
+                        accessControl.startSession(request, exchange::isFromOwnUser, isSecure);
+                if (session == null) {
+                    throw new RequestException(403, "A session begins with a token.");
+                }
+                Responses.empty(exchange, 204, session);
+            }
+            default -> {
+                String cookie = accessControl.sessions().end(request, isSecure);
+                Responses.empty(exchange, 204, Fields.of("Set-Cookie", cookie));
+            }
+        }
+    }
+
+    private void post(Exchange exchange, Scope scope, Consumer<byte[]> receiver)
+            throws RequestException {
+        requireMethod(exchange, "POST", "POST");
+        require(scope, exchange);
+        BodyAggregator.collect(
+                exchange,
+                MAX_BODY_BYTES,
+                receiver,
+                () -> error(exchange, ErrorCode.TOO_LARGE, "the request body is too large"));
+    }
+
+    /** Adds a note, such as a deployment, to the charts. */
+    private void annotate(Exchange exchange, byte[] body) {
+        String text;
+        try {
+            ObjectNode json = AdminJson.read(new String(body, UTF_8), ObjectNode.class);
+            text = json.path("text").textValue();
+        } catch (IOException e) {
+            String message = "the body must be a JSON object with a \"text\"";
+            error(exchange, ErrorCode.INVALID_REQUEST, message);
+            return;
+        }
+        if (text == null || text.isBlank() || text.length() > EventArchive.MAX_CHARS) {
+            String message = "text must have 1 to " + EventArchive.MAX_CHARS + " characters";
+            error(exchange, ErrorCode.INVALID_REQUEST, message);
+        } else {
+            events.annotate(text);
+            Responses.json(exchange, 201, Map.of("ok", true));
+        }
+    }
+
+    private void relayToRaftPort(Exchange exchange) throws RequestException {
+        requireMethod(exchange, "POST", "POST");
+        Scope scope = scopeOf(exchange);
+        Query query = Query.of(exchange.request().target());
+        BodyAggregator.collect(
+                exchange,
+                scope == Scope.ADMIN ? Frames.MAX_COMMAND_BYTES : MAX_BODY_BYTES,
+                body -> {
+                    try {
+                        // The relay encodes it again, so a member sees only what was checked.
+                        Request request = new RequestReader().read(body, 0, body.length);
+                        require(RelayApi.neededScope(request), exchange);
+                        relayApi.toRaftPort(exchange, query, scope, request);
+                    } catch (WireException e) {
+                        Responses.text(exchange, 400, e.getMessage());
+                    } catch (RequestException e) {
+                        e.send(exchange);
+                    }
+                },
+                () -> Responses.text(exchange, 413, "The request is too large."));
+    }
+
+    private void relayToEdge(Exchange exchange) throws RequestException {
+        RequestHead request = exchange.request();
+        requireMethod(exchange, "GET or POST", "GET, POST");
+        relayApi.toEdge(
+                exchange,
+                Query.of(request.target()),
+                scopeOf(exchange),
+                accessControl.clusterToken(request));
+    }
+
+    /** Says why a URL is cached or not. */
+    private void explain(Exchange exchange, Query query) throws RequestException {
+        if (query.text("url").isBlank()) {
+            throw new RequestException(
+                    "The query parameter \"url\" is required: a URL or its path.");
+        }
+        UrlReport report;
+        try {
+            report = withoutPastOutage(edge.explain(query.text("url"), exchange.request()));
+        } catch (IllegalArgumentException e) {
+            throw new RequestException("Invalid name: " + e.getMessage() + ".");
+        }
+        CatalogApi.Receiver receiver =
+                copies -> {
+                    Explanation explanation = explanation(report, copies);
+                    if (query.text("as").equals("text")) {
+                        Responses.ok(exchange, Responses.TEXT, explanation.text().getBytes(UTF_8));
+                    } else {
+                        Responses.json(exchange, ExplainJson.of(explanation));
+                    }
+                };
+        catalogApi.findKey(exchange, query, report.key(), receiver);
+    }
+
+    private Explanation explanation(UrlReport report, AdminReply.Listing copies)
+            throws IOException, InterruptedException {
+        var forecast = CatalogApi.await(metrics.parts().prediction().forecast(report.key()));
+        Set<Integer> holders = new TreeSet<>();
+        copies.objects().forEach(object -> holders.addAll(object.edges()));
+        Set<Integer> edges = members.members();
+        edges.removeAll(copies.missingNodes());
+        return new Explanation(
+                report,
+                origins.file(),
+                cluster.status().node(),
+                edges,
+                holders,
+                System.currentTimeMillis(),
+                forecast.map(ExplainedForecast::of).orElse(null));
+    }
+
+    /**
+     * Removes the last error if it was an outage that is over. Then the response before it says
+     * what the next visitors get.
+     */
+    private UrlReport withoutPastOutage(UrlReport report) {
+        OriginError error = report.history().error();
+        Route route = report.route();
+        if (error == null
+                || error.stage() != OriginError.Stage.CONNECTION
+                || report.history().response() == null
+                || route == null
+                || route.origins().stream()
+                        .anyMatch(address -> edge.originStats(address).outage() != null)) {
+            return report;
+        }
+        return new UrlReport(
+                report.request(),
+                report.key(),
+                report.site(),
+                route,
+                report.history().withoutError(),
+                report.copy());
+    }
+
+    private AdminReply.Logs logs(Query query) throws RequestException {
+        Level level = Level.toLevel(query.values().getOrDefault("level", "info"), Level.OFF);
+        if (level == Level.OFF) {
+            throw new RequestException("level must be error, warn, info or debug.");
+        }
+        return diagnosticsApi.logs(cluster.status().node(), query.number("after", 0), level);
+    }
+
+    /** Rejects an invalid request. */
+    private static void error(Exchange exchange, ErrorCode code, String message) {
+        record Failure(String code, String message) {}
+        int status = code == ErrorCode.TOO_LARGE ? 413 : 400;
+        Responses.json(exchange, status, Map.of("error", new Failure(code.text(), message)));
     }
 }

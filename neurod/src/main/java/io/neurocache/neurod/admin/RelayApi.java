@@ -4,20 +4,25 @@ import io.neurocache.base.x509.RejectingTrustManager;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.Relay;
+import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.KvRequest;
+import io.neurocache.cluster.protocol.LeaseRequest;
+import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.access.AccessTokens.Scope;
 import io.neurocache.edge.exchange.Exchange;
-import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.tls.KeyFingerprint;
+import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.EdgeMembership;
+import io.neurocache.neurod.http.BlockingRequests;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
 import io.neurocache.neurod.http.StreamedResponse;
-import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.raft.wire.ByteSink;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,9 +39,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
@@ -67,19 +71,14 @@ final class RelayApi {
 
     private final ClusterServer raft;
     private final EdgeMembership edges;
-    private final Map<Scope, Semaphore> permits =
-            Map.of(
-                    Scope.READ, new Semaphore(MAX_REQUESTS),
-                    Scope.PURGE, new Semaphore(MAX_REQUESTS),
-                    Scope.ADMIN, new Semaphore(MAX_REQUESTS));
+    private final Map<Scope, BlockingRequests> requests = new ConcurrentHashMap<>();
 
     /** Keeps its connections for the next search. Created at the first one; guarded by this. */
     private @Nullable HttpClient ownClient;
 
     /** Sends a request to a member and responds to the client. May block. */
     private interface Call {
-        void run(List<Reply.Member> members, Duration timeout)
-                throws IOException, RequestException, InterruptedException;
+        void run(Duration timeout) throws IOException, RequestException, InterruptedException;
     }
 
     RelayApi(ClusterServer raft, EdgeMembership edges) {
@@ -90,18 +89,46 @@ final class RelayApi {
     /** Sends a request to the Raft address in "to": by default this node's, or that of "leader". */
     void toRaftPort(Exchange exchange, Query query, Scope scope, Request request)
             throws RequestException {
-        start(
-                exchange,
-                query,
-                scope,
-                (members, timeout) -> {
-                    Endpoint server = raftAddress(query.text("to"), members);
+        Call call =
+                timeout -> {
+                    Endpoint server = raftAddress(query.text("to"), members());
                     Reply reply = Relay.direct(raft.security()).exchange(server, request, timeout);
                     ByteSink sink = new ByteSink();
                     new ReplyFrame(request.id(), reply).write(sink);
                     Responses.ok(
                             exchange, Responses.JSON, Arrays.copyOf(sink.array(), sink.length()));
-                });
+                };
+        start(exchange, query, scope, call);
+    }
+
+    /**
+     * Returns the scope that a request of the Raft port needs. Keys and snapshots contain tokens,
+     * private keys, the configuration and the data of applications. So even reading them is for
+     * administrators.
+     */
+    static Scope neededScope(Request request) {
+        return switch (request) {
+            case KvRequest.Get get when get.key().text().startsWith(ClusterConfig.NODES) ->
+                    Scope.READ;
+            case ServerRequest.Status _, ServerRequest.Members _ -> Scope.READ;
+            case EdgeRequest.Purge _, LeaseRequest.Pending _ -> Scope.PURGE;
+            case KvRequest _,
+                    MemberRequest _,
+                    ServerRequest.Snapshot _,
+                    ServerRequest.ReadSnapshot _,
+                    ServerRequest.Finalize _,
+                    EdgeRequest.Drain _,
+                    EdgeRequest.Prefetch _,
+                    LeaseRequest.Fence _ ->
+                    Scope.ADMIN;
+            // The Raft port rejects these from every client.
+            case Request.ServerWrite _, LeaseRequest.Renew _ -> Scope.ADMIN;
+        };
+    }
+
+    /** Returns the members of the cluster. Blocks. */
+    List<Reply.Member> members() throws IOException, InterruptedException {
+        return CatalogApi.await(raft::readMembers);
     }
 
     private Endpoint raftAddress(String to, List<Reply.Member> members) throws RequestException {
@@ -142,26 +169,23 @@ final class RelayApi {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder()
                         .method(exchange.request().method(), HttpRequest.BodyPublishers.noBody());
-        SharedSecret secret = raft.security().requireSecret();
         if (token != null) {
             request.header("Authorization", "Bearer " + token);
         } else if (scope == Scope.ADMIN) {
-            request.header("Authorization", "Bearer " + secret.adminTokens().getFirst());
+            request.header("Authorization", ownCredentials());
         }
         if (scope != Scope.ADMIN) {
             // Or an edge on loopback would give the client the rights of this process's user.
             request.header("Via", "1.1 neurocache");
         }
-        start(
-                exchange,
-                query,
-                scope,
-                (members, timeout) -> {
+        Call call =
+                timeout -> {
                     String edge =
-                            find(members, each -> each.edge().equals(query.text("to"))).edge();
+                            find(members(), each -> each.edge().equals(query.text("to"))).edge();
                     request.uri(URI.create("https://" + connectable(edge) + path));
                     fetch(request.timeout(timeout).build(), timeout, exchange);
-                });
+                };
+        start(exchange, query, scope, call);
     }
 
     private void fetch(HttpRequest request, Duration timeout, Exchange exchange)
@@ -187,16 +211,19 @@ final class RelayApi {
     /** Requests a page of a member's API for this node itself. Blocks until it is interrupted. */
     <T> T get(Reply.Member member, String path, Class<T> type)
             throws IOException, InterruptedException {
-        String token = raft.security().requireSecret().adminTokens().getFirst();
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create("https://" + connectable(member.edge()) + path))
-                        .header("Authorization", "Bearer " + token)
+                        .header("Authorization", ownCredentials())
                         .build();
         HttpResponse<String> response = ownClient().send(request, BodyHandlers.ofString());
         if (response.statusCode() != 200) {
             throw new IOException(member.edge() + " responds with " + response.statusCode());
         }
         return AdminJson.read(response.body(), type);
+    }
+
+    private String ownCredentials() {
+        return "Bearer " + raft.security().requireSecret().adminTokens().getFirst();
     }
 
     private synchronized HttpClient ownClient() throws IOException {
@@ -238,8 +265,7 @@ final class RelayApi {
         return members.stream()
                 .filter(wanted)
                 .findFirst()
-                .orElseThrow(() ->
-                        new RequestException(424, "this node knows no such member", Fields.EMPTY));
+                .orElseThrow(() -> new RequestException(424, "this node knows no such member"));
     }
 
     /** A node without peers may be listed with the address that it listens on. */
@@ -251,27 +277,19 @@ final class RelayApi {
             throws RequestException {
         int max = scope == Scope.ADMIN ? MAX_ADMIN_TIMEOUT_MILLIS : MAX_TIMEOUT_MILLIS;
         long millis = Math.clamp(query.number("timeout", DEFAULT_TIMEOUT_MILLIS), 1, max);
-        Semaphore permit = Objects.requireNonNull(permits.get(scope));
-        if (!permit.tryAcquire()) {
-            throw new RequestException(429, "Too many requests at once.", Fields.EMPTY);
+        BlockingRequests.Handler handler =
+                () -> {
+                    try {
+                        call.run(Duration.ofMillis(millis));
+                    } catch (Relay.NotSentException | IllegalArgumentException e) {
+                        throw new RequestException(424, String.valueOf(e.getMessage()));
+                    } catch (IOException e) {
+                        throw new RequestException(504, String.valueOf(e.getMessage()));
+                    }
+                };
+        if (!requests.computeIfAbsent(scope, _ -> new BlockingRequests("relay", MAX_REQUESTS))
+                .tryStart(exchange, handler)) {
+            throw new RequestException(429, "Too many requests at once.");
         }
-        raft.readMembers(members ->
-                Thread.ofVirtual()
-                        .name("relay")
-                        .start(() -> {
-                            try {
-                                call.run(members, Duration.ofMillis(millis));
-                            } catch (RequestException e) {
-                                e.send(exchange);
-                            } catch (Relay.NotSentException | IllegalArgumentException e) {
-                                Responses.text(exchange, 424, String.valueOf(e.getMessage()));
-                            } catch (IOException e) {
-                                Responses.text(exchange, 504, String.valueOf(e.getMessage()));
-                            } catch (InterruptedException _) {
-                                Thread.currentThread().interrupt();
-                            } finally {
-                                permit.release();
-                            }
-                        }));
     }
 }

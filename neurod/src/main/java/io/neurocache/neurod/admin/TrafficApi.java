@@ -6,9 +6,9 @@ import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.admin.AdminReply.SiteTraffic;
 import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
@@ -32,7 +32,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -79,102 +78,89 @@ final class TrafficApi {
                     "reason", SampledRequest::reason);
 
     private final Edge edge;
-    private final ClusterServer cluster;
+    private final int self;
     private final TrafficSampler sampler;
     private final RelayApi relay;
     private final Supplier<Origins> origins;
     private final BlockingRequests searches = new BlockingRequests("traffic", 8);
     private final BlockingRequests samples = new BlockingRequests("traffic-sample", 16);
 
-    /**
-     * The traffic of the nodes that have replied.
-     *
-     * @param site the name of the site; empty for all
-     */
-    record ClusterTraffic(String site, Traffic traffic, List<Integer> missingNodes) {}
-
-    /** Responds with what it makes of the traffic. May block. */
-    interface Receiver {
-        void accept(ClusterTraffic found) throws IOException, InterruptedException;
-    }
-
     TrafficApi(NodeMetrics.Parts parts, RelayApi relay, Supplier<Origins> origins) {
         this.edge = parts.edge();
-        this.cluster = parts.raft();
+        this.self = parts.raft().status().node();
         this.sampler = parts.traffic();
         this.relay = relay;
         this.origins = origins;
     }
 
     /** Sends the totals of the sites and the top lists. */
-    void lists(Exchange exchange, Query query) throws RequestException {
+    void lists(Exchange exchange, Query query) {
+        searches.start(exchange, () -> Responses.json(exchange, lists(query)));
+    }
+
+    private AdminReply.Traffic lists(Query query)
+            throws RequestException, IOException, InterruptedException {
         ToLongFunction<TopEntry> by = query.choice("by", MEASURES, "requests");
         int limit = query.count("limit", DEFAULT_LIMIT, MAX_LIMIT);
-        collect(
-                exchange,
-                query,
-                found -> {
-                    List<SampledRequest> all = new ArrayList<>(found.traffic.requests());
-                    FILTERS.forEach((name, value) -> {
-                        if (query.values().containsKey(name)) {
-                            all.removeIf(each -> !value.apply(each).equals(query.text(name)));
-                        }
-                    });
-                    var misses = all.stream().filter(each -> !each.reason().isEmpty()).toList();
-                    var reply =
-                            new AdminReply.Traffic(
-                                    found.traffic.seconds(),
-                                    found.traffic.isEstimated(),
-                                    found.missingNodes,
-                                    sites(found),
-                                    TopLists.top(all, SampledRequest::url, by, limit),
-                                    TopLists.top(all, SampledRequest::client, by, limit),
-                                    TopLists.top(all, SampledRequest::agent, by, limit),
-                                    TopLists.top(all, TrafficApi::status, by, limit),
-                                    TopLists.top(misses, SampledRequest::reason, by, limit));
-                    Responses.json(exchange, 200, reply);
-                });
+        String site = siteOf(query.text("site"));
+        NodeReplies<Traffic> replies =
+                collect(query, window(query), query.text(CAUSES).equals("true"));
+        Traffic traffic = Traffic.sum(replies.values());
+        List<SampledRequest> all = new ArrayList<>(traffic.requests());
+        FILTERS.forEach((name, value) -> {
+            if (query.values().containsKey(name)) {
+                all.removeIf(each -> !value.apply(each).equals(query.text(name)));
+            }
+        });
+        var misses = all.stream().filter(each -> !each.reason().isEmpty()).toList();
+        return new AdminReply.Traffic(
+                traffic.seconds(),
+                traffic.isEstimated(),
+                replies.missingNodes(),
+                sites(site, traffic),
+                TopLists.top(all, SampledRequest::url, by, limit),
+                TopLists.top(all, SampledRequest::client, by, limit),
+                TopLists.top(all, SampledRequest::agent, by, limit),
+                TopLists.top(all, TrafficApi::status, by, limit),
+                TopLists.top(misses, SampledRequest::reason, by, limit));
+    }
+
+    private static Window window(Query query) throws RequestException {
+        return query.choice("window", WINDOWS, Window.HOUR.text);
     }
 
     private static String status(SampledRequest request) {
         return Integer.toString(request.status());
     }
 
-    /** Returns the configured sites, the busiest first. The general routes count as one. */
-    private List<SiteTraffic> sites(ClusterTraffic found) {
-        Origins active = origins.get();
+    /** Returns one configured site or all, the busiest first. The general routes count as one. */
+    private List<SiteTraffic> sites(String only, Traffic traffic) {
+        Routes routes = origins.get().routes();
         Map<String, List<String>> hosts = new TreeMap<>();
-        if (!active.routes().list().isEmpty()) {
+        if (!routes.list().isEmpty()) {
             hosts.put(HostMap.ANY, List.of());
         }
-        active.routes()
-                .sites()
-                .values()
-                .forEach(site -> hosts.put(site.hosts().getFirst(), site.hosts()));
-        hosts.keySet().removeIf(name -> !found.site.isEmpty() && !name.equals(found.site));
-        List<SiteTraffic> sites = new ArrayList<>();
-        hosts.forEach((name, all) -> {
-            var parts =
-                    found.traffic.parts().stream()
-                            .filter(part -> part.site().equals(name))
-                            .toList();
-            var hits = parts.stream().filter(part -> part.kind() == Kind.CACHE).toList();
-            sites.add(
-                    new SiteTraffic(
-                            name,
-                            parts.stream().mapToLong(Part::requests).sum(),
-                            requests(parts, Kind.CACHE),
-                            requests(parts, Kind.ORIGIN),
-                            requests(parts, Kind.ERROR),
-                            parts.stream().mapToLong(Part::bytes).sum(),
-                            hits.stream().mapToLong(Part::bytes).sum(),
-                            found.traffic.savedMillis(name, requests(parts, Kind.CACHE)),
-                            all.stream()
-                                    .map(host -> OriginsJson.site(active, edge, host))
-                                    .toList()));
-        });
-        sites.sort(Comparator.comparingLong(SiteTraffic::requests).reversed());
-        return sites;
+        routes.sites().values().forEach(site -> hosts.put(site.hosts().getFirst(), site.hosts()));
+        return hosts.entrySet().stream()
+                .filter(site -> only.isEmpty() || only.equals(site.getKey()))
+                .map(site -> site(site.getKey(), site.getValue(), traffic))
+                .sorted(Comparator.comparingLong(SiteTraffic::requests).reversed())
+                .toList();
+    }
+
+    private SiteTraffic site(String name, List<String> hosts, Traffic traffic) {
+        var parts = traffic.parts().stream().filter(part -> part.site().equals(name)).toList();
+        var hits = parts.stream().filter(part -> part.kind() == Kind.CACHE);
+        return new SiteTraffic(
+                name,
+                parts.stream().mapToLong(Part::requests).sum(),
+                requests(parts, Kind.CACHE),
+                requests(parts, Kind.ORIGIN),
+                requests(parts, Kind.ERROR),
+                parts.stream().mapToLong(Part::bytes).sum(),
+                hits.mapToLong(Part::bytes).sum(),
+                traffic.savedMillis(name, requests(parts, Kind.CACHE)),
+                hosts.stream().map(host -> OriginsJson.site(origins.get(), edge, host)).toList());
     }
 
     private static long requests(List<Part> parts, Kind kind) {
@@ -182,17 +168,15 @@ final class TrafficApi {
     }
 
     /** Sends the findings of the last minutes. */
-    void findings(Exchange exchange, Query query) throws RequestException {
-        Map<String, String> values = new HashMap<>(query.values());
-        values.putAll(Map.of("window", Window.MINUTES.text, CAUSES, "true"));
-        collect(
-                exchange,
-                new Query(values),
-                found -> {
-                    var findings = Findings.in(found.traffic, origins.get().routes(), causes());
-                    Responses.json(
-                            exchange, 200, new AdminReply.Findings(findings, found.missingNodes));
-                });
+    void findings(Exchange exchange, Query query) {
+        searches.start(exchange, () -> Responses.json(exchange, findings(query)));
+    }
+
+    private AdminReply.Findings findings(Query query)
+            throws RequestException, IOException, InterruptedException {
+        NodeReplies<Traffic> replies = collect(query, Window.MINUTES, true);
+        var found = Findings.in(Traffic.sum(replies.values()), origins.get().routes(), causes());
+        return new AdminReply.Findings(found, replies.missingNodes());
     }
 
     private Causes causes() {
@@ -200,38 +184,25 @@ final class TrafficApi {
         return new Causes(url -> edge.explain(url, none), System.currentTimeMillis());
     }
 
-    private Traffic read(String site, Window window, int size, Query query) {
+    private Traffic read(String site, Window window, int size, boolean hasCauses) {
         Traffic traffic = sampler.read(site, window, size);
-        return query.text(CAUSES).equals("true") ? traffic.withReasons(causes()::of) : traffic;
+        return hasCauses ? traffic.withReasons(causes()::of) : traffic;
     }
 
-    /** Requests the traffic in "site" and "window" from all nodes. */
-    void collect(Exchange exchange, Query query, Receiver receiver) throws RequestException {
+    /** Requests the traffic of "site" from all nodes. */
+    private NodeReplies<Traffic> collect(Query query, Window window, boolean hasCauses)
+            throws RequestException, IOException, InterruptedException {
         String site = siteOf(query.text("site"));
-        Window window = query.choice("window", WINDOWS, Window.HOUR.text);
-        Duration timeout =
-                Duration.ofMillis(query.count("timeout", TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS));
-        searches.start(
-                exchange,
-                () -> {
-                    List<Reply.Member> members = CatalogApi.await(cluster::readMembers);
-                    int size = Math.max(MIN_SAMPLE, MAX_SAMPLE / Math.max(1, members.size()));
-                    String path =
-                            "/admin/sample?site=%s&window=%s&size=%d&causes=%b"
-                                    .formatted(
-                                            URLEncoder.encode(site, UTF_8),
-                                            window.text,
-                                            size,
-                                            query.text(CAUSES).equals("true"));
-                    SortedMap<Integer, Callable<Traffic>> nodes = new TreeMap<>();
-                    members.forEach(each ->
-                            nodes.put(each.id(), () -> relay.get(each, path, Traffic.class)));
-                    nodes.put(cluster.status().node(), () -> read(site, window, size, query));
-                    var replies = NodeReplies.of(nodes, timeout);
-                    receiver.accept(
-                            new ClusterTraffic(
-                                    site, Traffic.sum(replies.values()), replies.missingNodes()));
-                });
+        int millis = query.count("timeout", TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS);
+        List<Reply.Member> members = relay.members();
+        int size = Math.max(MIN_SAMPLE, MAX_SAMPLE / Math.max(1, members.size()));
+        String path =
+                "/admin/sample?site=%s&window=%s&size=%d&causes=%b"
+                        .formatted(URLEncoder.encode(site, UTF_8), window.text, size, hasCauses);
+        SortedMap<Integer, Callable<Traffic>> nodes = new TreeMap<>();
+        members.forEach(each -> nodes.put(each.id(), () -> relay.get(each, path, Traffic.class)));
+        nodes.put(self, () -> read(site, window, size, hasCauses));
+        return NodeReplies.of(nodes, Duration.ofMillis(millis));
     }
 
     /** Returns the name of the site that serves a host. */
@@ -241,17 +212,18 @@ final class TrafficApi {
         }
         Site site = origins.get().routes().sites().find(host);
         if (site == null) {
-            throw new RequestException(404, "No site has this host.", Fields.EMPTY);
+            throw new RequestException(404, "No site has this host.");
         }
         return site.hosts().getFirst();
     }
 
     /** Sends this node's traffic to another one. */
     void sample(Exchange exchange, Query query) throws RequestException {
-        Window window = query.choice("window", WINDOWS, Window.HOUR.text);
+        Window window = window(query);
+        String site = query.text("site");
         int size = query.count("size", MAX_SAMPLE, MAX_SAMPLE);
+        boolean hasCauses = query.text(CAUSES).equals("true");
         samples.start(
-                exchange,
-                () -> Responses.json(exchange, 200, read(query.text("site"), window, size, query)));
+                exchange, () -> Responses.json(exchange, read(site, window, size, hasCauses)));
     }
 }

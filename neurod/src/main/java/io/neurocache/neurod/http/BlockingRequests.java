@@ -26,11 +26,18 @@ public final class BlockingRequests {
 
     /** Starts a handler. Above the limit, and if its I/O fails, the response is 503. */
     public void start(Exchange exchange, Handler handler) {
-        if (permits.tryAcquire()) {
-            Thread.ofVirtual().name(name).start(() -> run(exchange, handler));
-        } else {
+        if (!tryStart(exchange, handler)) {
             Responses.text(exchange, 503, "Too many requests at once.");
         }
+    }
+
+    /** The same, but returns false above the limit. */
+    public boolean tryStart(Exchange exchange, Handler handler) {
+        boolean isAdmitted = permits.tryAcquire();
+        if (isAdmitted) {
+            Thread.ofVirtual().name(name).start(() -> run(exchange, handler));
+        }
+        return isAdmitted;
     }
 
     // Top of the thread: the client must get a response.

@@ -14,7 +14,11 @@ public final class RequestException extends Exception {
 
     /** Rejects an invalid request with 400. */
     public RequestException(String message) {
-        this(400, message, Fields.EMPTY);
+        this(400, message);
+    }
+
+    public RequestException(int status, String message) {
+        this(status, message, Fields.EMPTY);
     }
 
     public RequestException(int status, String message, Fields fields) {

@@ -16,6 +16,10 @@ public final class Responses {
 
     private Responses() {}
 
+    public static void json(Exchange exchange, Object body) {
+        json(exchange, 200, body);
+    }
+
     /** Sends a record or a map as JSON. */
     public static void json(Exchange exchange, int status, Object body) {
         send(exchange, status, JSON, (AdminJson.write(body) + "\n").getBytes(UTF_8), Fields.EMPTY);

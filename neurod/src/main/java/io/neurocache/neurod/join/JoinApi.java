@@ -9,7 +9,6 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.config.Zones;
 import io.neurocache.edge.exchange.Exchange;
-import io.neurocache.edge.http.Fields;
 import io.neurocache.neurod.cluster.ClusterStore;
 import io.neurocache.neurod.cluster.RaftSettings;
 import io.neurocache.neurod.config.Identity;
@@ -72,7 +71,7 @@ public final class JoinApi {
                 exchange,
                 () -> {
                     try {
-                        Responses.json(exchange, 200, serve(path, parse(body)));
+                        Responses.json(exchange, serve(path, parse(body)));
                     } catch (IllegalArgumentException e) {
                         throw new RequestException("Invalid request: " + e.getMessage() + ".");
                     }
@@ -243,9 +242,7 @@ public final class JoinApi {
                     || (reply instanceof Reply.Failed failed
                             && failed.code() == ErrorCode.TIMEOUT)) {
                 throw new RequestException(
-                        504,
-                        "The cluster may still remove this node: run neuroctl leave again.",
-                        Fields.EMPTY);
+                        504, "The cluster may still remove this node: run neuroctl leave again.");
             }
             String reason = reply instanceof Reply.Failed failed ? failed.message() : "no reply";
             rejectIf(
@@ -272,6 +269,6 @@ public final class JoinApi {
     }
 
     private static RequestException rejection(String sentence) {
-        return new RequestException(409, sentence, Fields.EMPTY);
+        return new RequestException(409, sentence);
     }
 }

@@ -228,14 +228,15 @@ class ExplainTest {
         RequestHead question = new RequestHead("GET", "http", host, "/admin/explain", Fields.EMPTY);
         Set<Integer> edges = Set.of(1, 2);
         Explanation explanation =
-                Explanation.of(
+                new Explanation(
                         rig.edge().explain(url, question),
-                        origins,
+                        origins.file(),
                         1,
                         edges,
                         Set.of(2),
-                        rig.now().toEpochMilli());
-        assertTrue(ExplainText.render(explanation).contains(explanation.diagnosis().title()));
+                        rig.now().toEpochMilli(),
+                        null);
+        assertTrue(explanation.text().contains(explanation.diagnosis().title()));
         return AdminJson.write(ExplainJson.of(explanation));
     }
 
@@ -437,14 +438,15 @@ class ExplainTest {
         try (VirtualEdge rig = start(origins)) {
             RequestHead question = new RequestHead("GET", "http", "localhost", "/", Fields.EMPTY);
             Explanation explanation =
-                    Explanation.of(
+                    new Explanation(
                             rig.edge().explain("/Shop/a.csv", question),
-                            origins,
+                            origins.file(),
                             1,
                             Set.of(1),
                             Set.of(),
-                            0);
-            String text = ExplainText.render(explanation);
+                            0,
+                            null);
+            String text = explanation.text();
             assertTrue(
                     text.contains(
                             """
@@ -469,15 +471,15 @@ class ExplainTest {
                     new Forecast(
                             600, .25, .3, .5, Forecast.Decision.BELOW_PRICE, List.of("/a.css"));
             Explanation explanation =
-                    Explanation.of(
-                                    rig.edge().explain("/", request),
-                                    origins,
-                                    1,
-                                    Set.of(1),
-                                    Set.of(),
-                                    0)
-                            .with(forecast);
-            String text = ExplainText.render(explanation);
+                    new Explanation(
+                            rig.edge().explain("/", request),
+                            origins.file(),
+                            1,
+                            Set.of(1),
+                            Set.of(),
+                            0,
+                            ExplainedForecast.of(forecast));
+            String text = explanation.text();
             assertTrue(
                     text.contains(
                             """

@@ -14,7 +14,7 @@ import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ProfileApiTest {
+class ProfileTest {
     @Test
     void aProfileHasStackTracesButNoSettings(@TempDir Path folder) throws Exception {
         AtomicBoolean isOver = new AtomicBoolean();
@@ -30,7 +30,7 @@ class ProfileApiTest {
             file =
                     Files.write(
                             folder.resolve("profile.jfr"),
-                            ProfileApi.record(Duration.ofSeconds(2)));
+                            DiagnosticsApi.record(Duration.ofSeconds(2)));
         } finally {
             isOver.set(true);
             busy.join();
