@@ -3,6 +3,7 @@ package io.neurocache.neurod.events;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.base.Histogram;
 import io.neurocache.edge.Edge;
+import io.neurocache.edge.config.Units;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.insight.RouteTraffic;
 import io.neurocache.neurod.events.journal.EventBody;
@@ -12,7 +13,6 @@ import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.slab.SlabMap;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -198,9 +198,7 @@ final class CacheEvents {
 
     private void policy() {
         Optional<GuardStats> guard = eviction.guardStats();
-        String action =
-                guard.map(stats -> stats.live().name().toLowerCase(Locale.ROOT))
-                        .orElse(eviction.label());
+        String action = guard.map(stats -> Units.label(stats.live())).orElse(eviction.label());
         if (action.equals(lastPolicy)) {
             return;
         }

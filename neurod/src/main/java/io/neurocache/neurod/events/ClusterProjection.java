@@ -12,8 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of the cluster, built from events, as this node sees it.
@@ -58,7 +61,7 @@ public final class ClusterProjection implements StateProjection {
     public List<Integer> unreachable() {
         return members.stream()
                 .map(Reply.Member::id)
-                .filter(id -> id != self && Boolean.FALSE.equals(view(id).isUp()))
+                .filter(id -> id != self && Boolean.FALSE.equals(view(id).isUp))
                 .toList();
     }
 
@@ -66,7 +69,7 @@ public final class ClusterProjection implements StateProjection {
     public Map<Integer, ObjectNode> statsOfOthers() {
         Map<Integer, ObjectNode> stats = new TreeMap<>();
         for (Reply.Member member : members) {
-            ObjectNode last = view(member.id()).stats();
+            ObjectNode last = view(member.id()).stats;
             if (member.id() != self && last != null) {
                 stats.put(member.id(), last);
             }
@@ -86,10 +89,9 @@ public final class ClusterProjection implements StateProjection {
 
     @Override
     public EventBody.Snapshot snapshot(long oldest, long newest) {
-        List<Reply.Member> known = members;
-        List<Reply.Member> shown = new ArrayList<>(known);
-        if (known.stream().noneMatch(member -> member.id() == self)) {
-            shown.addFirst(unknownMember(self));
+        List<Reply.Member> shown = new ArrayList<>(members);
+        if (shown.stream().noneMatch(member -> member.id() == self)) {
+            shown.addFirst(new Reply.Member(self, "", "", Reply.MemberKind.LEARNER, false));
         }
 
         NodeView own = view(self);
@@ -99,19 +101,101 @@ public final class ClusterProjection implements StateProjection {
                 oldest,
                 newest,
                 sinceMillis.getAsLong(),
-                own.leader(),
-                own.term(),
+                own.leader,
+                own.term,
                 shown.stream().map(member -> view(member.id()).state(member)).toList(),
                 routes.all().stream().map(ClusterProjection::origins).toList());
-    }
-
-    private static Reply.Member unknownMember(int id) {
-        return new Reply.Member(id, "", "", Reply.MemberKind.LEARNER, false);
     }
 
     private static EventBody.RouteOrigins origins(Routes.Listed listed) {
         Route route = listed.route();
         List<String> origins = route.origins().stream().map(OriginAddress::toString).toList();
         return new EventBody.RouteOrigins(route.pattern().pattern(), listed.hosts(), origins);
+    }
+
+    /** The state of one node, built from its own events and those of others. */
+    private static final class NodeView {
+
+        private final SortedSet<Integer> misses = new TreeSet<>();
+        private String role = "unknown";
+        private String version = "";
+        private String action = "";
+        private long term;
+        private int leader;
+        private long commit;
+        private long applied;
+        private long electionMillis;
+
+        /** Whether this node receives messages from it; null if unknown. */
+        private @Nullable Boolean isUp;
+
+        private @Nullable ObjectNode stats;
+        private int[] occupied = {};
+        private int[] classes = {};
+
+        void setUp(boolean isReachable, String knownVersion) {
+            isUp = isReachable;
+            if (!knownVersion.isEmpty()) {
+                version = knownVersion;
+            }
+        }
+
+        /** Applies one of its events. */
+        void apply(EventBody event) {
+            switch (event) {
+                case EventBody.Stats all -> stats = all.stats();
+                case EventBody.Leader known -> {
+                    leader = known.id();
+                    term = Math.max(term, known.term);
+                    electionMillis =
+                            known.electionMillis() > 0 ? known.electionMillis() : electionMillis;
+                }
+                case EventBody.Commit progress -> {
+                    commit = progress.index();
+                    applied = progress.applied();
+                    term = progress.term();
+                    role = progress.role();
+                }
+                case EventBody.NodeUp other -> misses.remove(other.id());
+                case EventBody.NodeDown other when other.id() > 0 -> misses.add(other.id());
+                case EventBody.Policy active -> action = active.action();
+                case EventBody.SlabRange range -> merge(range);
+                default -> {
+                    // Other events do not change the state.
+                }
+            }
+        }
+
+        private void merge(EventBody.SlabRange range) {
+            if (range.cells() != occupied.length) {
+                occupied = new int[range.cells()];
+                classes = new int[range.cells()];
+            }
+            System.arraycopy(range.occ(), 0, occupied, range.base(), range.occ().length);
+            System.arraycopy(range.cls(), 0, classes, range.base(), range.cls().length);
+        }
+
+        /** Returns its part of a snapshot. */
+        EventBody.NodeState state(Reply.Member member) {
+            var slab = new EventBody.SlabCells(occupied.length, occupied.clone(), classes.clone());
+            return new EventBody.NodeState(
+                    member.id(),
+                    member.raft(),
+                    member.edge(),
+                    member.kind(),
+                    member.zone(),
+                    electionMillis,
+                    isUp,
+                    version,
+                    role,
+                    term,
+                    leader,
+                    commit,
+                    applied,
+                    List.copyOf(misses),
+                    action,
+                    slab,
+                    stats);
+        }
     }
 }

@@ -55,6 +55,10 @@ public final class NodeEvents implements AutoCloseable {
     private volatile int leader = HardState.NONE;
     private volatile boolean isStarted;
 
+    // Confined to the event bus thread.
+    private long summaryNanos = System.nanoTime();
+    private long stateNanos = summaryNanos - STATE_NANOS;
+
     /**
      * Opens the event archive in a directory.
      *
@@ -110,53 +114,44 @@ public final class NodeEvents implements AutoCloseable {
     }
 
     /**
-     * Returns the listener for this node's Raft server.
+     * Returns the listener for this node's Raft server, which calls it on its event loop.
      *
      * @param onFailure gets the reason if the server stops for good; must not block
      */
     public ClusterListener raftListener(Consumer<String> onFailure) {
-        return new FromRaft(onFailure);
-    }
+        return new ClusterListener() {
+            @Override
+            public void leaderChanged(long term, int newLeader) {
+                leader = newLeader;
+                raft.leaderChanged(term, newLeader);
+            }
 
-    /** Called on Raft's event loop. */
-    private final class FromRaft implements ClusterListener {
-        private final Consumer<String> onFailure;
+            @Override
+            public void sent(Message message) {
+                raft.sent(message);
+            }
 
-        FromRaft(Consumer<String> onFailure) {
-            this.onFailure = onFailure;
-        }
+            @Override
+            public void membersChanged(List<Reply.Member> members) {
+                projection.members(members);
+                raft.members(members, leader == self);
+            }
 
-        @Override
-        public void leaderChanged(long term, int newLeader) {
-            leader = newLeader;
-            raft.leaderChanged(term, newLeader);
-        }
+            @Override
+            public void votersChosen(String text) {
+                raft.votersChosen(text);
+            }
 
-        @Override
-        public void sent(Message message) {
-            raft.sent(message);
-        }
+            @Override
+            public void receivedSideChannel(int from, ByteString body) {
+                peerEventSync.received(from, body);
+            }
 
-        @Override
-        public void membersChanged(List<Reply.Member> members) {
-            projection.members(members);
-            raft.members(members, leader == self);
-        }
-
-        @Override
-        public void votersChosen(String text) {
-            raft.votersChosen(text);
-        }
-
-        @Override
-        public void receivedSideChannel(int from, ByteString body) {
-            peerEventSync.received(from, body);
-        }
-
-        @Override
-        public void failed(String message) {
-            onFailure.accept(message);
-        }
+            @Override
+            public void failed(String message) {
+                onFailure.accept(message);
+            }
+        };
     }
 
     /** Returns the bus, to publish other events and to serve readers. */
@@ -221,37 +216,25 @@ public final class NodeEvents implements AutoCloseable {
                     edge.addHits(key, count);
                     hitCounts.accept(key, count);
                 };
-        eventBus.start(new Ticker(cache, both)::tick);
+        eventBus.start(nowNanos -> tick(nowNanos, cache, both));
     }
 
-    /** Calls the periodic publishers when they are due. Confined to the event bus thread. */
-    private final class Ticker {
-        private final CacheEvents cache;
-        private final ObjIntConsumer<String> hitCounts;
-        private long summaryNanos = System.nanoTime();
-        private long stateNanos = summaryNanos - STATE_NANOS;
-
-        Ticker(CacheEvents cache, ObjIntConsumer<String> hitCounts) {
-            this.cache = cache;
-            this.hitCounts = hitCounts;
+    /** Calls the periodic publishers when they are due. */
+    private void tick(long nowNanos, CacheEvents cache, ObjIntConsumer<String> hitCounts) {
+        if (peerEventSync.tick(nowNanos, eventBus.readers() > 0)) {
+            cache.repeatState();
         }
-
-        void tick(long nowNanos) {
-            if (peerEventSync.tick(nowNanos, eventBus.readers() > 0)) {
-                cache.repeatState();
-            }
-            if (nowNanos - summaryNanos >= SUMMARY_NANOS) {
-                summaryNanos = nowNanos;
-                raft.tick(nowNanos, cluster.status());
-                objects.hits.drain(hitCounts);
-                cache.publishRequests();
-            }
-            if (nowNanos - stateNanos >= STATE_NANOS) {
-                stateNanos = nowNanos;
-                cache.publishState();
-                archive.tick().forEach(eventBus::publish);
-                notifier.tick(clock.millis(), isInCharge());
-            }
+        if (nowNanos - summaryNanos >= SUMMARY_NANOS) {
+            summaryNanos = nowNanos;
+            raft.tick(nowNanos, cluster.status());
+            objects.hits.drain(hitCounts);
+            cache.publishRequests();
+        }
+        if (nowNanos - stateNanos >= STATE_NANOS) {
+            stateNanos = nowNanos;
+            cache.publishState();
+            archive.tick().forEach(eventBus::publish);
+            notifier.tick(clock.millis(), isInCharge());
         }
     }
 

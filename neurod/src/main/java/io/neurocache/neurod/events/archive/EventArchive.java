@@ -1,5 +1,6 @@
 package io.neurocache.neurod.events.archive;
 
+import io.neurocache.edge.config.Units;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBody.Archived;
 import io.neurocache.neurod.http.Query;
@@ -47,7 +48,7 @@ public final class EventArchive {
         CLUSTER;
 
         String text() {
-            return name().toLowerCase(Locale.ROOT);
+            return Units.label(this);
         }
     }
 

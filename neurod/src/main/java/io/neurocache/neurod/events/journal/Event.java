@@ -5,9 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.neurocache.base.Check;
+import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.Default;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +24,16 @@ import org.jspecify.annotations.Nullable;
  * @param source its id in the journal of that node, or 0 if it was reported by the local node
  */
 public record Event(long millis, int node, long source, EventBody body) {
+    /** The start of a line about its node's own event, which has no source. */
+    private static final Pattern START =
+            Pattern.compile(
+                    "\\{\"seq\":(\\d{1,18}),\"type\":\"([a-z][a-z-]{0,31})\","
+                            + "\"t\":(\\d{1,18}),\"node\":(\\d+)(?!,\"src\":)[,}]");
+
+    private static final Map<String, Class<?>> RECORDS =
+            Stream.of(EventBody.class.getPermittedSubclasses())
+                    .collect(Collectors.toMap(EventBody::typeOf, record -> record));
+
     public Event {
         Check.argument(node > 0, "nodes count from 1", node);
         Check.argument(source >= 0, "ids count from 0", source);
@@ -33,11 +49,20 @@ public record Event(long millis, int node, long source, EventBody body) {
      *     fields
      */
     public static Event ofPeer(int peer, String text) throws IOException {
-        Line line = Line.parse(text);
-        if (line.node() != peer || line.source() != 0) {
-            throw new IOException("not an event of the sending node");
+        Matcher start = START.matcher(text);
+        if (!start.lookingAt()
+                || !text.endsWith("}")
+                || !start.group(4).equals(Integer.toString(peer))) {
+            String shown = text.length() <= 80 ? text : text.substring(0, 80) + "…";
+            throw new IOException("not an event of the sending node: " + shown);
         }
-        return new Event(line.millis(), peer, line.id(), line.event().body());
+        Class<?> record = RECORDS.get(start.group(2));
+        if (record == null) {
+            throw new IllegalArgumentException("unknown type " + start.group(2));
+        }
+        var body = (EventBody) JsonRecords.read(ByteString.utf8(text), record);
+        return new Event(
+                Long.parseLong(start.group(3)), peer, Long.parseLong(start.group(1)), body);
     }
 
     /** Returns the JSON object for a server-sent event. */
@@ -55,7 +80,10 @@ public record Event(long millis, int node, long source, EventBody body) {
                 JsonRecords.bytes(new Written(id, type, millis, node, source, body)), UTF_8);
     }
 
-    /** The common fields in the order that {@link Line} expects, then those of the body. */
+    /**
+     * The common fields in the order that {@link #ofPeer} and {@link Line} expect, then those of
+     * the body.
+     */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record Written(
             @Nullable Long seq,

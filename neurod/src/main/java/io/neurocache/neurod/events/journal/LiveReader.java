@@ -86,16 +86,13 @@ final class LiveReader implements Exchange.Listener {
 
     /** Continues with the current state, and says why if the client expects events. */
     private void restart(Event state, long newest, StringBuilder out) {
-        if (hasBegun) {
-            var gap = new EventBody.Gap(position + 1, newest, newest - position);
-            event(out, gap.type(), newest, new Event(state.millis(), state.node(), 0, gap).data());
-        } else if (position != EventQuery.NOTHING) {
-            var reset = new EventBody.Reset(position > newest ? "future" : "expired");
-            event(
-                    out,
-                    reset.type(),
-                    EventQuery.NOTHING,
-                    new Event(state.millis(), state.node(), 0, reset).data());
+        if (hasBegun || position != EventQuery.NOTHING) {
+            EventBody why =
+                    hasBegun
+                            ? new EventBody.Gap(position + 1, newest, newest - position)
+                            : new EventBody.Reset(position > newest ? "future" : "expired");
+            String data = new Event(state.millis(), state.node(), 0, why).data();
+            event(out, why.type(), hasBegun ? newest : EventQuery.NOTHING, data);
         }
         event(out, Line.SNAPSHOT, newest, state.data());
         position = newest;

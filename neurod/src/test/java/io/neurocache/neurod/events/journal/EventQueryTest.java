@@ -22,7 +22,7 @@ class EventQueryTest {
     }
 
     private static Line line(String type, int node) {
-        return new Line(1, type, 1, node, 0, "", 0);
+        return new Line(1, type, 1, node, "");
     }
 
     @ParameterizedTest

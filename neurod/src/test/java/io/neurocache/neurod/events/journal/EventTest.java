@@ -1,6 +1,5 @@
 package io.neurocache.neurod.events.journal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -56,8 +55,8 @@ class EventTest {
     @Test
     void parsesALineAsItWasWritten() throws IOException {
         Event event = new Event(7, 12, 0, new EventBody.Annotation(",\"node\":3"));
-        byte[] bytes = event.line(42).getBytes(UTF_8);
-        Line line = Line.parse(new String(bytes, java.nio.charset.StandardCharsets.UTF_8));
+        Line line = Line.of(42, event);
+        assertEquals(new Event(7, 12, 42, event.body()), Event.ofPeer(12, line.text()));
         assertEquals(42, line.id());
         assertEquals("annotation", line.type());
         assertEquals(12, line.node());

@@ -1,8 +1,11 @@
 package io.neurocache.neurod.events.journal;
 
+import io.neurocache.base.Check;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Converts events from and to the text of their fields, for tests. */
 public final class EventText {
@@ -16,7 +19,14 @@ public final class EventText {
 
     /** Parses a line of a journal. */
     public static Event event(String line) throws IOException {
-        return Line.parse(line).event();
+        Matcher start = Pattern.compile("(,\"node\":(\\d+))(?:,\"src\":(\\d+))?").matcher(line);
+        Check.argument(start.find(), "no node");
+        Event own =
+                Event.ofPeer(
+                        Integer.parseInt(start.group(2)),
+                        line.substring(0, start.end(1)) + line.substring(start.end()));
+        long source = start.group(3) == null ? 0 : Long.parseLong(start.group(3));
+        return new Event(own.millis(), own.node(), source, own.body());
     }
 
     /** Returns the fields without braces. */

@@ -20,7 +20,7 @@ class OutboxTest {
     private void add(String type) {
         newest++;
         String text = ("%" + LINE_CHARS + "d").formatted(newest);
-        outbox.add(new Line(newest, type, 1_000 * (100 + newest), 1, 0, text, 0));
+        outbox.add(new Line(newest, type, 1_000 * (100 + newest), 1, text));
     }
 
     /** Polls until there are no more events. */
