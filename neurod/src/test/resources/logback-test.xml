@@ -7,7 +7,7 @@
   </appender>
   <logger name="io.neurocache" level="INFO"/>
   <!-- The simulation starts it a thousand times a second. -->
-  <logger name="io.neurocache.neurod.cluster.CacheUpdates" level="WARN"/>
+  <logger name="io.neurocache.neurod.cluster.RaftCluster" level="WARN"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.neurocache.base.AtomicFiles;
+import io.neurocache.neurod.config.StartException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,8 +67,8 @@ record Backups(Path directory, int node, long reserveBytes) {
         try {
             save(LocalDate.now(ZoneOffset.UTC), source);
         } catch (IOException e) {
-            LOG.warn("cannot save the daily snapshot: {}", DataDirectory.reason(e));
-            return DataDirectory.reason(e);
+            LOG.warn("cannot save the daily snapshot: {}", StartException.reason(e));
+            return StartException.reason(e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -5,7 +5,8 @@ import io.neurocache.edge.server.ListenException;
 import io.neurocache.neurod.config.StartException;
 import java.io.IOException;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Explains why a port could not be bound. */
 final class BindErrors {
@@ -20,7 +21,13 @@ final class BindErrors {
      *     that of a listener for sites
      */
     static StartException of(HostPort configured, String flag, IOException e) {
-        String detail = messages(e);
+        // Each layer wraps the exception with the reason.
+        String detail =
+                Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                        .limit(MAX_CAUSES)
+                        .toList()
+                        .toString()
+                        .toLowerCase(Locale.ROOT);
         HostPort address = address(configured, e);
         String where = "cannot listen on " + address + ": ";
         String other =
@@ -48,8 +55,8 @@ final class BindErrors {
                     "\"ip address\" lists the addresses; 0.0.0.0 and [::] mean all of them",
                     e);
         }
-        return new StartException(
-                "cannot start: " + DataDirectory.reason(e),
+        return StartException.of(
+                "cannot start",
                 "neurod --check-config with the same options shows whether the configuration is the"
                         + " cause",
                 e);
@@ -60,16 +67,5 @@ final class BindErrors {
                         && failed.address().getPort() != configured.port()
                 ? new HostPort(failed.address().getHostString(), failed.address().getPort())
                 : configured;
-    }
-
-    /** Returns the messages of all causes, since each layer wraps the one with the reason. */
-    private static String messages(IOException e) {
-        StringBuilder messages = new StringBuilder();
-        @Nullable Throwable cause = e;
-        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
-            messages.append(cause).append('\n');
-            cause = cause.getCause();
-        }
-        return messages.toString().toLowerCase(Locale.ROOT);
     }
 }

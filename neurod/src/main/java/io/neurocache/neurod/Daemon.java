@@ -1,16 +1,13 @@
 package io.neurocache.neurod;
 
 import io.neurocache.base.Version;
-import io.neurocache.base.x509.ClusterAuthority;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.exchange.Outcome;
-import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.admin.Greeting;
 import io.neurocache.neurod.config.ConfigException;
-import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.raft.auth.SharedSecret;
@@ -190,8 +187,8 @@ public final class Daemon {
             throw new StartException(
                     e.errors().getFirst(), "correct it, and start neurod again", e);
         } catch (IOException e) {
-            throw new StartException(
-                    "cannot change the identity of this node: " + DataDirectory.reason(e),
+            throw StartException.of(
+                    "cannot change the identity of this node",
                     "the next start continues with it",
                     e);
         }
@@ -204,15 +201,15 @@ public final class Daemon {
     private boolean runNode(AccessToken token, DataDirectory data)
             throws StartException, IOException, InterruptedException {
         ensureSecret();
-        ServerCertificates certificates = startCertificates();
+        ServerCertificates certificates =
+                StartException.attempt(
+                        "cannot load the certificate",
+                        "see --tls-cert and --tls-key in neurod --help",
+                        () -> settings.loadCertificates(settings.origins(), clock));
         try (Node node = start(token, certificates, data)) {
             Reloader reloader =
                     new Reloader(
-                            settings,
-                            node,
-                            certificates,
-                            this::loadCertificates,
-                            () -> request(Request.UPDATE));
+                            settings, node, certificates, clock, () -> request(Request.UPDATE));
             if (settings.lacksClusterOrigins()) {
                 // Reports the errors, and repeats the attempt.
                 reloader.reload();
@@ -237,8 +234,8 @@ public final class Daemon {
 
     /** Generates a secret if none is given. Only a start does: a reload keeps the one in use. */
     private void ensureSecret() throws StartException {
-        DataDirectory.openPart(
-                "the secret",
+        StartException.attempt(
+                "cannot open the secret",
                 "see --raft-secret-file in neurod --help",
                 () -> {
                     if (settings.raftSecurity().secret() == null) {
@@ -246,24 +243,6 @@ public final class Daemon {
                     }
                     return SharedSecret.read(settings.secretFile());
                 });
-    }
-
-    private ServerCertificates startCertificates() throws StartException {
-        try {
-            return loadCertificates(settings.origins());
-        } catch (IOException e) {
-            throw new StartException(
-                    "cannot load the certificate: " + e.getMessage(),
-                    "see --tls-cert and --tls-key in neurod --help",
-                    e);
-        }
-    }
-
-    private ServerCertificates loadCertificates(Origins origins) throws IOException {
-        ClusterAuthority authority = SharedSecret.read(settings.secretFile()).authority();
-        ServerCertificate own = settings.certificates().load(authority, clock);
-        return origins.loadCertificates(
-                own, settings.dataDirectory().resolve(Settings.TLS_DIRECTORY), authority, clock);
     }
 
     private Node start(AccessToken token, ServerCertificates certificates, DataDirectory data)

@@ -23,9 +23,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -37,6 +34,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -105,25 +103,16 @@ public final class DataDirectory implements AutoCloseable {
             }
             return data;
         } catch (IOException e) {
-            throw unusable(path, e);
+            throw StartException.of(
+                    "cannot use the data directory " + path,
+                    "give the user that runs neurod write permission, or choose another directory"
+                            + " with --data-dir",
+                    e);
         }
     }
 
     public Path path() {
         return path;
-    }
-
-    /** Returns the file with the learned eviction state. */
-    public Path values() {
-        return path.resolve("values");
-    }
-
-    public Path slab() {
-        return path.resolve("slab");
-    }
-
-    public Path slabFile() {
-        return Settings.slabFile(path);
     }
 
     /** Returns the directory of the Raft log, snapshots and persistent state. */
@@ -139,11 +128,6 @@ public final class DataDirectory implements AutoCloseable {
     /** Returns the directory of the event archive. */
     public Path events() {
         return path.resolve("events");
-    }
-
-    /** Returns the file with the metrics of the last days. */
-    public Path history() {
-        return path.resolve("metrics-history");
     }
 
     /** Returns the file with the access token for remote requests. */
@@ -177,10 +161,8 @@ public final class DataDirectory implements AutoCloseable {
             return !identity.equals(settings.join().identity());
         }
         identity.write(path);
-        for (Path each : List.of(raft(), slab(), tls(), events())) {
-            deleteContent(each);
-        }
-        Files.deleteIfExists(settings.clusterOrigins());
+        deleteContent(tls());
+        deleteClusterData(settings);
         version = VersionRange.OF_BUILD.min();
         writeVersion(path, version);
         Path secret = path.resolve(Settings.SECRET_FILE);
@@ -204,12 +186,16 @@ public final class DataDirectory implements AutoCloseable {
         int id = RaftStorage.nodeId(restored);
         new Identity(Identity.State.FOUNDER, id, old.host(), List.of(), "", null, old.zone())
                 .write(path);
-        for (Path each : List.of(raft(), slab(), events())) {
+        deleteClusterData(settings);
+        Files.move(restored, raft(), StandardCopyOption.REPLACE_EXISTING);
+        Disk.real().syncDirectory(path);
+    }
+
+    private void deleteClusterData(Settings settings) throws IOException {
+        for (Path each : List.of(raft(), path.resolve("slab"), events())) {
             deleteContent(each);
         }
         Files.deleteIfExists(settings.clusterOrigins());
-        Files.move(restored, raft(), StandardCopyOption.REPLACE_EXISTING);
-        Disk.real().syncDirectory(path);
     }
 
     /** Keeps the directory itself, which may be a link to another disk. */
@@ -256,26 +242,8 @@ public final class DataDirectory implements AutoCloseable {
                 AtomicFiles.writePublic(file, line);
             }
         } catch (IOException e) {
-            LOG.warn("neuroctl may not find this node by itself: {}", reason(e));
+            LOG.warn("neuroctl may not find this node by itself: {}", StartException.reason(e));
         }
-    }
-
-    interface Opener<T> {
-        T open() throws IOException;
-    }
-
-    /** Opens a part. A failure becomes an error with a hint. */
-    static <T> T openPart(String what, String hint, Opener<T> opener) throws StartException {
-        try {
-            return opener.open();
-        } catch (IOException e) {
-            throw new StartException("cannot open " + what + ": " + reason(e), hint, e);
-        }
-    }
-
-    /** Opens a part whose files can be deleted if they are damaged. */
-    static <T> T expendable(String what, Path files, Opener<T> opener) throws StartException {
-        return openPart(what, "the node can do without its old content: delete " + files, opener);
     }
 
     /** Releases the lock. The lock file stays, because deleting it would be a race. */
@@ -377,9 +345,9 @@ public final class DataDirectory implements AutoCloseable {
             throw unusableRaftData(e);
         }
         try {
-            Slab.checkFormat(slabFile());
+            Slab.checkFormat(Settings.slabFile(path));
         } catch (IOException e) {
-            throw new StartException("cannot open the slab: " + reason(e), OTHER_BUILD, e);
+            throw StartException.of("cannot open the slab", OTHER_BUILD, e);
         }
     }
 
@@ -421,14 +389,11 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Protects other directories, such as a home directory, from a mistyped path. */
     private static void rejectForeignContent(Path path) throws IOException, StartException {
-        Optional<String> foreign;
-        try (Stream<Path> entries = Files.list(path)) {
-            foreign =
-                    entries.map(entry -> String.valueOf(entry.getFileName()))
-                            .filter(name -> !IGNORED_FILES.contains(name))
-                            .sorted()
-                            .findFirst();
-        }
+        Optional<String> foreign =
+                entries(path).stream()
+                        .map(entry -> String.valueOf(entry.getFileName()))
+                        .filter(name -> !IGNORED_FILES.contains(name))
+                        .min(Comparator.naturalOrder());
         if (foreign.isPresent()) {
             throw new StartException(
                     String.format(
@@ -445,41 +410,17 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static StartException unusable(Path path, IOException e) {
-        String reason = reason(e);
-        return new StartException(
-                "cannot use the data directory " + path + ": " + reason,
-                "give the user that runs neurod write permission, or choose another directory with"
-                        + " --data-dir",
-                e);
-    }
-
     /** Explains why the Raft directory cannot be opened. */
     static StartException unusableRaftData(IOException e) {
-        if (e instanceof StorageException storage
-                && storage.kind() == StorageException.Kind.OTHER_VERSION) {
-            return new StartException("cannot open the Raft data: " + reason(e), OTHER_BUILD, e);
-        }
-        boolean isForeign =
-                e instanceof StorageException storage
-                        && storage.kind() == StorageException.Kind.FOREIGN_FILE;
-        return new StartException(
-                "cannot open the Raft data: " + reason(e),
-                (isForeign ? "check --id, --data-dir and nodes.yaml; " : "")
+        StorageException.Kind kind = e instanceof StorageException storage ? storage.kind() : null;
+        String hint =
+                (kind == StorageException.Kind.FOREIGN_FILE
+                                ? "check --id, --data-dir and nodes.yaml; "
+                                : "")
                         + "docs/internals/raft-storage.md explains which damage is repaired and how"
-                        + " to recover from the rest",
-                e);
-    }
-
-    /** Describes an I/O error, because the JDK's message is often only the file name. */
-    static String reason(IOException e) {
-        return switch (e) {
-            case AccessDeniedException denied -> "permission denied (" + denied.getFile() + ")";
-            case NoSuchFileException missing -> "no such file (" + missing.getFile() + ")";
-            case FileAlreadyExistsException other -> "not a directory (" + other.getFile() + ")";
-            case FileSystemException failure when failure.getReason() != null ->
-                    failure.getReason() + " (" + failure.getFile() + ")";
-            default -> String.valueOf(e.getMessage());
-        };
+                        + " to recover from the rest";
+        boolean isOtherVersion = kind == StorageException.Kind.OTHER_VERSION;
+        return StartException.of(
+                "cannot open the Raft data", isOtherVersion ? OTHER_BUILD : hint, e);
     }
 }

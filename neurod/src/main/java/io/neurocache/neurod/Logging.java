@@ -4,8 +4,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.ContextInitializer;
 import ch.qos.logback.core.joran.spi.JoranException;
+import io.neurocache.edge.config.Units;
 import io.neurocache.neurod.config.LogSettings;
-import java.util.Locale;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -30,7 +30,7 @@ final class Logging {
 
     static void start(LogSettings settings, int node) {
         System.setProperty(LEVEL, settings.level().name());
-        System.setProperty(FORMAT, settings.format().name().toLowerCase(Locale.ROOT));
+        System.setProperty(FORMAT, Units.label(settings.format()));
         System.setProperty(NODE, Integer.toString(node));
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             if (!Integer.toString(node).equals(context.getProperty(NODE_IN_CONTEXT))) {

@@ -17,6 +17,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -29,6 +30,11 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * <p>Used by the main thread.
  */
 public final class Neurod {
+    // The exit codes. Scripts rely on them.
+    private static final int OK = 0;
+    private static final int FAILED = 1;
+    private static final int USAGE = 2;
+
     private static final String CHECK_HINT =
             "neurod --check-config with the same options checks the configuration without starting";
 
@@ -47,7 +53,7 @@ public final class Neurod {
     public static void main(String[] args) {
         if (!List.of(args).contains("--check-config")) {
             // Until the daemon handles them: reading the configuration takes a while.
-            Signals.handle("TERM", () -> Runtime.getRuntime().halt(ExitCode.OK));
+            Signals.handle("TERM", () -> Runtime.getRuntime().halt(OK));
             Signals.handle("HUP", () -> {});
         }
         // A peer's or an origin's name gets another address when its pod restarts. The defaults are
@@ -71,23 +77,19 @@ public final class Neurod {
         }
         if (options.line().isUsageHelpRequested()) {
             options.line().usage(out);
-            return ExitCode.OK;
+            return OK;
         }
         if (options.line().isVersionHelpRequested()) {
             out.println("neurod " + Version.text());
-            return ExitCode.OK;
+            return OK;
         }
         try {
             Settings settings = Settings.read(options);
             return options.isCheck() ? check(settings) : serve(settings);
         } catch (ConfigException e) {
-            e.errors().forEach(error -> err.println("error: " + error));
-            err.println(
-                    "hint: "
-                            + (options.isCheck()
-                                    ? "correct the lines above; nothing was started"
-                                    : CHECK_HINT));
-            return ExitCode.USAGE;
+            String hint =
+                    options.isCheck() ? "correct the lines above; nothing was started" : CHECK_HINT;
+            return fail(USAGE, String.join("\nerror: ", e.errors()), hint);
         }
     }
 
@@ -98,13 +100,11 @@ public final class Neurod {
                 PemFiles.load(certificate, key, Clock.systemUTC());
             }
         } catch (IOException e) {
-            err.println("error: " + e.getMessage());
-            err.println("hint: see --tls-cert and --tls-key in neurod --help");
-            return ExitCode.USAGE;
+            return fail(USAGE, e.getMessage(), "see --tls-cert and --tls-key in neurod --help");
         }
         out.println("configuration is valid: " + settings.describe());
         settings.origins().describe().forEach(out::println);
-        return ExitCode.OK;
+        return OK;
     }
 
     private int serve(Settings settings) {
@@ -113,13 +113,12 @@ public final class Neurod {
         handleSignals(daemon);
         try {
             daemon.run();
-            return ExitCode.OK;
+            return OK;
         } catch (StartException e) {
-            err.println("error: " + e.getMessage());
-            err.println("hint: " + e.hint());
+            return fail(FAILED, e.getMessage(), e.hint());
         } catch (IOException e) {
-            err.println("error: " + DataDirectory.reason(e));
-            err.println("hint: neurod verifies its data on the next start");
+            return fail(
+                    FAILED, StartException.reason(e), "neurod verifies its data on the next start");
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             err.println("error: interrupted");
@@ -127,7 +126,7 @@ public final class Neurod {
             // Top of the main thread: log the bug with its stack trace.
             LoggerFactory.getLogger(Neurod.class).error("stopped by an internal error", e);
         }
-        return ExitCode.FAILED;
+        return FAILED;
     }
 
     private static void handleSignals(Daemon daemon) {
@@ -135,11 +134,11 @@ public final class Neurod {
         Runnable stop =
                 () -> {
                     if (stopping.getAndSet(true)) {
-                        Runtime.getRuntime().halt(ExitCode.FAILED);
+                        Runtime.getRuntime().halt(FAILED);
                     }
                     if (!daemon.hasStarted()) {
                         LoggerFactory.getLogger(Neurod.class).info("stopped during startup");
-                        Runtime.getRuntime().halt(ExitCode.OK);
+                        Runtime.getRuntime().halt(OK);
                     }
                     daemon.requestStop();
                 };
@@ -154,9 +153,7 @@ public final class Neurod {
             String word = unmatched.getUnmatched().getFirst();
             message = "unknown option \"" + word + "\"" + suggestion(word, e.getCommandLine());
         }
-        err.println("error: " + message);
-        err.println("hint: neurod --help lists all options");
-        return ExitCode.USAGE;
+        return fail(USAGE, message, "neurod --help lists all options");
     }
 
     private static String suggestion(String word, CommandLine line) {
@@ -166,5 +163,11 @@ public final class Neurod {
         return Suggestion.nearest(word, line.getCommandSpec().optionsMap().keySet())
                 .map(option -> " (did you mean \"" + option + "\"?)")
                 .orElse("");
+    }
+
+    private int fail(int exitCode, @Nullable String error, String hint) {
+        err.println("error: " + error);
+        err.println("hint: " + hint);
+        return exitCode;
     }
 }

@@ -20,7 +20,6 @@ import io.neurocache.edge.upstream.PeerSet;
 import io.neurocache.neurod.accesslog.AccessLog;
 import io.neurocache.neurod.acme.CertificateManager;
 import io.neurocache.neurod.admin.OperatorHandler;
-import io.neurocache.neurod.cluster.CacheUpdates;
 import io.neurocache.neurod.cluster.CatalogReporter;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ClusterTokens;
@@ -150,9 +149,9 @@ final class Node implements AutoCloseable {
                             settings.eviction(),
                             settings.objective(),
                             settings.slabBytes(),
-                            data.values());
+                            data.path().resolve("values"));
 
-            events = openEvents(raftConfig, data);
+            events = openEvents(raftConfig);
             open.add("event archive", events::close);
             openAccessLog(settings.origins());
             open.add("access log", () -> accessLog().ifPresent(AccessLog::close));
@@ -164,7 +163,7 @@ final class Node implements AutoCloseable {
                             events.objects(),
                             requests::responseStarted,
                             this::logResponse);
-            edge = openEdge(config, data, catalog, observers);
+            edge = openEdge(config, catalog, observers);
             open.add("edge", this::closeEdge);
             isCold = edge.recovery().objects() == 0;
 
@@ -176,7 +175,7 @@ final class Node implements AutoCloseable {
 
             // Applies the purges that the slab has missed.
             tokens = new ClusterTokens(raft, edge.accessControl());
-            CacheUpdates updates = new CacheUpdates(cluster, membership, edge, this::purged);
+            CacheListener updates = cluster.listener(membership, edge, this::purged);
             startRaft(events.raftListener(onFailure), updates);
             open.add("raft", raft::close);
             open.add("cluster version", this::recordVersion);
@@ -188,7 +187,7 @@ final class Node implements AutoCloseable {
             awaitLease();
 
             open.add("models", models::close);
-            PredictionService prediction =
+            var prediction =
                     new PredictionService(
                             settings.prefetchBudget(),
                             models,
@@ -199,22 +198,19 @@ final class Node implements AutoCloseable {
             open.add("prediction", prediction::close);
             eviction.advisor().ifPresent(prediction::advise);
 
-            metrics =
-                    new NodeMetrics(
-                            new NodeMetrics.Parts(
-                                    edge,
-                                    raft,
-                                    cluster,
-                                    prediction,
-                                    models,
-                                    eviction,
-                                    certificateManager,
-                                    events,
-                                    traffic,
-                                    () -> accessLog().map(AccessLog::dropped).orElse(0L)),
-                            RaftSettings.expectsPeers(settings),
-                            data.path(),
-                            data.history());
+            var measured =
+                    new NodeMetrics.Parts(
+                            edge,
+                            raft,
+                            cluster,
+                            prediction,
+                            models,
+                            eviction,
+                            certificateManager,
+                            events,
+                            traffic,
+                            () -> accessLog().map(AccessLog::dropped).orElse(0L));
+            metrics = new NodeMetrics(measured, RaftSettings.expectsPeers(settings), data.path());
             clusterConfig = new ClusterConfig(raft, settings.id(), Clock.systemUTC());
 
             joiner = new Joiner(settings, raft, cluster, membership);
@@ -249,29 +245,18 @@ final class Node implements AutoCloseable {
         open.add("backups", backups.start(raft::takeSnapshot, metrics.health()::backedUp));
     }
 
-    private Edge openEdge(
-            EdgeConfig config, DataDirectory data, RaftCatalog catalog, EdgeObservers observers)
+    private Edge openEdge(EdgeConfig config, RaftCatalog catalog, EdgeObservers observers)
             throws StartException {
-        SlabConfig slab = SlabConfig.of(data.slabFile(), settings.disks());
+        SlabConfig slab = SlabConfig.of(Settings.slabFile(data.path()), settings.disks());
         checkIndexFits(slab, ProcessStatus.totalBytes());
         String authorities = System.getenv().getOrDefault("SSL_CERT_FILE", ""); // as OpenSSL
-        OriginOptions origins =
-                OriginOptions.defaults()
-                        .withAuthorities(
-                                authorities.isEmpty() ? List.of() : List.of(Path.of(authorities)));
+        List<Path> files = authorities.isEmpty() ? List.of() : List.of(Path.of(authorities));
+        OriginOptions origins = OriginOptions.defaults().withAuthorities(files);
+        StartException.Step<Edge> open =
+                () -> Edge.open(config, slab, eviction::open, origins, cluster, catalog, observers);
         Edge opened =
-                DataDirectory.openPart(
-                        "the slab",
-                        "see --slab-size and --data-dir",
-                        () ->
-                                Edge.open(
-                                        config,
-                                        slab,
-                                        eviction::open,
-                                        origins,
-                                        cluster,
-                                        catalog,
-                                        observers));
+                StartException.attempt(
+                        "cannot open the slab", "see --slab-size and --data-dir", open);
         report(opened.recovery());
         return opened;
     }
@@ -340,7 +325,7 @@ final class Node implements AutoCloseable {
         try {
             data.raiseVersion(raft.status().clusterVersion());
         } catch (IOException e) {
-            LOG.warn("cannot record the cluster version: {}", DataDirectory.reason(e));
+            LOG.warn("cannot record the cluster version: {}", StartException.reason(e));
         }
     }
 
@@ -356,11 +341,10 @@ final class Node implements AutoCloseable {
         events.purged(index, purge, found);
     }
 
-    private NodeEvents openEvents(ClusterServerConfig config, DataDirectory data)
-            throws StartException {
-        return DataDirectory.expendable(
-                "the event archive",
-                data.events(),
+    private NodeEvents openEvents(ClusterServerConfig config) throws StartException {
+        return StartException.attempt(
+                "cannot open the event archive",
+                "the node can do without its old content: delete " + data.events(),
                 () -> new NodeEvents(config, raft, eviction, data.events(), Clock.systemUTC()));
     }
 
@@ -372,8 +356,8 @@ final class Node implements AutoCloseable {
         @Nullable AccessLogSettings log = settings.accessLog().orElse(null);
         if (log != null && !(log.needsSites() && origins.listeners().isEmpty())) {
             accessLog =
-                    DataDirectory.openPart(
-                            "the access log",
+                    StartException.attempt(
+                            "cannot open the access log",
                             "see --access-log in neurod --help",
                             () -> AccessLog.open(log, Clock.systemUTC()));
         }
@@ -431,7 +415,7 @@ final class Node implements AutoCloseable {
         try {
             Files.write(configured, new byte[0]);
         } catch (IOException e) {
-            LOG.warn("the next start may need a leader: {}", DataDirectory.reason(e));
+            LOG.warn("the next start may need a leader: {}", StartException.reason(e));
         }
         metrics.health().opened();
         operators.ready(this::obstacle);

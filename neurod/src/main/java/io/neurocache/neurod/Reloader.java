@@ -20,6 +20,7 @@ import io.neurocache.raft.auth.PortSecurity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -51,7 +52,7 @@ final class Reloader {
     private final FileWatch watch;
     private final Node node;
     private final ConfigGate gate;
-    private final CertificateLoader loader;
+    private final Clock clock;
 
     // What the node uses.
     private Origins origins;
@@ -81,12 +82,6 @@ final class Reloader {
     private int pollsSinceError;
     private long polledNanos = System.nanoTime();
 
-    /** Reads the certificates of the node and its sites, and renews those that it issues itself. */
-    @FunctionalInterface
-    interface CertificateLoader {
-        ServerCertificates load(Origins origins) throws IOException;
-    }
-
     /**
      * Starts to follow the cluster. From now on no new lease counts until {@link #update} has
      * enforced the changes before it.
@@ -98,17 +93,13 @@ final class Reloader {
             Settings settings,
             Node node,
             ServerCertificates certificates,
-            CertificateLoader loader,
+            Clock clock,
             Runnable onChange) {
         this.settings = settings;
         this.node = node;
         this.gate = node.cluster.configGate();
         this.watch = new FileWatch(settings.files(settings.origins()), settings.readAt());
-        this.loader =
-                next -> {
-                    watch.watch(settings.files(next));
-                    return loader.load(next);
-                };
+        this.clock = clock;
         this.origins = settings.origins();
         this.certificates = certificates;
         gate.follow(() -> {
@@ -168,7 +159,7 @@ final class Reloader {
                         "undoing the changes in {}: it is a copy of the file that all nodes use",
                         settings.clusterOrigins());
             }
-            storeAndReplace(next, loader.load(next), settings.readSecurity());
+            storeAndReplace(next, loadCertificates(next), settings.readSecurity());
             // A node that is not open reports once it has tried to bind its listeners.
             if (isOpen()) {
                 report(needsRestart(next) ? "restart it to change its listeners" : "");
@@ -259,14 +250,12 @@ final class Reloader {
             }
             copyCertificates(next);
             if (activeVersion == shared.number()) {
-                replace(next, loader.load(next), security);
+                replace(next, loadCertificates(next), security);
                 record("Reloaded the configuration");
             } else {
-                storeAndReplace(next, loader.load(next), security);
+                storeAndReplace(next, loadCertificates(next), security);
             }
-            if (shared.number() > 0) {
-                node.clusterConfig.report(shared.number(), ignoredChanges());
-            }
+            report(shared.number() > 0 ? ignoredChanges() : "");
         } catch (ConfigException e) {
             if (!e.errors().equals(logged)) {
                 e.errors().forEach(error -> LOG.warn("reload failed: {}", error));
@@ -330,7 +319,7 @@ final class Reloader {
      */
     void renew() {
         try {
-            ServerCertificates next = loader.load(origins);
+            ServerCertificates next = loadCertificates(origins);
             if (!next.equals(certificates)) {
                 replace(origins, next, settings.readSecurity());
                 record("Installed new certificates");
@@ -338,6 +327,11 @@ final class Reloader {
         } catch (IOException e) {
             LOG.warn("cannot renew the certificates, retrying in an hour: {}", e.getMessage());
         }
+    }
+
+    private ServerCertificates loadCertificates(Origins next) throws IOException {
+        watch.watch(settings.files(next));
+        return settings.loadCertificates(next, clock);
     }
 
     /**

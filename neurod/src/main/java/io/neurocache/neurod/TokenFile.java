@@ -9,11 +9,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.EnumSet;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,13 +27,6 @@ final class TokenFile {
 
     private static final int SECRET_BYTES = 32;
 
-    private static final Set<PosixFilePermission> GROUP_AND_OTHERS =
-            EnumSet.complementOf(
-                    EnumSet.of(
-                            PosixFilePermission.OWNER_READ,
-                            PosixFilePermission.OWNER_WRITE,
-                            PosixFilePermission.OWNER_EXECUTE));
-
     private TokenFile() {}
 
     /**
@@ -46,12 +37,13 @@ final class TokenFile {
     static AccessToken ensure(Path file, SecureRandom random) throws StartException {
         try {
             if (!Files.exists(file)) {
-                create(file, random);
+                AtomicFiles.writeSecret(file, (generate(random) + "\n").getBytes(US_ASCII));
+                LOG.info("created a token for remote requests in {}", file);
             }
             return read(file);
         } catch (IOException e) {
-            throw new StartException(
-                    "cannot use the token file " + file + ": " + DataDirectory.reason(e),
+            throw StartException.of(
+                    "cannot use the token file " + file,
                     "give the user that runs neurod read and write permission",
                     e);
         }
@@ -64,14 +56,9 @@ final class TokenFile {
         return "nc_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
     }
 
-    private static void create(Path file, SecureRandom random) throws IOException {
-        AtomicFiles.writeSecret(file, (generate(random) + "\n").getBytes(US_ASCII));
-        LOG.info("created a token for remote requests in {}", file);
-    }
-
     private static AccessToken read(Path file) throws IOException, StartException {
-        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
-        if (permissions.stream().anyMatch(GROUP_AND_OTHERS::contains)) {
+        String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+        if (!mode.endsWith("------")) {
             throw new StartException(
                     "the token file " + file + " is accessible to other users",
                     "chmod 600 "

@@ -60,8 +60,8 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     /** How often to request renewal information, unless the authority says it (RFC 9773 §4.3). */
     private static final Duration RENEWAL_CHECK = Duration.ofHours(6);
 
-    private static final Duration MIN_RENEWAL_CHECK = Duration.ofMinutes(1);
-    private static final Duration MAX_RENEWAL_CHECK = Duration.ofDays(1);
+    private static final long MIN_CHECK_SECONDS = 60;
+    private static final long MAX_CHECK_SECONDS = 86_400;
 
     private static final String ACCOUNT = "account";
     private static final String CERTIFICATE = "certificate/";
@@ -318,13 +318,10 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
             }
             Instant wanted = window.get().nextCheck();
             if (wanted != null) {
-                Instant earliest = now.plus(MIN_RENEWAL_CHECK);
-                Instant latest = now.plus(MAX_RENEWAL_CHECK);
+                long seconds = Duration.between(now, wanted).toSeconds();
                 renewalChecks.put(
                         host,
-                        wanted.isBefore(earliest)
-                                ? earliest
-                                : wanted.isAfter(latest) ? latest : wanted);
+                        now.plusSeconds(Math.clamp(seconds, MIN_CHECK_SECONDS, MAX_CHECK_SECONDS)));
             }
             RenewalPlan next = plan.within(window.get().start(), window.get().end(), random);
             if (!next.equals(plan) && store.replace(PLAN + host, stored.content(), next.text())) {

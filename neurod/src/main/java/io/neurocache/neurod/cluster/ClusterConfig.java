@@ -81,7 +81,7 @@ public final class ClusterConfig {
         }
 
         static Version of(Content content) {
-            return content instanceof Content.Value(ByteString bytes) ? parse(bytes.text()) : NONE;
+            return parse(ClusterStore.text(content));
         }
 
         /** Returns the stored form: YAML with a comment in the first line. */
@@ -203,10 +203,7 @@ public final class ClusterConfig {
 
     private Optional<String> report(long version, int from)
             throws IOException, InterruptedException {
-        if (!(store.read(NODES + from) instanceof Content.Value(ByteString bytes))) {
-            return Optional.empty();
-        }
-        String[] report = bytes.text().split(" ", 2);
+        String[] report = ClusterStore.text(store.read(NODES + from)).split(" ", 2);
         return report[0].equals(Long.toString(version)) ? Optional.of(report[1]) : Optional.empty();
     }
 }

@@ -106,4 +106,9 @@ public final class ClusterStore {
     private static IOException unconfirmed() {
         return new IOException("the cluster did not confirm a write");
     }
+
+    /** Returns a value as text; empty if it is absent. */
+    public static String text(Content content) {
+        return content instanceof Content.Value(ByteString value) ? value.text() : "";
+    }
 }

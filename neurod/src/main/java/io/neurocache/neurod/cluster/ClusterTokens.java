@@ -10,11 +10,11 @@ import io.neurocache.edge.access.AccessTokens;
 import io.neurocache.edge.access.AccessTokens.Scope;
 import io.neurocache.edge.access.BrowserSessions;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.Units;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.SharedSecret;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -66,7 +66,7 @@ public final class ClusterTokens {
     }
 
     private void mergeEnded(Content stored) {
-        String known = stored instanceof Content.Value(ByteString value) ? value.text() : "";
+        String known = ClusterStore.text(stored);
         String all = sessions.mergeEnded(known);
         if (!all.equals(known) && System.nanoTime() - writtenNanos >= MIN_WRITE_INTERVAL_NANOS) {
             writtenNanos = System.nanoTime();
@@ -96,7 +96,7 @@ public final class ClusterTokens {
         Map<String, Scope> scopes = new HashMap<>();
         for (TokenList.Token token : TokenList.of(current).tokens()) {
             for (Scope scope : Scope.values()) {
-                if (scope.name().toLowerCase(Locale.ROOT).equals(token.scope())
+                if (Units.label(scope).equals(token.scope())
                         && authorities.get().stream().anyMatch(token::isOf)) {
                     scopes.put(token.sha256(), scope);
                 }

@@ -6,7 +6,6 @@ import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.PlacedObject;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.coherence.Cluster.Outcome;
-import io.neurocache.edge.coherence.Cluster.Reason;
 import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.raft.ByteString;
 import java.nio.ByteBuffer;
@@ -50,15 +49,9 @@ public final class RaftCatalog implements ObjectCatalog {
     public void supersede(
             Held held, long version, List<Integer> others, Consumer<Outcome> callback) {
         List<Long> members = others.stream().map(Long::valueOf).toList();
-        PlacedObject placed;
-        try {
-            placed = placed(held, 0);
-        } catch (IllegalArgumentException e) {
-            callback.accept(new Outcome.Unknown(Reason.REJECTED, String.valueOf(e.getMessage())));
-            return;
-        }
-        cluster.sendToLeader(
-                id -> new EdgeRequest.Supersede(id, member, placed, version, members),
-                reply -> callback.accept(RaftCluster.outcome(reply)));
+        RaftCluster.send(
+                cluster,
+                id -> new EdgeRequest.Supersede(id, member, placed(held, 0), version, members),
+                callback);
     }
 }

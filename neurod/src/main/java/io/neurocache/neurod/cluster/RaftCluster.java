@@ -1,13 +1,18 @@
 package io.neurocache.neurod.cluster;
 
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.cluster.server.Lease;
+import io.neurocache.cluster.state.KvPurge;
+import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.coherence.LocalCache;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.rules.CacheKey;
@@ -22,13 +27,14 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The cluster as the edge sees it: its lease, the active purges, and a way to purge. {@link
- * CacheUpdates} updates it with what this node's Raft server applies.
+ * The cluster as the edge sees it: its lease, the active purges, and a way to purge. Its {@link
+ * #listener} updates it with what this node's Raft server applies.
  *
- * <p>The methods of {@link Cluster} are safe from any thread; the package-private ones are called
- * on Raft's event loop.
+ * <p>Safe from any thread; the listener is called on Raft's event loop.
  */
 public final class RaftCluster implements Cluster {
 
@@ -37,6 +43,8 @@ public final class RaftCluster implements Cluster {
 
     /** Many JSON parsers read numbers as doubles. */
     private static final long MAX_NONCE = 1L << 53;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RaftCluster.class);
 
     private final ClusterAccess access;
     private final LongSupplier nanoClock;
@@ -54,7 +62,10 @@ public final class RaftCluster implements Cluster {
     /** The log has been applied up to this index, including purges. */
     private volatile long appliedIndex;
 
-    /** Updated after the purge is active and has been applied to the slab. */
+    /**
+     * Raised before the purges up to an index are applied. The miss that follows a removal must not
+     * take the object from a peer that has yet to apply them.
+     */
     private volatile long lastPurgeIndex;
 
     /** Creates a cluster without a lease. */
@@ -88,10 +99,6 @@ public final class RaftCluster implements Cluster {
     /** Returns whether the leader has said that this node is no member. */
     public boolean isRemoved() {
         return isRemoved;
-    }
-
-    void setRemoved(boolean removed) {
-        isRemoved = removed;
     }
 
     /** Waits for the first lease. Returns whether there is one. */
@@ -140,14 +147,22 @@ public final class RaftCluster implements Cluster {
                 (purge.target() == Purge.Target.KEYS || purge.target() == Purge.Target.PREFIX)
                         && purge.names().stream().allMatch(CacheKey::isPage);
         long nonce = isOfPages ? 0 : random.nextLong(1, MAX_NONCE);
-        LongFunction<Request> request;
+        var target = EdgeRequest.Purge.Target.valueOf(purge.target().name());
+        LongFunction<Request> request =
+                id -> new EdgeRequest.Purge(id, target, names, purge.isSoft(), nonce);
+        send(access, request, callback);
+    }
+
+    @Override
+    public void findPending(long index, Consumer<Outcome> callback) {
+        send(access, id -> new LeaseRequest.Pending(id, index), callback);
+    }
+
+    /** Sends a request about a purge to the leader, unless it is invalid. */
+    static void send(
+            ClusterAccess access, LongFunction<Request> request, Consumer<Outcome> callback) {
         try {
-            EdgeRequest.Purge model =
-                    new EdgeRequest.Purge(0, target(purge), names, purge.isSoft());
-            request =
-                    id ->
-                            new EdgeRequest.Purge(
-                                    id, model.target(), model.names(), model.isSoft(), nonce);
+            var _ = request.apply(0);
         } catch (IllegalArgumentException e) {
             callback.accept(new Outcome.Unknown(Reason.REJECTED, String.valueOf(e.getMessage())));
             return;
@@ -155,31 +170,20 @@ public final class RaftCluster implements Cluster {
         access.sendToLeader(request, reply -> callback.accept(outcome(reply)));
     }
 
-    @Override
-    public void findPending(long index, Consumer<Outcome> callback) {
-        access.sendToLeader(
-                id -> new LeaseRequest.Pending(id, index),
-                reply -> callback.accept(outcome(reply)));
-    }
-
-    /** Converts the leader's reply to a purge. */
-    static Outcome outcome(Reply reply) {
+    private static Outcome outcome(Reply reply) {
         return switch (reply) {
             case Reply.Purged(long index, boolean found, var pending) ->
-                    new Outcome.Committed(
-                            index,
-                            found,
-                            pending.stream()
-                                    .map(each ->
-                                            new PendingNode(
-                                                    each.node(),
-                                                    each.leaseMillis(),
-                                                    each.staleMillis()))
-                                    .toList());
+                    new Outcome.Committed(index, found, nodes(pending));
             case Reply.Failed(ErrorCode code, String message) ->
                     new Outcome.Unknown(reason(code), message);
             default -> new Outcome.Unknown(Reason.TIMEOUT, "unexpected reply from the leader");
         };
+    }
+
+    private static List<PendingNode> nodes(List<Reply.PendingNode> pending) {
+        return pending.stream()
+                .map(each -> new PendingNode(each.node(), each.leaseMillis(), each.staleMillis()))
+                .toList();
     }
 
     private static Reason reason(ErrorCode code) {
@@ -191,38 +195,142 @@ public final class RaftCluster implements Cluster {
         };
     }
 
-    private static EdgeRequest.Purge.Target target(Purge purge) {
-        return switch (purge.target()) {
-            case KEYS -> EdgeRequest.Purge.Target.KEYS;
-            case PREFIX -> EdgeRequest.Purge.Target.PREFIX;
-            case TAGS -> EdgeRequest.Purge.Target.TAGS;
-            case ALL -> EdgeRequest.Purge.Target.ALL;
-        };
-    }
-
-    // ---- Called by CacheUpdates.
-
-    /**
-     * Called before the purges up to an index are applied. The miss that follows a removal must not
-     * take the object from a peer that has yet to apply them.
-     */
-    void purging(long index) {
-        lastPurgeIndex = Math.max(lastPurgeIndex, index);
-    }
-
-    /** Called after an entry was applied. */
-    void applied(long index) {
-        appliedIndex = Math.max(appliedIndex, index);
-    }
-
-    long staleNanos() {
-        return staleNanos;
-    }
-
     void leaseChanged(Lease next) {
         lease = next;
         if (isLeased(appliedIndex)) {
             firstLease.countDown();
+        }
+    }
+
+    /** Observes purges. Called on Raft's event loop. */
+    @FunctionalInterface
+    public interface PurgeListener {
+        /** Called after a purge was applied and removed {@code found} objects immediately. */
+        void purged(long index, Purge purge, int found);
+    }
+
+    /** Returns the listener that applies purges, prefetches, leases and the list of edges. */
+    public CacheListener listener(
+            EdgeMembership membership, LocalCache cache, PurgeListener purgeListener) {
+        return new Updates(membership, cache, purgeListener);
+    }
+
+    private final class Updates implements CacheListener {
+
+        private final EdgeMembership edgeMembership;
+        private final LocalCache cache;
+
+        private final PurgeListener purgeListener;
+
+        /** Whether the state machine has been restored once. */
+        private boolean isStarted;
+
+        // The Raft directory at the start.
+        private long directoryId;
+        private long lastIndex = Long.MAX_VALUE;
+
+        Updates(EdgeMembership edgeMembership, LocalCache cache, PurgeListener purgeListener) {
+            this.edgeMembership = edgeMembership;
+            this.cache = cache;
+            this.purgeListener = purgeListener;
+        }
+
+        @Override
+        public void opened(long directoryId, long lastIndex) {
+            this.directoryId = directoryId;
+            this.lastIndex = lastIndex;
+        }
+
+        @Override
+        public void restored(long index, PurgeHistory purges) {
+            long settledIndex =
+                    isStarted
+                            ? appliedIndex
+                            : cache.attach(directoryId, index, lastIndex, purges.lastDropped());
+
+            isStarted = true;
+            long objects = cache.objectCount();
+            // An empty slab does not need the history, which may be long.
+            long skippedIndex = objects == 0 ? index : purges.lastDropped();
+            if (skippedIndex > settledIndex) {
+                cache.discardBefore(skippedIndex);
+                if (objects > 0) {
+                    LOG.warn(
+                            "removed {} of {} cached objects: the slab has missed purges between"
+                                    + " index {} and {}, which the cluster no longer remembers",
+                            objects - cache.objectCount(),
+                            objects,
+                            settledIndex,
+                            skippedIndex);
+                }
+            }
+            lastPurgeIndex = Math.max(lastPurgeIndex, index);
+            purges.forEachAfter(
+                    Math.max(settledIndex, skippedIndex),
+                    entry -> cache.apply(entry.index(), purge(entry.purge())));
+            applied(index);
+        }
+
+        @Override
+        public boolean purged(KvPurge entry) {
+            Purge purge = purge(entry.purge());
+            lastPurgeIndex = Math.max(lastPurgeIndex, entry.index());
+            int found = cache.apply(entry.index(), purge);
+            purgeListener.purged(entry.index(), purge, found);
+            return found > 0;
+        }
+
+        private static Purge purge(EdgeRequest.Purge purge) {
+            Purge.Target target = Purge.Target.valueOf(purge.target().name());
+            return new Purge(target, texts(purge.names()), purge.isSoft());
+        }
+
+        private static List<String> texts(List<ByteString> names) {
+            return names.stream().map(ByteString::text).toList();
+        }
+
+        @Override
+        public void edgesChanged(List<KnownEdge> edges) {
+            edgeMembership.updateEdges(edges);
+        }
+
+        @Override
+        public void prefetch(List<ByteString> keys) {
+            cache.prefetch(texts(keys));
+        }
+
+        @Override
+        public void applied(long index) {
+            cache.applied(index);
+            appliedIndex = Math.max(appliedIndex, index);
+        }
+
+        @Override
+        public boolean isConfigured(long index) {
+            return configGate.admits(index);
+        }
+
+        @Override
+        public void configChanged(long index) {
+            configGate.changed(index);
+        }
+
+        @Override
+        public void removed(boolean removed) {
+            isRemoved = removed;
+        }
+
+        @Override
+        public long staleNanos() {
+            return staleNanos;
+        }
+
+        @Override
+        public void leaseChanged(Lease next) {
+            RaftCluster.this.leaseChanged(next);
+            if (isLeased(appliedIndex)) {
+                edgeMembership.leaseGranted();
+            }
         }
     }
 }

@@ -6,9 +6,10 @@ import io.neurocache.neurod.config.Identity;
 import io.neurocache.neurod.config.Nodes;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
+import io.neurocache.neurod.config.Timing;
+import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.server.RaftServerConfig;
-import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,18 +39,14 @@ public final class RaftSettings {
                         settings.raftListen().resolve(),
                         initialMembers(settings),
                         directory);
-        try {
-            return ClusterServerConfig.of(
-                            config.with(
-                                    settings.readSecurity(), settings.timing().electionTimeout()),
-                            version)
-                    .withLease(settings.timing().lease());
-        } catch (IOException e) {
-            throw new StartException(
-                    "cannot secure the Raft port: " + e.getMessage(),
-                    "see --raft-secret-file and --raft-tls-cert in neurod --help",
-                    e);
-        }
+        PortSecurity security =
+                StartException.attempt(
+                        "cannot secure the Raft port",
+                        "see --raft-secret-file and --raft-tls-cert in neurod --help",
+                        settings::readSecurity);
+        Timing timing = settings.timing();
+        return ClusterServerConfig.of(config.with(security, timing.electionTimeout()), version)
+                .withLease(timing.lease());
     }
 
     /** Returns whether nodes.yaml lists other nodes, apart from those that wait to be added. */

@@ -281,11 +281,9 @@ public final class Shields implements PeerSet.Shields, AutoCloseable {
     private static <V> Map<String, V> parse(
             Content content, Pattern line, Function<String, V> value) {
         Map<String, V> entries = new TreeMap<>();
-        if (content instanceof Content.Value(ByteString bytes)) {
-            line.matcher(bytes.text())
-                    .results()
-                    .forEach(each -> entries.put(each.group(1), value.apply(each.group(2))));
-        }
+        line.matcher(ClusterStore.text(content))
+                .results()
+                .forEach(each -> entries.put(each.group(1), value.apply(each.group(2))));
         return entries;
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.x509.ClusterAuthority;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
@@ -7,6 +8,8 @@ import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.CertificateSource;
+import io.neurocache.edge.tls.ServerCertificate;
+import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.raft.auth.ClusterTls;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SecurityFiles;
@@ -16,6 +19,7 @@ import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -220,6 +224,15 @@ public record Settings(
             return new PortSecurity(secret, ClusterTls.read(files));
         }
         return isRaftPlain() ? new PortSecurity(secret, null) : PortSecurity.ofNode(secret);
+    }
+
+    /**
+     * Reads the certificates of the node and some sites, and renews those that it issues itself.
+     */
+    public ServerCertificates loadCertificates(Origins sites, Clock clock) throws IOException {
+        ClusterAuthority authority = SharedSecret.read(secretFile()).authority();
+        ServerCertificate own = certificates.load(authority, clock);
+        return sites.loadCertificates(own, dataDirectory.resolve(TLS_DIRECTORY), authority, clock);
     }
 
     private boolean isRaftPlain() {

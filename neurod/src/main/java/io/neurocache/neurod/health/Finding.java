@@ -1,7 +1,7 @@
 package io.neurocache.neurod.health;
 
+import io.neurocache.edge.config.Units;
 import io.neurocache.neurod.health.Problem.Severity;
-import java.util.Locale;
 
 /**
  * What a check finds wrong at the moment.
@@ -52,7 +52,7 @@ record Finding(
         }
 
         String text() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+            return Units.label(this);
         }
     }
 

@@ -1,33 +1,75 @@
 package io.neurocache.neurod.health;
 
-import io.neurocache.cluster.server.ClusterAccess;
+import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.config.Units;
+import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.health.Finding.Kind;
 import io.neurocache.neurod.health.Problem.Severity;
 import io.neurocache.neurod.health.ProblemTracker.Change;
+import io.neurocache.raft.auth.ClusterTls;
+import io.neurocache.raft.auth.PortSecurity;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Finds the problems of a node and publishes them as {@code alert} events and incidents.
+ * Finds the problems of a node and publishes them as {@code alert} events and incidents. It checks
+ * the disk, certificates, access log and configuration itself.
  *
  * <p>{@link #check} is confined to the event bus thread; the rest is safe from any thread.
  */
 public final class HealthMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
+
+    /** With less, the Raft log gets no new segment, and writes are rejected soon. */
+    private static final long MIN_FREE_BYTES = 128 << 20;
+
+    /**
+     * A certificate is reported this long before it expires, or for the last eighth of its validity
+     * if that is shorter. Automatic renewals happen earlier.
+     */
+    private static final Duration EXPIRES_SOON = Duration.ofDays(7);
+
+    /** The disk and the certificates are checked at every tenth call. */
+    private static final int PERIOD = 10;
+
+    private final Edge edge;
     private final NodeEvents events;
-    private final ClusterAccess raft;
+    private final ClusterServer raft;
 
     private final ProblemTracker tracker;
     private final TrafficCheck traffic;
     private final ClusterCheck members;
-    private final NodeCheck node;
-    private volatile Reload reload;
+    private final Path data;
+    private final LongSupplier droppedLogLines;
+
+    /** The last findings about disk and certificates, which are repeated between checks. */
+    private final List<Finding> slow = new ArrayList<>();
+
+    private final Set<Path> loggedDisks = new HashSet<>();
+    private long droppedLines;
+    private int calls;
+
+    private volatile Reload reload = new Reload("", System.currentTimeMillis());
     private volatile boolean needsRestart;
     private volatile boolean isOpen;
     private volatile String backupError = "";
@@ -40,24 +82,30 @@ public final class HealthMonitor {
      */
     public record Reload(String error, long succeededMillis) {}
 
+    /**
+     * Creates a monitor without problems.
+     *
+     * @param data the data directory, whose disk is checked
+     */
     public HealthMonitor(
             Edge edge,
-            ClusterAccess raft,
+            ClusterServer raft,
             NodeEvents events,
             ClusterCheck members,
-            NodeCheck node) {
+            Path data,
+            LongSupplier droppedLogLines) {
+        this.edge = edge;
         this.events = events;
         this.raft = raft;
-
         this.tracker = new ProblemTracker(this::publish);
         this.traffic = new TrafficCheck(edge);
         this.members = members;
-        this.node = node;
-        this.reload = new Reload("", System.currentTimeMillis());
+        this.data = data;
+        this.droppedLogLines = droppedLogLines;
     }
 
     private void publish(Problem problem, Change change) {
-        events.bus().publish(problem.alert(change.name().toLowerCase(Locale.ROOT)));
+        events.bus().publish(problem.alert(Units.label(change)));
     }
 
     /** Runs all checks. To be called every second, on the event bus thread. */
@@ -67,7 +115,13 @@ public final class HealthMonitor {
         traffic.run(findings, ended);
         var absent = new ClusterCheck.Absent(events.projection().unreachable(), raft.rejections());
         members.run(findings, raft.status(), absent, nowNanos);
-        node.run(findings);
+        resources(findings);
+        configuration(findings, ended);
+        tracker.update(findings, ended, System.currentTimeMillis());
+        events.archive().problems(problems().stream().map(each -> each.alert("changed")).toList());
+    }
+
+    private void configuration(List<Finding> findings, Set<String> ended) {
         String error = reload.error();
         if (error.isEmpty()) {
             ended.add(Finding.id(Kind.RELOAD_FAILED, ""));
@@ -100,8 +154,111 @@ public final class HealthMonitor {
                             "The daily snapshot was not saved: " + backupError + ".",
                             "Free some space, or choose another --snapshot-dir."));
         }
-        tracker.update(findings, ended, System.currentTimeMillis());
-        events.archive().problems(problems().stream().map(each -> each.alert("changed")).toList());
+    }
+
+    private void resources(List<Finding> findings) {
+        if (calls++ % PERIOD == 0) {
+            slow.clear();
+            disk(slow);
+            edge.checkDisks();
+
+            certificates(edge, raft.security())
+                    .forEach((name, each) -> certificate(slow, name, each, Instant.now()));
+        }
+        findings.addAll(slow);
+        edge.diskFailures().forEach((file, reason) -> findings.add(diskFailed(file, reason)));
+        accessLog(findings, droppedLogLines.getAsLong());
+    }
+
+    private Finding diskFailed(Path file, String reason) {
+        String message = file + " is not used: " + reason + ".";
+        if (loggedDisks.add(file)) {
+            LOG.warn("{}", message);
+        }
+        String hint =
+                "Mount, repair or replace the disk, or free space on it. Then restart neurod.";
+        return Kind.DISK_FAILED.about(file.toString(), message, hint);
+    }
+
+    private void disk(List<Finding> found) {
+        try {
+            FileStore disk = Files.getFileStore(data);
+            if (!Files.isWritable(data)) {
+                found.add(
+                        Kind.DISK_READ_ONLY.about(
+                                data.toString(),
+                                "The data directory cannot be written.",
+                                "Check the disk: Linux makes it read-only after errors."));
+            } else if (disk.getUsableSpace() < MIN_FREE_BYTES) {
+                found.add(
+                        Kind.DISK_FULL.about(
+                                data.toString(),
+                                "The disk is almost full. Pages are served; purges and writes may"
+                                        + " fail.",
+                                "Free some space, or use a larger disk."));
+            }
+        } catch (IOException e) {
+            found.add(
+                    Kind.DISK_READ_ONLY.about(
+                            data.toString(),
+                            "The data directory cannot be read: " + e.getMessage() + ".",
+                            "Check whether its disk is mounted."));
+        }
+    }
+
+    /** Returns the certificates in use: "node", "raft" if it is from a file, and those of hosts. */
+    public static Map<String, X509Certificate> certificates(Edge edge, PortSecurity security) {
+        Map<String, X509Certificate> all = new LinkedHashMap<>();
+        all.put("node", edge.certificates().own().leaf());
+        ClusterTls tls = security.tls();
+        if (tls != null) {
+            tls.certificate().ifPresent(certificate -> all.put("raft", certificate));
+        }
+        HostMap<ServerCertificate> sites = edge.certificates().sites();
+        if (sites != null) {
+            for (String host : sites.hosts()) {
+                all.put(host, Objects.requireNonNull(sites.find(host)).leaf());
+            }
+        }
+        return all;
+    }
+
+    static void certificate(
+            List<Finding> found, String host, X509Certificate certificate, Instant now) {
+        Instant end = certificate.getNotAfter().toInstant();
+        Duration validity = Duration.between(certificate.getNotBefore().toInstant(), end);
+        Duration part = validity.dividedBy(8);
+        Duration soon = part.compareTo(EXPIRES_SOON) < 0 ? part : EXPIRES_SOON;
+        if (now.isBefore(end.minus(soon))) {
+            return;
+        }
+        boolean isExpired = now.isAfter(end);
+        found.add(
+                new Finding(
+                        Kind.CERTIFICATE_EXPIRING,
+                        isExpired ? Severity.ERROR : Severity.WARNING,
+                        host,
+                        0,
+                        "The certificate "
+                                + (isExpired ? "expired on " : "expires on ")
+                                + end.toString().substring(0, 10)
+                                + ".",
+                        "Renew it and reload neurod. With acme, the log says why that failed."));
+    }
+
+    private void accessLog(List<Finding> findings, long dropped) {
+        long lines = dropped - droppedLines;
+        droppedLines = dropped;
+        if (lines > 0) {
+            findings.add(
+                    new Finding(
+                            Kind.ACCESS_LOG_DROPPING,
+                            Severity.WARNING,
+                            "",
+                            lines,
+                            "The access log loses lines because its disk is too slow.",
+                            "Write it to another disk: --access-log."));
+        }
     }
 
     /** Returns the current problems, the worst first. */
@@ -112,12 +269,7 @@ public final class HealthMonitor {
     /** Returns the problem of an origin, or null. */
     public @Nullable Problem problemOf(OriginAddress origin) {
         String id = Finding.id(Kind.ORIGIN_FAILING, origin.toString());
-        for (Problem problem : tracker.problems()) {
-            if (problem.id().equals(id)) {
-                return problem;
-            }
-        }
-        return null;
+        return problems().stream().filter(each -> each.id().equals(id)).findFirst().orElse(null);
     }
 
     /** Returns the last reload of the configuration. */

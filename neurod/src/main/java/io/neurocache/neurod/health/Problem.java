@@ -1,8 +1,8 @@
 package io.neurocache.neurod.health;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.neurocache.edge.config.Units;
 import io.neurocache.neurod.events.journal.EventBody;
-import java.util.Locale;
 
 /**
  * Something that needs an operator.
@@ -34,7 +34,7 @@ public record Problem(
 
     /** Returns the event for its start, a change or its end. */
     public EventBody.Alert alert(String state) {
-        String level = severity.name().toLowerCase(Locale.ROOT);
+        String level = Units.label(severity);
         return new EventBody.Alert(id, level, subject, sinceMillis, count, message, hint, state);
     }
 

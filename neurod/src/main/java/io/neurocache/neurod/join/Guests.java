@@ -68,12 +68,8 @@ final class Guests implements GuestHandler {
                 .name("guest")
                 .start(() -> {
                     try {
-                        reply.complete(
-                                json(
-                                        serve(
-                                                AdminJson.read(
-                                                        new String(request, UTF_8),
-                                                        Request.class))));
+                        Request parsed = AdminJson.read(new String(request, UTF_8), Request.class);
+                        reply.complete(json(serve(parsed)));
                     } catch (IOException e) {
                         // Anyone can cause this, so it must not fill the log.
                         LOG.debug("cannot serve a guest: {}", e.getClass().getSimpleName());

@@ -12,7 +12,6 @@ import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.neurod.health.ClusterCheck;
 import io.neurocache.neurod.health.HealthMonitor;
-import io.neurocache.neurod.health.NodeCheck;
 import io.neurocache.neurod.models.Models;
 import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.neurod.traffic.TrafficSampler;
@@ -61,16 +60,16 @@ public final class NodeMetrics implements AutoCloseable {
      * Creates the collector. The node's uptime starts here.
      *
      * @param expectsPeers whether nodes.yaml lists other members
-     * @param data the data directory, whose disk is checked
-     * @param historyFile keeps the metrics of the last days
+     * @param data the data directory
      */
-    public NodeMetrics(Parts parts, boolean expectsPeers, Path data, Path historyFile) {
+    public NodeMetrics(Parts parts, boolean expectsPeers, Path data) {
         this.parts = parts;
         ClusterCheck members = new ClusterCheck(parts.cluster, expectsPeers);
-        NodeCheck node =
-                new NodeCheck(parts.edge, parts.raft::security, data, parts.droppedLogLines);
-        this.health = new HealthMonitor(parts.edge, parts.raft, parts.events, members, node);
-        this.history = new MetricsHistory(historyFile, parts.raft.status().node());
+        this.health =
+                new HealthMonitor(
+                        parts.edge, parts.raft, parts.events, members, data, parts.droppedLogLines);
+        this.history =
+                new MetricsHistory(data.resolve("metrics-history"), parts.raft.status().node());
     }
 
     public Parts parts() {

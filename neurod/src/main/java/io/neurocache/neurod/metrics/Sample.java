@@ -10,7 +10,6 @@ import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.insight.RouteTraffic;
 import io.neurocache.edge.server.limits.ServerCounters;
 import io.neurocache.neurod.health.HealthMonitor;
-import io.neurocache.neurod.health.NodeCheck;
 import io.neurocache.neurod.health.Problem;
 import io.neurocache.neurod.prediction.PredictionStatus;
 import io.neurocache.predict.eviction.GuardStats;
@@ -131,7 +130,7 @@ final class Sample {
     /** Returns the seconds from a time until each certificate expires. */
     Map<String, Long> expiries(Instant from) {
         return map(
-                NodeCheck.certificates(edge, parts.raft().security()),
+                HealthMonitor.certificates(edge, parts.raft().security()),
                 each -> Duration.between(from, each.getNotAfter().toInstant()).toSeconds());
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.state.KvPurge;
 import io.neurocache.cluster.state.KvResult;
 import io.neurocache.cluster.state.KvStateMachine;
@@ -46,7 +47,7 @@ final class PurgedNode implements LocalCache, AutoCloseable {
 
     final EdgeCounters counters = new EdgeCounters();
     final RaftCluster cluster;
-    final CacheUpdates updates;
+    final CacheListener updates;
 
     /** What a miss would have demanded of a peer while each purge was applied. */
     final List<Long> demandedOfPeers = new ArrayList<>();
@@ -71,8 +72,7 @@ final class PurgedNode implements LocalCache, AutoCloseable {
         store = ResponseStore.open(slab, LruPolicy::new, Unobserved.EVICTIONS, counters);
         objects = new StoredObjects(store, cluster.activePurges(), counters, 8, environment);
         updates =
-                new CacheUpdates(
-                        cluster,
+                cluster.listener(
                         new EdgeMembership(
                                 access, 1, PeerSet.Place.DEFAULT, PeerSet.Shields.NONE, _ -> {}),
                         this,

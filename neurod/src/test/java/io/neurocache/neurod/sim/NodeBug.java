@@ -71,7 +71,7 @@ enum NodeBug implements SimulatedBug {
     FORGOTTEN_PURGES_ARE_IGNORED(
             150048,
             NodeBug::hasShortHistory,
-            "neurod/cluster/CacheUpdates.java",
+            "neurod/cluster/RaftCluster.java",
             "[skippedIndex > settledIndex]",
             "false"),
     UNLEASED_RESPONSE_IS_VALIDATED(
@@ -111,9 +111,9 @@ enum NodeBug implements SimulatedBug {
     PURGES_OF_A_SNAPSHOT_ARE_SKIPPED(
             5439,
             NodeBug::hasRestarts,
-            "neurod/cluster/CacheUpdates.java",
+            "neurod/cluster/RaftCluster.java",
             "[Math.max(settledIndex, skippedIndex)]",
-            "appliedIndex"),
+            "index"),
     OLDER_SLAB_IS_TRUSTED(
             14577,
             NodeBug::hasOldSlabs,

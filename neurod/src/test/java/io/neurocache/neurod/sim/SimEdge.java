@@ -23,7 +23,6 @@ import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.edge.upstream.PeerSet;
-import io.neurocache.neurod.cluster.CacheUpdates;
 import io.neurocache.neurod.cluster.CatalogReporter;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCatalog;
@@ -143,8 +142,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                         this::publishPeers);
         reporter = new CatalogReporter(server, cluster, id, () -> 1, core);
         listener =
-                new CacheUpdates(
-                        cluster,
+                cluster.listener(
                         membership,
                         core,
                         (index, purge, found) -> {

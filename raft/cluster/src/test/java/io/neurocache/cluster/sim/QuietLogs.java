@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class QuietLogs implements BeforeAllCallback, AfterAllCallback {
     private static final List<String> LOGGERS =
-            List.of("io.netty", "io.neurocache", "io.neurocache.neurod.cluster.CacheUpdates");
+            List.of("io.netty", "io.neurocache", "io.neurocache.neurod.cluster.RaftCluster");
 
     private final Map<String, @Nullable Level> before = new HashMap<>();
 

@@ -15,12 +15,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class NodeCheckTest {
+class HealthMonitorTest {
     @TempDir Path folder;
 
     private static List<Severity> found(ServerCertificates certificates, Instant now) {
         List<Finding> findings = new ArrayList<>();
-        NodeCheck.certificate(findings, "node", certificates.own().leaf(), now);
+        HealthMonitor.certificate(findings, "node", certificates.own().leaf(), now);
         return findings.stream().map(Finding::severity).toList();
     }
 
