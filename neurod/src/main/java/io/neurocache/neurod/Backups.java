@@ -41,7 +41,6 @@ record Backups(Path directory, int node, long reserveBytes) {
     /** Four times the space at which a node reports that its disk is full. */
     static final long RESERVE_BYTES = 512 << 20;
 
-    /** Takes a snapshot. */
     @FunctionalInterface
     interface Source {
         /** Returns the file of a new snapshot, which may be replaced but is never modified. */

@@ -18,7 +18,6 @@ final class Closers implements Closeable {
 
     private record Part(String name, Closeable closer) {}
 
-    /** Adds a part that has just been opened. */
     void add(String name, Closeable closer) {
         LOG.debug("started {}", name);
         parts.push(new Part(name, closer));

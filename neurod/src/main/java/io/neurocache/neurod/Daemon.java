@@ -58,7 +58,6 @@ import org.slf4j.LoggerFactory;
 public final class Daemon {
     private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
-    /** Time limit for requests in flight during shutdown. */
     static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
     /** Enough for the response to {@code neuroctl join}. */
@@ -86,7 +85,6 @@ public final class Daemon {
     private volatile @Nullable String failure;
     private volatile boolean hasStarted;
 
-    /** Starts the node. */
     @FunctionalInterface
     interface Starter {
         /**
@@ -95,7 +93,6 @@ public final class Daemon {
          * @param onFailure gets the reason if Raft stops for good; called on any thread, must not
          *     block
          * @throws IOException if the address cannot be bound or a file cannot be used
-         * @throws StartException for a failure with a specific hint
          */
         Node start(
                 Settings settings,
@@ -115,7 +112,6 @@ public final class Daemon {
         STOP
     }
 
-    /** Creates a daemon without starting it. */
     Daemon(Settings settings, Starter starter, Clock clock, SecureRandom random) {
         this.settings = settings;
         this.starter = starter;
@@ -123,12 +119,10 @@ public final class Daemon {
         this.random = random;
     }
 
-    /** Requests a reload of origins.yaml, the certificates and the secret. */
     public void requestReload() {
         request(Request.RELOAD);
     }
 
-    /** Requests a graceful shutdown. */
     public void requestStop() {
         request(Request.STOP);
     }

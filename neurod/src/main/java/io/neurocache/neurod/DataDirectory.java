@@ -115,22 +115,18 @@ public final class DataDirectory implements AutoCloseable {
         return path;
     }
 
-    /** Returns the directory of the Raft log, snapshots and persistent state. */
     public Path raft() {
         return path.resolve(RAFT);
     }
 
-    /** Returns the directory of the development certificate. */
     public Path tls() {
         return path.resolve(Settings.TLS_DIRECTORY);
     }
 
-    /** Returns the directory of the event archive. */
     public Path events() {
         return path.resolve("events");
     }
 
-    /** Returns the file with the access token for remote requests. */
     public Path token() {
         return path.resolve("token");
     }
@@ -410,7 +406,6 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Explains why the Raft directory cannot be opened. */
     static StartException unusableRaftData(IOException e) {
         StorageException.Kind kind = e instanceof StorageException storage ? storage.kind() : null;
         String hint =

@@ -29,7 +29,6 @@ final class FileWatch {
 
     private Map<Path, Long> polled = Map.of();
 
-    /** The result of a poll. */
     enum State {
         UNCHANGED,
         /** A file has changed since the last poll, or was truncated and has no content yet. */

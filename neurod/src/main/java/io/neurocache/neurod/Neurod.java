@@ -48,7 +48,6 @@ public final class Neurod {
         this.starter = starter;
     }
 
-    /** Runs neurod and exits with its exit code. */
     @SuppressWarnings("SystemExitOutsideMain") // This is the main class; lambdas end here too.
     public static void main(String[] args) {
         if (!List.of(args).contains("--check-config")) {

@@ -123,7 +123,6 @@ final class Node implements AutoCloseable {
      *
      * @param onFailure gets the reason if Raft stops for good; called on any thread, must not block
      * @throws IOException if the edge's address cannot be bound or a file cannot be used
-     * @throws StartException for a failure with a specific hint
      */
     Node(
             Settings settings,

@@ -230,7 +230,6 @@ final class Reloader {
         }
     }
 
-    /** Reads all files again. */
     void reload() throws InterruptedException {
         reload(List.of());
     }
@@ -394,7 +393,6 @@ final class Reloader {
         return listeners != null && !listeners.isEmpty() && !listeners.equals(next.listeners());
     }
 
-    /** Returns whether the sites are served. */
     boolean isOpen() {
         return listeners != null;
     }

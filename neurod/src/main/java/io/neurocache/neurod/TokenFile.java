@@ -49,7 +49,6 @@ final class TokenFile {
         }
     }
 
-    /** Returns a new token. */
     static String generate(SecureRandom random) {
         byte[] secret = new byte[SECRET_BYTES];
         random.nextBytes(secret);

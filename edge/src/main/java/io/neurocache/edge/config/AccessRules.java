@@ -34,11 +34,6 @@ public record AccessRules(
                             + "|6\\$(rounds=\\d{4,6}\\$)?[./\\w]{1,16}\\$[./\\w]{86}"
                             + "|2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53})");
 
-    /**
-     * Checks the hash of a password.
-     *
-     * @throws IllegalArgumentException when it is not one
-     */
     static String passwordHash(String text) {
         Check.argument(
                 PASSWORD_HASH.matcher(text).matches(),
@@ -55,7 +50,6 @@ public record AccessRules(
      * @param id distinguishes the limits of different rules
      */
     public record RateLimit(int requests, Duration period, int id) {
-        /** The maximum number of requests per period. */
         public static final int MAX_REQUESTS = 1_000_000;
 
         public static final Duration MAX_PERIOD = Duration.ofDays(1);
@@ -112,7 +106,6 @@ public record AccessRules(
                 && passed.services.containsAll(services);
     }
 
-    /** Returns whether the lists permit an address. */
     public boolean permits(InetAddress address) {
         for (int index = 0; index < allow.size(); index++) {
             if (!AddressRange.anyContains(allow.get(index), address)) {

@@ -49,7 +49,6 @@ final class Combination {
     /** The rule that names the origins; null if no rule does. */
     private final @Nullable Rule ofOrigin;
 
-    /** A rule, and how surely it matches. */
     record Matched(Rule rule, Match match) {}
 
     /**
@@ -127,7 +126,6 @@ final class Combination {
                 .toList();
     }
 
-    /** Returns the value of a key, or null if no rule sets it. */
     <T> @Nullable T find(RouteKey<T> key) {
         List<T> values = all(key);
         return values.isEmpty() ? null : values.getFirst();
@@ -156,7 +154,6 @@ final class Combination {
                 : new CookieFilter(Stream.concat(named, keyed.stream()).toList(), !keyed.isEmpty());
     }
 
-    /** Returns the fields and cookies that any rule makes part of the key. */
     KeyFields keyFields() {
         return new KeyFields(joined(RouteKey.KEY_HEADERS), joined(RouteKey.KEY_COOKIES));
     }

@@ -52,17 +52,11 @@ public final class Conditions {
      * Requires a header field, a cookie or a parameter of the query.
      *
      * @param pattern {@code NAME} or {@code NAME=VALUE}
-     * @throws IllegalArgumentException when it is malformed
      */
     public static Conditions of(NamedPattern.Place place, String pattern) {
         return new Conditions("", List.of(NamedPattern.parse(place, pattern)));
     }
 
-    /**
-     * Checks the name of a method.
-     *
-     * @throws IllegalArgumentException when it is not one
-     */
     public static String method(String text) {
         Check.argument(
                 Tokens.isToken(text) && text.equals(text.toUpperCase(Locale.ROOT)),

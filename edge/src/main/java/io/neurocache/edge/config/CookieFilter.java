@@ -13,7 +13,6 @@ import java.util.List;
  *
  * <p>Takes linear time, apart from sorting.
  *
- * @param names the patterns of those that pass
  * @param isSorted whether to order them by name, so that their order does not split the cache
  */
 public record CookieFilter(List<Glob> names, boolean isSorted) {

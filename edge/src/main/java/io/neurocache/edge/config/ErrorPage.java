@@ -7,7 +7,6 @@ import java.util.List;
 /**
  * A page of the operator that replaces the body of an error.
  *
- * @param file where it was read from
  * @param html its content, each char one byte
  */
 public record ErrorPage(String file, String html) {
@@ -23,7 +22,6 @@ public record ErrorPage(String file, String html) {
                     """
                             .split("\\s+"));
 
-    /** Returns the page for a request. */
     public byte[] body(String requestId) {
         return html.replace("$request_id", requestId).getBytes(StandardCharsets.ISO_8859_1);
     }

@@ -77,7 +77,6 @@ public record FieldChanges(List<String> names, Fields added) {
         names = List.copyOf(names);
     }
 
-    /** Creates the changes of some entries of a rule. */
     static FieldChanges of(
             Map<Target, List<String>> rule, BiPredicate<Target, List<String>> counts) {
         List<String> names = new ArrayList<>();
@@ -148,11 +147,7 @@ public record FieldChanges(List<String> names, Fields added) {
         return new FieldChanges(names, Fields.EMPTY);
     }
 
-    /**
-     * Returns the value that a route gives to a field.
-     *
-     * @throws IllegalArgumentException when it may not do so
-     */
+    /** Returns the value that a route gives to a field. */
     static String checked(String key, String value) {
         String name = Target.parse("", key).name;
         Check.argument(
@@ -174,7 +169,6 @@ public record FieldChanges(List<String> names, Fields added) {
         return value;
     }
 
-    /** Returns these changes, followed by others. */
     public FieldChanges and(FieldChanges next) {
         List<String> all = Stream.concat(names.stream(), next.names.stream()).distinct().toList();
         return new FieldChanges(all, next.apply(added));
@@ -235,7 +229,6 @@ public record FieldChanges(List<String> names, Fields added) {
         return fields;
     }
 
-    /** Returns the lines after the changes. */
     public Fields apply(Fields fields) {
         Fields kept = without(fields);
         return added.count() == 0 ? kept : kept.toBuilder().addAll(added).build();

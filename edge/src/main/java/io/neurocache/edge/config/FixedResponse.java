@@ -5,11 +5,7 @@ import java.util.stream.Stream;
 
 /** What a route responds with instead of asking an origin. The body is text, and may be empty. */
 public record FixedResponse(int status, String body) {
-    /**
-     * Parses a status, and optionally a body after a space.
-     *
-     * @throws IllegalArgumentException when it is malformed
-     */
+    /** Parses a status, and optionally a body after a space. */
     static FixedResponse parse(String text) {
         String[] parts = Template.literal(text).split("\\s", 2);
         Check.argument(

@@ -18,7 +18,6 @@ import java.util.List;
  *     its own
  */
 public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, String host) {
-    /** The maximum number of patterns for parameters. */
     public static final int MAX_PARAMETERS = 64;
 
     /** The whole URL counts. */
@@ -37,11 +36,7 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
      * @param names matches their names as in the URL, without decoding them
      */
     public record Parameters(Glob names, boolean areIgnored) {
-        /**
-         * Parses a pattern of names; an exclamation mark before it makes it an exception.
-         *
-         * @throws IllegalArgumentException when the pattern is malformed
-         */
+        /** Parses a pattern of names; an exclamation mark before it makes it an exception. */
         public static Parameters parse(String text) {
             boolean areIgnored = !text.startsWith("!");
             return new Parameters(Glob.ofText(areIgnored ? text : text.substring(1)), areIgnored);

@@ -20,11 +20,7 @@ import java.util.stream.Stream;
 public record KeyRule(String host, String version, KeyNormalizer normalizer) {
     private static final int FIXED_WORDS = 4;
 
-    /**
-     * Parses the result of {@link #toLine}.
-     *
-     * @throws IllegalArgumentException if the line is malformed
-     */
+    /** Parses the result of {@link #toLine}. */
     public static KeyRule parse(String line) {
         List<String> words =
                 Stream.of(line.split(" ", -1)).map(word -> URLDecoder.decode(word, UTF_8)).toList();

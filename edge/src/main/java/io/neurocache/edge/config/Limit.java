@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
  * low and high values.
  */
 public enum Limit {
-    /** All header fields of a request. */
     MAX_HEADER(Unit.BYTES, 32 << 10, 1 << 10, 1 << 20),
-    /** A request target. */
     MAX_URI(Unit.BYTES, 8 << 10, 256, 64 << 10),
     /** An object that is stored in one piece; never more than a quarter of a disk. */
     MAX_BODY(Unit.BYTES, 256L << 20, 1 << 10, 64L << 30),
@@ -23,13 +21,11 @@ public enum Limit {
     MAX_STREAMS(Unit.COUNT, 100, 1, 10_000),
     /** Open TCP connections on all listeners; 0 for as many as memory and open files allow. */
     MAX_CONNECTIONS(Unit.COUNT, 0, 0, 1_000_000),
-    /** How long an idle connection stays open. */
     IDLE_TIMEOUT(Unit.MILLIS, 60_000, 1_000, 3_600_000),
     /** How long a client may take for its TLS handshake and header fields. */
     HEADER_TIMEOUT(Unit.MILLIS, 10_000, 100, 300_000),
     /** The bytes per second of a request body, measured over 10 s; 0 for no minimum. */
     MIN_UPLOAD_RATE(Unit.BYTES, 500, 0, 1L << 30),
-    /** Stored responses of one key that differ by Vary. */
     MAX_VARIANTS(Unit.COUNT, 32, 1, 32),
     /** Writes that wait for one key. */
     MAX_WAITERS(Unit.COUNT, 10_000, 1, 1_000_000),
@@ -45,7 +41,6 @@ public enum Limit {
         MILLIS,
         COUNT;
 
-        /** Returns the parser for a range of values. */
         public Function<String, Long> range(long min, long max) {
             return text -> {
                 long value =
@@ -82,12 +77,10 @@ public enum Limit {
         this.max = max;
     }
 
-    /** Returns the limit with this configuration key, or null. */
     public static @Nullable Limit ofKey(String key) {
         return KEYS.contains(key) ? values()[KEYS.indexOf(key)] : null;
     }
 
-    /** Returns the key in the configuration. */
     public String key() {
         return Units.label(this);
     }

@@ -9,7 +9,6 @@ import java.util.List;
  * belong to the sites.
  *
  * @param address the address to listen on; port 0 picks a free port
- * @param scheme what visitors use there
  * @param publicPort the port that visitors use, if a proxy or NAT maps it; 0 if it is the same
  * @param proxies TCP proxies that pass on the client's address with the PROXY protocol. If there
  *     are any, each connection must come from one of them; at most {@link #MAX_PROXIES}
@@ -21,7 +20,6 @@ public record Listener(
         int publicPort,
         List<AddressRange> proxies,
         boolean http3) {
-    /** The maximum number of addresses and ranges in proxy-protocol. */
     public static final int MAX_PROXIES = 64;
 
     private static final int HTTP_PORT = 80;
@@ -35,7 +33,6 @@ public record Listener(
                     new Listener(
                             new HostPort("0.0.0.0", HTTPS_PORT), Scheme.HTTPS, 0, List.of(), true));
 
-    /** What a listener is for. */
     public enum Scheme {
         /** Plain HTTP, which redirects to https. */
         HTTP,

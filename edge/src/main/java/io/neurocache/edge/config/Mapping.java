@@ -50,11 +50,6 @@ public interface Mapping {
         return nested;
     }
 
-    /**
-     * Reads the file with this name.
-     *
-     * @throws IllegalArgumentException when it cannot be used
-     */
     ErrorPage errorPage(String name);
 
     /** Reads {@code origin-tls} for some origins, and its files; null if it is missing. */

@@ -42,8 +42,6 @@ public record NamedPattern(Place place, Glob name, @Nullable Glob value)
     /**
      * Parses {@code name} or {@code name=value}. Both may have wildcards, except for the name of a
      * header field.
-     *
-     * @throws IllegalArgumentException when it is malformed
      */
     static NamedPattern parse(Place place, String text) {
         String[] parts = text.split("=", 2);

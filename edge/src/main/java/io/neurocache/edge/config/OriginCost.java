@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param busyHours when fetches are slow or fail; null if never
  */
 public record OriginCost(double perGb, double perMillionRequests, @Nullable BusyHours busyHours) {
-    /** The origin charges nothing and is never busy. */
     public static final OriginCost NONE = new OriginCost(0, 0);
 
     public OriginCost {
@@ -23,7 +22,6 @@ public record OriginCost(double perGb, double perMillionRequests, @Nullable Busy
                 "invalid price");
     }
 
-    /** Creates the cost of an origin that is never busy. */
     public OriginCost(double perGb, double perMillionRequests) {
         this(perGb, perMillionRequests, null);
     }
@@ -48,12 +46,10 @@ public record OriginCost(double perGb, double perMillionRequests, @Nullable Busy
         return Double.parseDouble(text);
     }
 
-    /** Returns whether the origin charges nothing. */
     public boolean isFree() {
         return perGb == 0 && perMillionRequests == 0;
     }
 
-    /** Returns the price of a million fetches of an object. */
     public double priceOfMillionFetches(long bytes) {
         return perMillionRequests + perGb * (double) bytes / 1_000;
     }

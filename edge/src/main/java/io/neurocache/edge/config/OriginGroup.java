@@ -14,8 +14,6 @@ import java.util.List;
  * @param responseTimeout from the last byte of the request to the response head, and between two
  *     reads of the body
  * @param healthPath the path for periodic health checks, or empty
- * @param rules how the addresses are used
- * @param site for which they are used
  */
 public record OriginGroup(
         List<OriginAddress> addresses,

@@ -8,14 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a route uses its origins.
  *
- * @param balance which origin gets a request
  * @param weights the share of each origin, from 1 to {@link #MAX_WEIGHT}; empty if all are equal
  * @param maxRequests how many requests one origin may have at a time; 0 for no limit
  * @param headTimeout how long a client may wait for a response header if there is nothing else to
  *     try: no other origin, and no stale response. Not less than the response timeout
  * @param s3 how to sign requests to private S3-compatible buckets; null if the origins are others
- * @param http2 when to use HTTP/2
- * @param cost what fetches from the origins cost
  */
 public record OriginRules(
         Balance balance,
@@ -59,7 +56,6 @@ public record OriginRules(
         AUTO,
         /** For all requests: without TLS, too, the origin must speak it. */
         ON,
-        /** Never. */
         OFF
     }
 }

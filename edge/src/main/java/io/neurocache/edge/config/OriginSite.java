@@ -9,7 +9,6 @@ import java.util.List;
  * @param hosts the names and wildcards for which the configuration uses the origins
  * @param healthHost the {@code Host} of health checks; empty for the origin's own
  * @param healthFields those of {@code request-headers} that health checks have; may be secret
- * @param tls the settings for origins with TLS
  */
 public record OriginSite(
         List<String> hosts, String healthHost, Fields healthFields, TlsSettings tls) {

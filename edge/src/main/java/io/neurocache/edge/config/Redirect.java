@@ -11,12 +11,7 @@ import io.neurocache.edge.http.UrlText;
  * @param status 301, 302, 303, 307 or 308
  */
 public record Redirect(int status, UrlChange change) {
-    /**
-     * Parses a path or URL, and optionally a status.
-     *
-     * @param path of the route
-     * @throws IllegalArgumentException when it is malformed
-     */
+    /** Parses a path or URL, and optionally a status. */
     static Redirect parse(Glob path, String text) {
         String[] parts = text.split(" ", 2);
         Check.argument(

@@ -231,7 +231,6 @@ public final class Route {
                 : get(RouteKey.STALE_WHEN_PARTITIONED).toNanos();
     }
 
-    /** Returns the value of a key that has a default. */
     public <T> T get(RouteKey<T> key) {
         T value = find(key);
         return value == null ? key.defaultValue() : value;
@@ -253,12 +252,10 @@ public final class Route {
         return restrictions;
     }
 
-    /** Returns the rule that responds with an error; null if there is none. */
     @Nullable Rule refusal() {
         return rules.refusal();
     }
 
-    /** Returns whether it has origins, a redirect or a fixed response. */
     public boolean hasDestination() {
         return !origins.isEmpty() || redirect() != null || find(RouteKey.RESPOND) != null;
     }
@@ -298,7 +295,6 @@ public final class Route {
         return Objects.requireNonNull(originGroup, "the route has no origin");
     }
 
-    /** Returns where clients are sent; null if they are served. */
     public @Nullable Redirect redirect() {
         return find(RouteKey.REDIRECT);
     }
@@ -320,12 +316,10 @@ public final class Route {
         return hosts;
     }
 
-    /** Returns whether requests to the origin carry the client's Host. */
     public boolean preserveHost() {
         return get(RouteKey.PRESERVE_HOST);
     }
 
-    /** Returns who may use it. */
     public AccessRules access() {
         return access;
     }
@@ -335,7 +329,6 @@ public final class Route {
         return maxUploadBytes;
     }
 
-    /** Returns the page for an error of the edge; null if there is none. */
     public @Nullable ErrorPage errorPage(int status) {
         Map<String, ErrorPage> pages = get(RouteKey.ERROR_PAGE);
         FixedResponse fixed = find(RouteKey.RESPOND);
@@ -350,7 +343,6 @@ public final class Route {
         return access.signatures().isEmpty() ? target : SignedUrls.unsigned(target);
     }
 
-    /** Returns what is stored, and how long it is fresh. */
     public StorePolicy storePolicy() {
         return storePolicy;
     }
@@ -364,7 +356,6 @@ public final class Route {
         return hasSecret ? newStorePolicy(storePolicy.keyFields(), true) : storePolicy;
     }
 
-    /** Returns whether responses may be stored and served from the cache. */
     public boolean isCached() {
         return storePolicy.caching() != Caching.OFF;
     }

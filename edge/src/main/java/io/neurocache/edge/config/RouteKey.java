@@ -49,11 +49,9 @@ public final class RouteKey<T> {
 
     // ---- Where requests go.
 
-    /** The addresses of the origins. */
     public static final RouteKey<List<OriginAddress>> ORIGIN =
             list("origin", MAX_ORIGINS, OriginAddress::parse);
 
-    /** Where clients are sent instead of being served. */
     public static final RouteKey<Redirect> REDIRECT = ofPath("redirect", Redirect::parse);
 
     /** What clients get instead of a response of an origin. An error is a restriction. */
@@ -61,13 +59,11 @@ public final class RouteKey<T> {
             string("respond", FixedResponse::parse)
                     .restrictsIf(response -> response.status() >= 400);
 
-    /** How the path changes on its way to the origin. */
     public static final RouteKey<UrlChange> REWRITE =
             ofPath("rewrite", UrlChange::ofRewrite)
                     .shownAs(change -> change.toString().replaceFirst("\\?.*", "?***"))
                     .scope(Scope.OWN_ORIGIN);
 
-    /** Whether requests to the origin carry the client's Host instead of the origin's own. */
     public static final RouteKey<Boolean> PRESERVE_HOST =
             onOrOff("preserve-host").byDefault(true).scope(Scope.OWN_ORIGIN);
 
@@ -82,7 +78,6 @@ public final class RouteKey<T> {
                     .shownAs(UrlText::of)
                     .scope(Scope.OWN_ORIGIN);
 
-    /** The Host of health checks, if it is not the first one of the site. */
     public static final RouteKey<String> HEALTH_HOST =
             string("health-host", text -> new HostPort(text, 0).host()).scope(Scope.OWN_ORIGIN);
 
@@ -92,7 +87,6 @@ public final class RouteKey<T> {
                     .byDefault(TlsSettings.DEFAULT)
                     .scope(Scope.BESIDE_ORIGIN);
 
-    /** Which origin gets a request. */
     public static final RouteKey<Balance> BALANCE =
             oneOf("balance", Balance.LEAST_REQUESTS).scope(Scope.OWN_ORIGIN);
 
@@ -114,21 +108,17 @@ public final class RouteKey<T> {
                     .byDefault(Zones.AUTO)
                     .scope(Scope.OWN_ORIGIN);
 
-    /** When to use HTTP/2. */
     public static final RouteKey<Http2> HTTP2 =
             string("http2", text -> Units.parseOnOrOff(text) ? Http2.ON : Http2.OFF)
                     .byDefault(Http2.AUTO)
                     .scope(Scope.OWN_ORIGIN);
 
-    /** The timeout for connecting. */
     public static final RouteKey<Duration> CONNECT_TIMEOUT =
             duration("connect-timeout", "1ms", "1h").byDefault(Duration.ofSeconds(5));
 
-    /** The timeout for the response head, and for each following part of the body. */
     public static final RouteKey<Duration> RESPONSE_TIMEOUT =
             duration("response-timeout", "1ms", "1h").byDefault(Duration.ofSeconds(30));
 
-    /** How long a client may wait for a response head if there is nothing else to try. */
     public static final RouteKey<Duration> HEAD_TIMEOUT = duration("head-timeout", "1ms", "1h");
 
     /** How to sign requests to a private bucket. The daemon finds the credentials. */
@@ -137,7 +127,6 @@ public final class RouteKey<T> {
                     .shownAs(S3Access::region)
                     .scope(Scope.BESIDE_ORIGIN);
 
-    /** The prices of a gigabyte and of a million requests. */
     public static final RouteKey<OriginCost> PRICE =
             of("price", OriginCost::read)
                     .byDefault(OriginCost.NONE)
@@ -148,35 +137,28 @@ public final class RouteKey<T> {
                                     + " per million requests")
                     .scope(Scope.BESIDE_ORIGIN);
 
-    /** When fetches are slow or fail. */
     public static final RouteKey<BusyHours> BUSY =
             string("busy", BusyHours::parse).scope(Scope.BESIDE_ORIGIN);
 
     // ---- Access.
 
-    /** The only addresses that may use the route. */
     public static final RouteKey<List<AddressRange>> ALLOW =
             list("allow", 1000, AddressRange::parse).addingUp(Match.POSSIBLE);
 
-    /** Addresses that may not use the route, even if they are allowed. */
     public static final RouteKey<List<AddressRange>> DENY =
             list("deny", 1000, AddressRange::parse).addingUp(Match.POSSIBLE);
 
-    /** How many requests each client address may send. */
     public static final RouteKey<RateLimit> RATE_LIMIT =
             string("rate-limit", RateLimit::parse).addingUp(Match.POSSIBLE);
 
-    /** The hashed passwords by user name. */
     public static final RouteKey<Map<String, String>> BASIC_AUTH =
             of("basic-auth", RouteKey::users)
                     .shownAs(users -> "for " + users.size())
                     .addingUp(Match.POSSIBLE);
 
-    /** A service that must approve each request. */
     public static final RouteKey<ForwardAuth> FORWARD_AUTH =
             RouteKey.<ForwardAuth>of("forward-auth", ForwardAuth::read).addingUp(Match.POSSIBLE);
 
-    /** The keys with one of which a URL must be signed. */
     public static final RouteKey<SignedUrls> SIGNED_URLS =
             of("signed-urls", SignedUrls::read).addingUp(Match.POSSIBLE);
 
@@ -186,23 +168,19 @@ public final class RouteKey<T> {
                     .shownAs(Units::formatSize)
                     .addingUp(Match.POSSIBLE);
 
-    /** Addresses that may send PURGE and BAN requests without a token. */
     public static final RouteKey<List<AddressRange>> PURGE_FROM =
             list("purge-from", 64, AddressRange::parse)
                     .byDefault(List.of())
                     .opensUnless(_ -> false);
 
-    /** The names of keys that later rules cannot set for the requests of this one. */
     public static final RouteKey<List<String>> LIFT =
             list("lift", 64, RouteKey::liftable).addingUp(Match.CERTAIN);
 
     // ---- Caching.
 
-    /** Whether responses may be stored and served from the cache. */
     public static final RouteKey<Boolean> CACHE =
             onOrOff("cache").byDefault(true).opensUnless(isOn -> !isOn);
 
-    /** The lifetime of successful responses, whatever the origin states. */
     public static final RouteKey<Duration> TTL =
             RouteKey.<Duration>of("ttl", RouteKey::ttl).opensUnless(Duration::isZero);
 
@@ -213,11 +191,9 @@ public final class RouteKey<T> {
                     .opensUnless(
                             lifetimes -> lifetimes.values().stream().allMatch(Duration::isZero));
 
-    /** The lifetime of responses that state none. */
     public static final RouteKey<Duration> DEFAULT_TTL =
             string("default-ttl", RouteKey::lifetime).opensUnless(Duration::isZero);
 
-    /** The same for errors. */
     public static final RouteKey<Duration> ERROR_TTL =
             duration("error-ttl", "0s", "365d")
                     .byDefault(Duration.ofMillis(StorePolicy.DEFAULT_ERROR_TTL_MILLIS))
@@ -229,7 +205,6 @@ public final class RouteKey<T> {
                     .byDefault(Duration.ZERO)
                     .opensUnless(Duration::isZero);
 
-    /** How to handle a response with Set-Cookie. */
     public static final RouteKey<SetCookie> SET_COOKIE =
             oneOf("set-cookie", SetCookie.REFUSE).opensUnless(SetCookie.REFUSE::equals);
 
@@ -243,11 +218,9 @@ public final class RouteKey<T> {
     public static final RouteKey<List<Glob>> KEY_COOKIES =
             list("key-cookies", 64, Glob::ofText).addingUp(Match.POSSIBLE).scope(Scope.OWN_ORIGIN);
 
-    /** The header fields whose values select the stored response. */
     public static final RouteKey<List<String>> KEY_HEADERS =
             list("key-headers", 8, KeyFields::name).addingUp(Match.POSSIBLE);
 
-    /** The directives of responses that do not count. */
     public static final RouteKey<List<Directive>> IGNORE_CACHE_CONTROL =
             of("ignore-cache-control", RouteKey::ignored)
                     .byDefault(List.of())
@@ -255,12 +228,10 @@ public final class RouteKey<T> {
                     .scope(Scope.OWN_ORIGIN)
                     .opensUnless(List::isEmpty);
 
-    /** Which parameters of the query do not select the stored response. */
     public static final RouteKey<List<Parameters>> IGNORE_QUERY =
             list("ignore-query", KeyNormalizer.MAX_PARAMETERS, Parameters::parse)
                     .byDefault(List.of());
 
-    /** Whether the order of parameters is ignored. */
     public static final RouteKey<Boolean> SORT_QUERY = onOrOff("sort-query").byDefault(false);
 
     /** The host whose pages all hosts of a site share; empty if each has its own. */
@@ -282,25 +253,20 @@ public final class RouteKey<T> {
     public static final RouteKey<Duration> STALE_IF_UNREACHABLE =
             string("stale-if-unreachable", RouteKey::lifetime).byDefault(Duration.ofDays(1));
 
-    /** How long a stale response is served to crawlers without validation. */
     public static final RouteKey<Duration> STALE_FOR_CRAWLERS =
             string("stale-for-crawlers", RouteKey::lifetime).byDefault(Duration.ZERO);
 
-    /** How stored responses are used while the edge has no lease. */
     public static final RouteKey<WhenPartitioned> WHEN_PARTITIONED =
             oneOf("when-partitioned", WhenPartitioned.SERVE_STALE);
 
-    /** How long after losing the lease {@link WhenPartitioned#SERVE_STALE} still serves them. */
     public static final RouteKey<Duration> STALE_WHEN_PARTITIONED =
             duration("stale-when-partitioned", "0s", "1d").byDefault(Duration.ofHours(1));
 
-    /** Whether the edge may fetch objects that no client has requested yet. */
     public static final RouteKey<Boolean> PREFETCH =
             onOrOff("prefetch").byDefault(true).opensUnless(isOn -> !isOn);
 
     // ---- Header fields and metrics.
 
-    /** The {@linkplain FieldChanges changes} to the fields of responses. */
     public static final RouteKey<Map<Target, List<String>>> HEADERS =
             of("headers", FieldChanges::read)
                     .shownAs(RouteKey::withoutCookies)
@@ -317,11 +283,9 @@ public final class RouteKey<T> {
             RouteKey.<Map<String, ErrorPage>>of("error-page", RouteKey::errorPages)
                     .byDefault(Map.of());
 
-    /** Whether they also replace the errors of the origin. */
     public static final RouteKey<Boolean> INTERCEPT_ERRORS =
             onOrOff("intercept-errors").byDefault(false);
 
-    /** How the requests of the route appear in metrics. */
     public static final RouteKey<String> NAME = string("name", RouteKey::metricName);
 
     private final String name;
@@ -340,7 +304,6 @@ public final class RouteKey<T> {
 
     /** For which origins the value of a rule holds. */
     public enum Scope {
-        /** For all. */
         ANY,
         /** For all, unless the rule is a route with an origin: then only for that one. */
         OWN_ORIGIN,
@@ -358,12 +321,10 @@ public final class RouteKey<T> {
         return Collections.unmodifiableList(KEYS);
     }
 
-    /** Returns its name in origins.yaml. */
     public String name() {
         return name;
     }
 
-    /** Returns for which origins the value of a rule holds. */
     public Scope scope() {
         return scope;
     }

@@ -30,7 +30,6 @@ public final class Routes {
     /** The maximum number of rules; each request walks a list. */
     public static final int MAX_ROUTES = 1000;
 
-    /** The maximum number of addresses and ranges of trusted proxies. */
     public static final int MAX_TRUSTED_PROXIES = 64;
 
     /** No routes: only objects from PUT requests are served. */
@@ -60,12 +59,10 @@ public final class Routes {
      */
     public record Listed(String hosts, Rule rule, Route route) {}
 
-    /** Creates general rules without trusted proxies. */
     public Routes(List<Rule> list) {
         this(list, List.of());
     }
 
-    /** Creates general rules. */
     public Routes(List<Rule> list, List<AddressRange> trustedProxies) {
         this(new HostMap<>(Map.of()), list, trustedProxies);
     }
@@ -73,7 +70,6 @@ public final class Routes {
     /**
      * Creates all rules.
      *
-     * @param sites the sites by host
      * @param list the general rules; at most {@link #MAX_ROUTES} together with those of the sites
      * @param trustedProxies addresses of reverse proxies whose {@code X-Forwarded-*} fields are
      *     believed
@@ -184,7 +180,6 @@ public final class Routes {
         return new Routes(sites, list(), trustedProxies, series);
     }
 
-    /** Returns whether an address belongs to a trusted proxy. */
     public boolean trusts(InetAddress address) {
         return AddressRange.anyContains(trustedProxies, address);
     }
@@ -202,7 +197,6 @@ public final class Routes {
                                 route.get(RouteKey.WHEN_PARTITIONED) == Route.WhenPartitioned.FAIL);
     }
 
-    /** Returns the settings of the origins that use TLS. */
     public Set<TlsSettings> tlsSettings() {
         return all().stream()
                 .map(Listed::route)
@@ -299,7 +293,6 @@ public final class Routes {
                                         && rule.pattern().matches(path));
     }
 
-    /** Returns the longest {@link Route#staleWhenPartitionedNanos} of the routes. */
     public long longestStaleNanos() {
         return all.stream()
                 .filter(each ->

@@ -89,17 +89,14 @@ public final class Rule {
         return new Rule(pattern, conditions, source, more);
     }
 
-    /** Returns the pattern of its paths. */
     public Glob pattern() {
         return pattern;
     }
 
-    /** Returns what it requires of a request besides its path. */
     public Conditions conditions() {
         return conditions;
     }
 
-    /** Returns where it is defined. */
     public Source source() {
         return source;
     }
@@ -113,7 +110,6 @@ public final class Rule {
         return values.containsKey(key);
     }
 
-    /** Returns the value that it sets for a key, or null. */
     @SuppressWarnings("unchecked") // Each value was stored under the key of its type.
     public <T> @Nullable T find(RouteKey<T> key) {
         return (T) values.get(key);

@@ -6,8 +6,6 @@ import io.neurocache.base.Check;
  * The region and credentials of a private S3-compatible bucket.
  *
  * @param region the region that signatures are for, such as {@code eu-central-1}
- * @param accessKey the public part of the credentials
- * @param secretKey the secret part
  * @param sessionToken for temporary credentials; otherwise empty
  */
 public record S3Access(String region, String accessKey, String secretKey, String sessionToken) {

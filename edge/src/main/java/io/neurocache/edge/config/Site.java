@@ -20,7 +20,6 @@ public record Site(
         Check.argument(!hosts.isEmpty() && !rules.isEmpty(), "a site must have a host and a route");
     }
 
-    /** Creates a site for all clients. */
     public Site(List<String> hosts, boolean servesHttp, List<Rule> rules) {
         this(hosts, servesHttp, false, rules);
     }

@@ -27,7 +27,6 @@ public final class Template {
         return expand(text, name -> name);
     }
 
-    /** Returns the names of the variables in a text. */
     static List<String> variables(String text) {
         return VARIABLE.matcher(text)
                 .results()

@@ -19,11 +19,7 @@ public final class Units {
 
     private Units() {}
 
-    /**
-     * Parses a size. Units are powers of 1024.
-     *
-     * @throws IllegalArgumentException with the accepted format
-     */
+    /** Parses a size. Units are powers of 1024. */
     public static long parseSize(String text) {
         int unitStart = digits(text);
         String unit = text.substring(unitStart).toLowerCase(Locale.ROOT);
@@ -42,11 +38,6 @@ public final class Units {
         return product(text, unitStart, factor);
     }
 
-    /**
-     * Parses a duration.
-     *
-     * @throws IllegalArgumentException with the accepted format
-     */
     public static Duration parseDuration(String text) {
         int unitStart = digits(text);
         long millis =
@@ -86,7 +77,6 @@ public final class Units {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Parses a non-negative integer. */
     public static long parseCount(String text) {
         Check.argument(!text.isEmpty() && digits(text) == text.length(), "must be a whole number");
         return product(text, text.length(), 1);

@@ -7,7 +7,6 @@ public final class Zones {
     /** The shield is the zone that is nearest to the origin. */
     public static final String AUTO = "auto";
 
-    /** There is no shield. */
     public static final String OFF = "off";
 
     private Zones() {}

@@ -1,7 +1,8 @@
 /**
  * Configuration values of the edge: routes, origins, path patterns, addresses and limits.
  *
- * <p>Unless a class says otherwise, it is safe from any thread.
+ * <p>A parser throws {@link IllegalArgumentException} with a message for the operator. Unless a
+ * class says otherwise, it is safe from any thread.
  */
 @NullMarked
 package io.neurocache.edge.config;

@@ -84,11 +84,6 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
         this.writer = Thread.ofPlatform().name("access-log").daemon().unstarted(this::run);
     }
 
-    /**
-     * Opens the log and starts its thread.
-     *
-     * @throws IOException if the file cannot be created or written
-     */
     public static AccessLog open(AccessLogSettings settings, InstantSource clock)
             throws IOException {
         AccessLog log = new AccessLog(settings, clock);
@@ -108,7 +103,6 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
         LockSupport.unpark(writer);
     }
 
-    /** Returns the number of lines dropped because the disk was too slow. */
     public long dropped() {
         return dropped.sum();
     }

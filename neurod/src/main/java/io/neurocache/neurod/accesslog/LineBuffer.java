@@ -18,7 +18,6 @@ final class LineBuffer {
 
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
-    /** Which bytes need no escaping. */
     private static final boolean[] PLAIN = new boolean[256];
 
     static {

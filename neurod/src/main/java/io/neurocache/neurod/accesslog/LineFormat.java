@@ -39,7 +39,6 @@ enum LineFormat {
             to.add("\",\"request_id\":\"").add(response.visitor().requestId()).add("\"}\n");
         }
     },
-    /** The combined log format. */
     COMBINED {
         @Override
         void append(LineBuffer to, RequestRecord response, long millis) {

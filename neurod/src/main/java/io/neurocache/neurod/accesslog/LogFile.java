@@ -40,7 +40,6 @@ final class LogFile implements AutoCloseable {
     private String lastError = "";
     private long lastErrorMillis;
 
-    /** Writes the bytes as they are. */
     private static final class Unchanged extends EncoderBase<byte[]> {
         @Override
         public byte[] headerBytes() {
@@ -62,7 +61,6 @@ final class LogFile implements AutoCloseable {
      * Opens a log.
      *
      * @param file null for standard output
-     * @throws IOException if the file cannot be created or written
      */
     LogFile(@Nullable Path file) throws IOException {
         context.getStatusManager().add(this::report);

@@ -103,7 +103,6 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
      * Replaces the hosts and the authority. The Raft server must be running.
      *
      * @param acme null for no hosts
-     * @param secret the cluster's secret
      */
     public synchronized void configure(@Nullable Acme acme, SharedSecret secret) {
         boolean hasHosts = acme != null && !acme.hosts().isEmpty();
@@ -123,7 +122,6 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     /**
      * Writes the cluster's new certificates to their files. Blocks; for one thread at a time.
      *
-     * @param secret as for {@link #configure}
      * @return whether a file has changed
      */
     public boolean copy(Acme acme, SharedSecret secret) throws IOException, InterruptedException {
@@ -135,12 +133,10 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         return hasNew;
     }
 
-    /** Returns the number of certificates that this node has got from the authority. */
     public long issued() {
         return issued.sum();
     }
 
-    /** Returns the number of orders of this node that failed. */
     public long failed() {
         return failed.sum();
     }

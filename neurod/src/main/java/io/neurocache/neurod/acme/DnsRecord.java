@@ -38,7 +38,6 @@ record DnsRecord(Acme.Dns dns, String name, String value, Duration timeout) {
         CLEANUP
     }
 
-    /** Adds or removes the record. */
     void change(Action action) throws IOException, InterruptedException {
         switch (dns) {
             case Acme.Hook hook -> run(hook, action);

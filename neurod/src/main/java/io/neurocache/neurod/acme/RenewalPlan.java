@@ -11,7 +11,6 @@ import java.util.random.RandomGenerator;
  * When to order the next certificate of a host. Stored in the cluster, so that neither a restart
  * nor a new leader repeats an order that failed a moment ago.
  *
- * @param next the time of the next order
  * @param failures failed orders since the last certificate. An order in progress counts as one
  * @param directory the authority; another one is asked at once
  */

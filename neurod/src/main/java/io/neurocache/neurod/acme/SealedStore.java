@@ -107,27 +107,19 @@ final class SealedStore {
         return ByteString.wrap(current.seal(key, text.getBytes(UTF_8)));
     }
 
-    /** Writes a text on all nodes. */
     void write(String name, String text) throws IOException, InterruptedException {
         store.write(PREFIX + name, seal(PREFIX + name, text));
     }
 
-    /**
-     * Writes a text if the current one is still the expected one.
-     *
-     * @return false if another node has changed it
-     */
     boolean replace(String name, Content expected, String text)
             throws IOException, InterruptedException {
         return store.replace(PREFIX + name, expected, seal(PREFIX + name, text));
     }
 
-    /** Deletes a text, if it exists. */
     void delete(String name) throws IOException, InterruptedException {
         store.delete(PREFIX + name);
     }
 
-    /** Waits until all edges with a lease have what was written before. */
     void awaitEdges() throws IOException, InterruptedException {
         store.awaitEdges();
     }

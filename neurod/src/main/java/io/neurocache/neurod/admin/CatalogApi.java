@@ -95,7 +95,6 @@ final class CatalogApi {
     private record Found(
             @JsonUnwrapped CachedObject object, List<Integer> missingNodes, @Nullable Copy here) {}
 
-    /** The copy on this edge, and when it was stored. */
     private record Copy(boolean fresh, long stored, long bytes) {}
 
     /**
@@ -254,7 +253,6 @@ final class CatalogApi {
                 listing.objects().size(), (long) bytes, List.copyOf(edges), isAll, missing);
     }
 
-    /** Finds the copies of a cache key. */
     void findKey(Exchange exchange, Query query, String key, Receiver receiver)
             throws RequestException {
         search(exchange, query, exactly(key), "", receiver);

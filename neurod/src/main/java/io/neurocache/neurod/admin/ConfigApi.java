@@ -52,7 +52,6 @@ final class ConfigApi {
         this.settings = settings;
     }
 
-    /** Serves {@code GET} and {@code PUT}. */
     void handle(Exchange exchange, Query query) throws RequestException {
         RequestHead request = exchange.request();
         String base = String.valueOf(request.fields().first("If-Match")).replace("\"", "");

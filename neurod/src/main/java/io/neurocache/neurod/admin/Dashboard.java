@@ -77,7 +77,6 @@ final class Dashboard {
                 || path.equals(PATH + "favicon.svg");
     }
 
-    /** Responds with the sign-in page. */
     void signIn(Exchange exchange) throws RequestException {
         if (file(SIGN_IN).isPresent()) {
             send(exchange, 401, SIGN_IN);

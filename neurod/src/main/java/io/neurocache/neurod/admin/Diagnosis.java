@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * Says why a URL is cached or not, and what to change.
  *
  * @param code identifies the reason; docs/guides/explain.md has a paragraph for each
- * @param decider what decided
  * @param field the name of the header field that decided; empty if it is no field
  * @param title a short phrase
  * @param text one or two sentences
@@ -35,7 +34,6 @@ record Diagnosis(
         String text,
         Change change) {
 
-    /** What visitors get. */
     enum Verdict {
         /** A stored response. */
         CACHED,
@@ -47,7 +45,6 @@ record Diagnosis(
         UNKNOWN
     }
 
-    /** What decides whether a response is stored. */
     enum Decider {
         ROUTE,
         /** The origin, because it does not respond or by its status. */
@@ -62,7 +59,6 @@ record Diagnosis(
      * A suggestion.
      *
      * @param line to copy; empty if nothing needs copying
-     * @param target where the line belongs
      */
     record Change(String text, String line, Target target) {
         static final Change NOTHING = new Change("Nothing has to change.", "", Target.NOTHING);
@@ -76,7 +72,6 @@ record Diagnosis(
         }
     }
 
-    /** Where a line belongs. */
     enum Target {
         NOTHING,
         /** The header of the origin's response. */
@@ -85,9 +80,7 @@ record Diagnosis(
         ROUTE,
         /** A list of routes in origins.yaml, before the present route. */
         ROUTES,
-        /** The options of neurod. */
         OPTIONS,
-        /** A shell. */
         SHELL
     }
 

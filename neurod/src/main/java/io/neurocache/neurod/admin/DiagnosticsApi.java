@@ -83,9 +83,7 @@ final class DiagnosticsApi {
     /**
      * Returns recent lines of the service log.
      *
-     * @param node the id of this node
      * @param after the number of the last line that the client knows; 0 for none
-     * @param level the lowest level to include
      */
     AdminReply.Logs logs(int node, long after, Level level) {
         List<ILoggingEvent> events = recent();

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * What the cluster knows of a URL.
  *
  * @param file defines the route; may be empty
- * @param node the ID of this node
  * @param edges the IDs of all nodes that have replied, in order
  * @param holders the IDs of those that say that they have stored a response, in order
  * @param now the time in milliseconds since 1970
@@ -81,7 +80,6 @@ record Explanation(
         };
     }
 
-    /** Renders it for a terminal. */
     String text() {
         Diagnosis diagnosis = diagnosis();
         Diagnosis.Change change = diagnosis.change();

@@ -23,7 +23,6 @@ final class NotStored {
 
     private NotStored() {}
 
-    /** Explains why there is no copy of a URL. */
     static Diagnosis explain(UrlReport report) {
         if (report.route() == null) {
             return noRoute(report);
@@ -330,7 +329,6 @@ final class NotStored {
                                         + " trusted-proxies."));
     }
 
-    /** Quotes a URL for a shell. */
     private static String quoted(String url) {
         return "'" + url.replace("'", "%27") + "'";
     }

@@ -68,7 +68,6 @@ public final class OperatorHandler implements ExchangeHandler {
     private static final String STARTING = "waiting for the configuration of the cluster";
     private static final String DEGRADED = "degraded";
 
-    /** The media type of the Prometheus text format. */
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
     private static final int MAX_BODY_BYTES = 64 << 10;
@@ -101,7 +100,6 @@ public final class OperatorHandler implements ExchangeHandler {
     @JsonInclude(JsonInclude.Include.NON_NULL)
     private record Checks(String edge, @Nullable String raft) {}
 
-    /** Creates the handler of a node that is starting. */
     public OperatorHandler(
             NodeMetrics metrics,
             EdgeMembership members,
@@ -138,12 +136,10 @@ public final class OperatorHandler implements ExchangeHandler {
         reloads.stop();
     }
 
-    /** Returns the requests of operators to reload the configuration. */
     public ReloadApi reloads() {
         return reloads;
     }
 
-    /** Replaces the routes that {@code /admin/origins} and {@code /admin/explain} return. */
     public void replaceOrigins(Origins origins) {
         this.origins = origins;
     }
@@ -242,7 +238,6 @@ public final class OperatorHandler implements ExchangeHandler {
         return read(exchange);
     }
 
-    /** Returns the body of a response. */
     private interface Body<T> {
         T of(Query query) throws RequestException;
     }
@@ -465,7 +460,6 @@ public final class OperatorHandler implements ExchangeHandler {
                 accessControl.clusterToken(request));
     }
 
-    /** Says why a URL is cached or not. */
     private void explain(Exchange exchange, Query query) throws RequestException {
         if (query.text("url").isBlank()) {
             throw new RequestException(
@@ -538,7 +532,6 @@ public final class OperatorHandler implements ExchangeHandler {
         return diagnosticsApi.logs(cluster.status().node(), query.number("after", 0), level);
     }
 
-    /** Rejects an invalid request. */
     private static void error(Exchange exchange, ErrorCode code, String message) {
         record Failure(String code, String message) {}
         int status = code == ErrorCode.TOO_LARGE ? 413 : 400;

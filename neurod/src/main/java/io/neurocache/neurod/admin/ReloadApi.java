@@ -26,7 +26,6 @@ public final class ReloadApi {
 
     ReloadApi() {}
 
-    /** Responds to a client once the configuration has been reloaded. */
     synchronized void request(Exchange exchange) {
         if (isStopping || waiting.size() == MAX_REQUESTS) {
             String message = isStopping ? "The node is stopping." : "Too many requests at once.";
@@ -52,11 +51,6 @@ public final class ReloadApi {
         return !served.isEmpty();
     }
 
-    /**
-     * The new configuration is active.
-     *
-     * @param needsRestart whether its listeners need a restart
-     */
     public void succeeded(boolean needsRestart) {
         respond(200, needsRestart ? RESTART : "The new configuration is active.");
     }

@@ -93,7 +93,6 @@ final class TrafficApi {
         this.origins = origins;
     }
 
-    /** Sends the totals of the sites and the top lists. */
     void lists(Exchange exchange, Query query) {
         searches.start(exchange, () -> Responses.json(exchange, lists(query)));
     }
@@ -167,7 +166,6 @@ final class TrafficApi {
         return parts.stream().filter(part -> part.kind() == kind).mapToLong(Part::requests).sum();
     }
 
-    /** Sends the findings of the last minutes. */
     void findings(Exchange exchange, Query query) {
         searches.start(exchange, () -> Responses.json(exchange, findings(query)));
     }
@@ -205,7 +203,6 @@ final class TrafficApi {
         return NodeReplies.of(nodes, Duration.ofMillis(millis));
     }
 
-    /** Returns the name of the site that serves a host. */
     private String siteOf(String host) throws RequestException {
         if (host.isEmpty() || host.equals(HostMap.ANY)) {
             return host;

@@ -39,7 +39,6 @@ public final class ClusterConfig {
     /** The maximum size of a file; a value may have twice as much. */
     public static final int MAX_BYTES = 512 << 10;
 
-    /** The prefix of the keys with the reports of the nodes. */
     public static final String NODES = "neurocache/config/nodes/";
 
     private static final String CURRENT = "neurocache/config";

@@ -42,7 +42,6 @@ public final class ClusterStore {
         return content.get();
     }
 
-    /** Writes a value on all nodes. */
     public void write(String key, ByteString value) throws IOException, InterruptedException {
         ByteString name = ByteString.utf8(key);
         Reply reply = send(id -> new KvRequest.Put(id, name, value, WriteId.NONE));
@@ -68,7 +67,6 @@ public final class ClusterStore {
         };
     }
 
-    /** Deletes a value, if it exists. */
     public void delete(String key) throws IOException, InterruptedException {
         ByteString name = ByteString.utf8(key);
         send(id -> new KvRequest.Del(id, name, WriteId.NONE));

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class ConfigGate {
-    /** Represents no change. */
     public static final long NONE = -1;
 
     private volatile @Nullable Runnable follower;
@@ -48,7 +47,6 @@ public final class ConfigGate {
         enforcedIndex = index;
     }
 
-    /** Called with the last applied index that may have changed something. */
     void changed(long index) {
         if (index != changedIndex) {
             changedIndex = index;

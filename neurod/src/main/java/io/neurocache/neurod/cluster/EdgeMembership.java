@@ -93,7 +93,6 @@ public final class EdgeMembership {
         return zones().getOrDefault(place.zone(), List.of(member)).size();
     }
 
-    /** Announces this edge's address and keys to the cluster. */
     public void announce(HostPort address, Set<KeyFingerprint> keys) {
         List<ByteString> fingerprints =
                 keys.stream()
@@ -112,7 +111,6 @@ public final class EdgeMembership {
         }
     }
 
-    /** Returns whether an edge of the cluster has announced this key. */
     public boolean hasKey(KeyFingerprint key) {
         ByteString bytes = ByteString.wrap(key.bytes());
         return edges.stream().anyMatch(each -> each.identity().fingerprints().contains(bytes));
@@ -144,7 +142,6 @@ public final class EdgeMembership {
         announce();
     }
 
-    /** Called when the edges of the cluster have changed. */
     void updateEdges(List<KnownEdge> known) {
         edges = known;
         publishPeers();

@@ -38,7 +38,6 @@ public final class RaftCatalog implements ObjectCatalog {
                 entry.version());
     }
 
-    /** Converts a stored object to its Raft representation. */
     static PlacedObject placed(Held held, int hits) {
         byte[] hash = ByteBuffer.allocate(CacheObject.HASH_BYTES).putInt(held.checksum()).array();
         CacheObject object = new CacheObject(held.size(), ByteString.wrap(hash), held.expires());

@@ -68,12 +68,10 @@ public final class RaftCluster implements Cluster {
      */
     private volatile long lastPurgeIndex;
 
-    /** Creates a cluster without a lease. */
     public RaftCluster(ClusterAccess access, LongSupplier nanoClock) {
         this(access, nanoClock, new SecureRandom(), MAX_TRACKED_NAMES);
     }
 
-    /** Creates one with another source of nonces and size of the table of purges. */
     public RaftCluster(
             ClusterAccess access,
             LongSupplier nanoClock,
@@ -91,7 +89,6 @@ public final class RaftCluster implements Cluster {
         staleNanos = routes.longestStaleNanos();
     }
 
-    /** Returns what delays leases until the configuration is active. */
     public ConfigGate configGate() {
         return configGate;
     }

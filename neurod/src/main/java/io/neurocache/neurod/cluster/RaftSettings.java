@@ -27,8 +27,6 @@ public final class RaftSettings {
     /**
      * Returns the configuration of this node's Raft server.
      *
-     * @param version the program version
-     * @param directory the directory of the Raft data
      * @throws StartException if the secret or the certificate cannot be used
      */
     public static ClusterServerConfig of(Settings settings, String version, Path directory)
@@ -96,7 +94,6 @@ public final class RaftSettings {
      * it listens on.
      *
      * @param host that of its Raft port
-     * @param port the port it listens on
      */
     public static HostPort edgeAddress(Settings settings, String host, int port) {
         for (Nodes.Member each : settings.nodes()) {

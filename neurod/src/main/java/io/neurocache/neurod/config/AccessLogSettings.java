@@ -10,9 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param needsSites whether it begins only when the node has sites
  */
 public record AccessLogSettings(@Nullable Path file, Format format, boolean needsSites) {
-    /** The format of a line. */
     public enum Format {
-        /** One JSON object. */
         JSON,
         /** The combined log format of Apache httpd and nginx. */
         COMBINED

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * Hosts that get their certificates from an authority by the ACME protocol (RFC 8555).
  *
  * @param email the operator's address, who accepts the authority's terms by naming it
- * @param directory the authority's directory
  * @param authorities the PEM file with the authorities that the directory's own certificate is
  *     checked against; null for those of the JDK
  * @param hosts the hosts, in lower case
@@ -39,7 +38,6 @@ public record Acme(
     private static final Set<String> PRIVATE_DOMAINS =
             Set.of("arpa", "example", "home", "internal", "invalid", "lan", "local", "localhost");
 
-    /** A way to change the DNS. */
     public sealed interface Dns {}
 
     /** A program that gets {@code present} or {@code cleanup}, a name and a value. */

@@ -24,7 +24,6 @@ final class CommandLineSites {
 
     private final Map<String, List<OriginAddress>> byHost = new LinkedHashMap<>();
 
-    /** Parses the arguments, and adds the errors of those that are not valid. */
     CommandLineSites(List<String> arguments, ConfigErrors errors) {
         for (String argument : arguments) {
             String[] parts = argument.split("=", 2);

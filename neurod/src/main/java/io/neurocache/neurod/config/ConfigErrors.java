@@ -16,7 +16,6 @@ final class ConfigErrors {
     private final List<String> found = new ArrayList<>();
     private int unlisted;
 
-    /** Adds an error with its source: a flag, a variable or a file. */
     void add(String source, String message) {
         if (found.size() < MAX_ERRORS) {
             found.add(source + ": " + message);
@@ -32,7 +31,6 @@ final class ConfigErrors {
         add(file + position, message);
     }
 
-    /** Replaces the name of a file in all errors so far. */
     void rename(String file, String shown) {
         found.replaceAll(error -> error.replace(file, shown));
     }

@@ -5,7 +5,6 @@ import io.neurocache.predict.eviction.PolicyKind;
 
 /** The eviction policies that {@code --eviction} accepts. */
 public enum Eviction {
-    /** Evicts the least recently used object. */
     LRU(PolicyKind.LRU),
     /** S3-FIFO: a small queue for new objects, a main queue, and a ghost queue of evicted keys. */
     S3FIFO(PolicyKind.S3FIFO),
@@ -27,7 +26,6 @@ public enum Eviction {
         return kind;
     }
 
-    /** Returns the name used on the command line. */
     public String label() {
         return Units.label(this);
     }

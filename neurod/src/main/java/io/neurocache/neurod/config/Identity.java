@@ -35,7 +35,6 @@ public record Identity(
 
     private static final String FILE = "identity";
 
-    /** How the node became a member. */
     public enum State {
         FOUNDER,
         JOINED,
@@ -60,7 +59,6 @@ public record Identity(
         peers = List.copyOf(peers);
     }
 
-    /** Returns the identity of a node without the file. */
     static Identity first(int id) {
         return new Identity(State.FOUNDER, id, "", List.of(), "", null, "");
     }

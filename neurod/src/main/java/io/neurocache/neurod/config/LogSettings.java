@@ -10,13 +10,11 @@ import org.slf4j.event.Level;
  * @param level the default level of NeuroCache's components
  * @param components levels of single components, by package below {@code io.neurocache}, such as
  *     {@code edge}
- * @param format plain text or one JSON object per line
  */
 public record LogSettings(Level level, Map<String, Level> components, Format format) {
 
     private static final String COMPONENT = "[a-z][a-z0-9]*(\\.[a-z][a-z0-9]*)*";
 
-    /** The format of a log line. */
     public enum Format {
         PLAIN,
         JSON

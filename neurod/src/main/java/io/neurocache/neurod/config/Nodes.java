@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param list the nodes, at least one, with unique ids and addresses
  * @param limits the configured limits, each in its own unit
- * @param timing the timeouts of the cluster
  */
 public record Nodes(List<Member> list, Map<Limit, Long> limits, Timing timing) {
     /** No file, or one that cannot be read. */
@@ -22,7 +21,6 @@ public record Nodes(List<Member> list, Map<Limit, Long> limits, Timing timing) {
      * A node.
      *
      * @param id 1 to {@link #MAX_ID}
-     * @param raft the address of its Raft port
      * @param edge the address of its HTTP edge; null in the short form, where {@code --edge-listen}
      *     sets it
      * @param role its role when the cluster is bootstrapped
@@ -34,7 +32,6 @@ public record Nodes(List<Member> list, Map<Limit, Long> limits, Timing timing) {
      * A node's role when the cluster is bootstrapped. Later changes go through the cluster itself.
      */
     public enum Role {
-        /** A voting member. */
         VOTER,
         /** An edge that replicates the log but does not vote. */
         LEARNER,
@@ -42,7 +39,6 @@ public record Nodes(List<Member> list, Map<Limit, Long> limits, Timing timing) {
         JOINS
     }
 
-    /** The largest node id. */
     public static final int MAX_ID = 65_535;
 
     public Nodes {
@@ -50,16 +46,10 @@ public record Nodes(List<Member> list, Map<Limit, Long> limits, Timing timing) {
         limits = Map.copyOf(limits);
     }
 
-    /** Returns the node with this id, or null. */
     public @Nullable Member find(int id) {
         return list.stream().filter(member -> member.id() == id).findFirst().orElse(null);
     }
 
-    /**
-     * Parses a node id.
-     *
-     * @throws IllegalArgumentException with the accepted range
-     */
     static int parseId(String text) {
         boolean number = text.matches("[1-9][0-9]{0,4}");
         int id = number ? Integer.parseInt(text) : 0;

@@ -31,7 +31,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Immutable; safe from any thread.
  *
- * @param routes the sites and routes
  * @param listeners the public listeners of the sites; a reload cannot change them
  * @param certificates the certificate files of those hosts that have any
  * @param clientAuthorities the files with the authorities of clients, for the hosts whose clients
@@ -66,10 +65,6 @@ public record Origins(
     /**
      * Loads the certificates of all hosts. Those without files, and those that still wait for their
      * first one by ACME, get a development certificate.
-     *
-     * @param own the node's own certificate
-     * @param directory the directory of certificates
-     * @throws IOException when one cannot be read or created
      */
     public ServerCertificates loadCertificates(
             ServerCertificate own, Path directory, ClusterAuthority authority, Clock clock)

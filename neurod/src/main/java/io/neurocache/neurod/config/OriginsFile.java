@@ -35,11 +35,7 @@ public final class OriginsFile {
 
     private OriginsFile() {}
 
-    /**
-     * Reads and validates the file, and the certificates that it names.
-     *
-     * @throws ConfigException with all errors in the file
-     */
+    /** Reads and validates the file, and the certificates that it names. */
     public static Origins read(Path file) throws ConfigException {
         ConfigErrors configErrors = new ConfigErrors();
         Origins origins = read(file, configErrors);
@@ -52,7 +48,6 @@ public final class OriginsFile {
         return origins(file, YamlFile.read(file, EXPECTED, configErrors), configErrors);
     }
 
-    /** Parses the text of a file, like {@link #read}. */
     static Origins parse(Path file, String text, ConfigErrors configErrors) {
         return origins(file, YamlFile.parse(file, text, EXPECTED, configErrors), configErrors);
     }

@@ -12,7 +12,6 @@ public record PrefetchBudget(int percent) {
 
     private static final int MAX_PERCENT = 1_000;
 
-    /** Parses a percentage such as {@code 25%}, or {@code 0}. */
     static PrefetchBudget parse(String text) {
         int percent = text.matches("0|\\d{1,4}%") ? Integer.parseInt(text.replace("%", "")) : -1;
         Check.argument(

@@ -280,7 +280,6 @@ final class RuleReader {
         return pattern.matches("[\\w/.*{},-]+") ? pattern : "/img/** and *.{css,js}";
     }
 
-    /** Reads the access to private buckets. */
     private static @Nullable S3Access s3(YamlMapping mapping, List<OriginAddress> origins) {
         String region = mapping.string("s3-region", text -> text);
         Path file = mapping.string("s3-credentials", mapping::path);

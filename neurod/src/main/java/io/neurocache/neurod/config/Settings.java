@@ -37,31 +37,18 @@ import org.jspecify.annotations.Nullable;
  * The configuration of this node, merged from flags, environment, files and defaults, in this order
  * of precedence.
  *
- * @param id this node's id
  * @param zone its zone; empty for the default zone
- * @param dataDirectory the data directory
- * @param disks the files of the cache
- * @param eviction the eviction policy
- * @param objective what the learned eviction policy maximizes
- * @param prefetchBudget limits prefetching
- * @param raftListen listen address of the Raft port
  * @param raftSecurity the secret and TLS files that the operator has given
  * @param nodes all nodes including this one; empty for a standalone node
- * @param timing the timeouts of the cluster
- * @param listen listen address of the edge
- * @param certificates source of the edge's certificate
- * @param limits limits of the edge
  * @param originsFile the file with sites and routes, which SIGHUP reloads; null if no file is
  *     configured
  * @param arguments the origins.yaml that the arguments abbreviate; empty if they name no site
  * @param origins the contents of either
  * @param drainDelay how long a stopping node keeps listening after the last visitor's request
- * @param log the log settings
  * @param accessLog where the access log is written; empty if it is off
  * @param snapshots the directory of the daily snapshots; empty if they are off
  * @param readAt the time before the files were read
  * @param join how a node without nodes.yaml finds its cluster
- * @param options what these settings were read from
  */
 public record Settings(
         int id,
@@ -89,16 +76,13 @@ public record Settings(
         JoinSettings join,
         Options options) {
 
-    /** The copy of the cluster's origins.yaml in the data directory. */
     private static final String CLUSTER_ORIGINS = "origins.yaml";
 
-    /** The directory of certificates in the data directory. */
     public static final String TLS_DIRECTORY = "tls";
 
     /** The secret in the data directory, for a node that is not given one. */
     public static final String SECRET_FILE = "secret";
 
-    /** The name of the file of the cache, on each of its disks. */
     static final String SLAB_FILE = "slab.dat";
 
     public Settings {
@@ -163,11 +147,7 @@ public record Settings(
         return dataDirectory.resolve(CLUSTER_ORIGINS);
     }
 
-    /**
-     * Parses an origins.yaml for the whole cluster, as this node would use it.
-     *
-     * @throws ConfigException with all errors in it
-     */
+    /** Parses an origins.yaml for the whole cluster, as this node would use it. */
     public Origins parseClusterOrigins(String text) throws ConfigException {
         ConfigErrors errors = new ConfigErrors();
         String name = OriginsFile.SHARED.toString();
@@ -201,22 +181,16 @@ public record Settings(
         return files;
     }
 
-    /** Returns the sites and the routes to origins. */
     public Routes routes() {
         return origins.routes();
     }
 
-    /** Returns the file with the cluster's secret. */
     public Path secretFile() {
         return Objects.requireNonNullElse(
                 raftSecurity.secret(), dataDirectory.resolve(SECRET_FILE));
     }
 
-    /**
-     * Reads the secret and the certificates of the Raft port. The result always has a secret.
-     *
-     * @throws IOException if a file is missing or invalid
-     */
+    /** Reads the secret and the certificates of the Raft port. The result always has a secret. */
     public PortSecurity readSecurity() throws IOException {
         SharedSecret secret = SharedSecret.read(secretFile());
         TlsFiles files = raftSecurity.tls();
@@ -266,7 +240,6 @@ public record Settings(
         return line.toString();
     }
 
-    /** Returns the size of the cache on all disks. */
     public long slabBytes() {
         return disks.stream().mapToLong(SlabConfig.Disk::sizeBytes).sum();
     }

@@ -64,7 +64,6 @@ public record SiteEditor(String text) {
         return acme.isPresent() ? this : insert(root(), "acme: " + quoted(email));
     }
 
-    /** Returns the text without the site that has this host and no other. */
     public SiteEditor remove(String host) {
         NodeTuple site = site(host);
         if (scalars(site.getKeyNode()).size() > 1) {

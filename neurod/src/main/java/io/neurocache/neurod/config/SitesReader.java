@@ -32,7 +32,6 @@ final class SitesReader {
     /** Those of a site whose only host is its key. */
     private static final List<String> HOST_KEYS = SITE_KEYS.subList(2, SITE_KEYS.size());
 
-    /** What a site does with requests without TLS. */
     private enum Http {
         REDIRECT,
         SERVE
@@ -48,17 +47,14 @@ final class SitesReader {
         this.reader = reader;
     }
 
-    /** Returns the valid sites by host. */
     HostMap<Site> sites() {
         return new HostMap<>(sites);
     }
 
-    /** Returns the certificate files by host. */
     HostMap<CertificateSource.Files> certificates() {
         return new HostMap<>(certificates);
     }
 
-    /** Returns the files with the authorities of clients, for hosts whose clients need one. */
     HostMap<Path> clientAuthorities() {
         return new HostMap<>(clientAuthorities);
     }
@@ -185,7 +181,6 @@ final class SitesReader {
         return new CertificateSource.Files(file, keyFile);
     }
 
-    /** Checks the file with the authorities that sign the certificates of a site's clients. */
     private static Path clientAuthority(Path file) throws IOException {
         PemFiles.readAuthorities(file);
         return file;

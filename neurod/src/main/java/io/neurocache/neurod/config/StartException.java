@@ -25,12 +25,10 @@ public final class StartException extends Exception {
         this.hint = hint;
     }
 
-    /** Returns what the operator can do next. */
     public String hint() {
         return hint;
     }
 
-    /** A step of the start. */
     public interface Step<T> {
         T run() throws IOException;
     }

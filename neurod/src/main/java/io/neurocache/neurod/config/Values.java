@@ -15,7 +15,6 @@ final class Values {
 
     private Values() {}
 
-    /** Returns the parser for the constants of an enum, in any case. */
     static <E extends Enum<E>> Function<String, E> oneOf(Class<E> type) {
         return Units.choices(type).compose(Tokens::lower);
     }

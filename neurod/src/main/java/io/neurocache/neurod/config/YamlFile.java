@@ -58,7 +58,6 @@ final class YamlFile {
         return text == null ? null : reader.compose(text);
     }
 
-    /** Parses the text of a file, like {@link #read}. */
     static @Nullable Node parse(
             Path file, String text, String expected, ConfigErrors configErrors) {
         return new YamlFile(file, expected, configErrors).compose(text);

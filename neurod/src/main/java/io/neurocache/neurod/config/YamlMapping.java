@@ -217,12 +217,10 @@ final class YamlMapping implements Mapping {
         return mapping.getStartMark().getLine() + 1;
     }
 
-    /** Adds an error at the start of the mapping. */
     void addAtStart(String message) {
         addAt(mapping, message);
     }
 
-    /** Adds an error for each of these keys that is missing. */
     void require(String... required) {
         for (String key : required) {
             if (!has(key)) {
@@ -231,7 +229,6 @@ final class YamlMapping implements Mapping {
         }
     }
 
-    /** Adds an error if a key is there without another one. */
     void requireFor(String key, String other) {
         if (has(key) && !has(other)) {
             addAtKey(key, key + " requires " + other);

@@ -34,7 +34,6 @@ final class ArchiveWriter {
         this.self = self;
     }
 
-    /** Records an event about Raft if it matters to operators. */
     void raft(EventBody event) {
         switch (event) {
             case EventBody.Leader leader when leader.id() == self ->

@@ -52,7 +52,6 @@ public final class ClusterProjection implements StateProjection {
         routes = newRoutes;
     }
 
-    /** Returns the state of a node. */
     private NodeView view(int node) {
         return views.computeIfAbsent(node, _ -> new NodeView());
     }
@@ -140,13 +139,12 @@ public final class ClusterProjection implements StateProjection {
             }
         }
 
-        /** Applies one of its events. */
         void apply(EventBody event) {
             switch (event) {
                 case EventBody.Stats all -> stats = all.stats();
                 case EventBody.Leader known -> {
                     leader = known.id();
-                    term = Math.max(term, known.term);
+                    term = Math.max(term, known.term());
                     electionMillis =
                             known.electionMillis() > 0 ? known.electionMillis() : electionMillis;
                 }
@@ -175,7 +173,6 @@ public final class ClusterProjection implements StateProjection {
             System.arraycopy(range.cls(), 0, classes, range.base(), range.cls().length);
         }
 
-        /** Returns its part of a snapshot. */
         EventBody.NodeState state(Reply.Member member) {
             var slab = new EventBody.SlabCells(occupied.length, occupied.clone(), classes.clone());
             return new EventBody.NodeState(

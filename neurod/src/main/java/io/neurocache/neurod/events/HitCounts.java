@@ -18,7 +18,6 @@ final class HitCounts {
     private Map<String, int[]> counts = new HashMap<>();
     private int chars;
 
-    /** Counts a request for a key. */
     synchronized void add(String key) {
         int[] count = counts.get(key);
         if (count == null && counts.size() < MAX_KEYS && chars < MAX_CHARS) {

@@ -90,7 +90,6 @@ public final class NodeEvents implements AutoCloseable {
                         self, version, projection::members, archive.store(), new PeerHost());
     }
 
-    /** Connects the peer synchronization to Raft's connections and the event bus. */
     private final class PeerHost implements PeerEventSync.Host {
         @Override
         public void send(int to, ByteString body) {
@@ -154,28 +153,23 @@ public final class NodeEvents implements AutoCloseable {
         };
     }
 
-    /** Returns the bus, to publish other events and to serve readers. */
     public EventBus bus() {
         return eventBus;
     }
 
-    /** Returns what happened in the last 90 days. */
     public EventArchive archive() {
         return archive;
     }
 
-    /** Uses the routes and the webhook of a configuration. */
     public void configure(Origins origins) {
         projection.routes(origins.routes());
         notifier.setWebhook(origins.webhook());
     }
 
-    /** Returns the state of the cluster after the events so far. */
     public ClusterProjection projection() {
         return projection;
     }
 
-    /** Returns what observes the cache and prediction. */
     public ObjectEvents objects() {
         return objects;
     }
@@ -192,7 +186,6 @@ public final class NodeEvents implements AutoCloseable {
         }
     }
 
-    /** Records a note of an operator, such as a deployment. */
     public void annotate(String text) {
         eventBus.publish(new EventBody.Annotation(text));
         archive.add(Kind.DEPLOY, text, "");
@@ -219,7 +212,6 @@ public final class NodeEvents implements AutoCloseable {
         eventBus.start(nowNanos -> tick(nowNanos, cache, both));
     }
 
-    /** Calls the periodic publishers when they are due. */
     private void tick(long nowNanos, CacheEvents cache, ObjIntConsumer<String> hitCounts) {
         if (peerEventSync.tick(nowNanos, eventBus.readers() > 0)) {
             cache.repeatState();
@@ -250,7 +242,6 @@ public final class NodeEvents implements AutoCloseable {
                 .allMatch(member -> member.id() >= self || unreachable.contains(member.id()));
     }
 
-    /** Stops the event bus and saves the archive. */
     @Override
     public void close() {
         eventBus.stop();

@@ -75,10 +75,8 @@ final class PeerEventSync {
         /** Returns this node's own events after an id, for another node. */
         EventBus.EventBatch ownEventsAfter(long after, boolean isWatched);
 
-        /** Writes an event of another node to the journal. */
         void append(Event event);
 
-        /** Publishes an event of this node. */
         void publish(EventBody body);
     }
 
@@ -88,7 +86,6 @@ final class PeerEventSync {
 
     record Batch(long behind, long reached, List<String> lines, @Default List<Report> reports) {}
 
-    /** The state of the exchange with another node. */
     private static final class PeerState {
         private String address = "";
         private long reached = FROM_NOW;
@@ -117,7 +114,6 @@ final class PeerEventSync {
         this.host = host;
     }
 
-    /** Called when a message from another node has arrived. */
     void received(int from, ByteString body) {
         if (!inbox.offer(new PeerMessage(from, body))) {
             LOG.debug("dropped a message from n{}, the inbox is full", from);

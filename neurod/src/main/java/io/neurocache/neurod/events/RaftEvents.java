@@ -49,7 +49,6 @@ final class RaftEvents {
      * Creates the publisher.
      *
      * @param electionTimeout returns the election timeout, reported with every new leader
-     * @param publisher publishes an event; safe from any thread
      */
     RaftEvents(int self, Supplier<Duration> electionTimeout, Consumer<EventBody> publisher) {
         this.self = self;
@@ -159,7 +158,6 @@ final class RaftEvents {
         publisher.accept(new EventBody.Member(op, member.id(), member.raft(), member.zone()));
     }
 
-    /** Publishes the summaries and the progress of this node. */
     void tick(long nowNanos, NodeStatus now) {
         Map<Integer, Long> matches = new HashMap<>();
         now.peers().forEach(peer -> matches.put(peer.id(), peer.match()));

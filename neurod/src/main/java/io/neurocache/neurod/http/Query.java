@@ -37,7 +37,6 @@ public record Query(Map<String, String> values) {
         return values.getOrDefault(name, "");
     }
 
-    /** Returns a whole number. */
     public long number(String name, long defaultValue) throws RequestException {
         return values.containsKey(name) ? parseNumber(name, text(name)) : defaultValue;
     }

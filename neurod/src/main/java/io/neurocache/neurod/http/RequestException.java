@@ -27,7 +27,6 @@ public final class RequestException extends Exception {
         this.fields = fields;
     }
 
-    /** Sends the message as plain text. */
     public void send(Exchange exchange) {
         Responses.send(
                 exchange, status, Responses.TEXT, (getMessage() + "\n").getBytes(UTF_8), fields);

@@ -25,12 +25,10 @@ public final class Responses {
         send(exchange, status, JSON, (AdminJson.write(body) + "\n").getBytes(UTF_8), Fields.EMPTY);
     }
 
-    /** Sends one sentence of plain text. */
     public static void text(Exchange exchange, int status, String message) {
         send(exchange, status, TEXT, (message + "\n").getBytes(UTF_8), Fields.EMPTY);
     }
 
-    /** Sends a body with the status 200. */
     public static void ok(Exchange exchange, String type, byte[] body) {
         send(exchange, 200, type, body, Fields.EMPTY);
     }

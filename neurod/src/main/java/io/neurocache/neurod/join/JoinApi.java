@@ -49,7 +49,6 @@ public final class JoinApi {
     private final Invitations invitations;
     private final BlockingRequests requests = new BlockingRequests("join-api", MAX_REQUESTS);
 
-    /** The fields of all three requests. */
     private record Body(
             String ttl, int uses, String invitation, String address, String zone, boolean force) {}
 
@@ -199,7 +198,6 @@ public final class JoinApi {
         }
     }
 
-    /** Returns the secret of the cluster. */
     private String redeem(Invitation invitation, String host) throws RequestException, IOException {
         Guests.Request request =
                 new Guests.Request(

@@ -106,7 +106,6 @@ public final class Joiner implements AutoCloseable {
         return identity.reset() != null;
     }
 
-    /** Returns whether the node is looking for its cluster. */
     public boolean isWaiting() {
         return identity.state() == State.WAITING;
     }
@@ -118,7 +117,6 @@ public final class Joiner implements AutoCloseable {
                 .anyMatch(other -> other.supersedes(own.term(), own.leader() != HardState.NONE));
     }
 
-    /** Returns the host at which other nodes reach this one. */
     public String host() {
         return RaftSettings.host(settings, identity.host());
     }

@@ -27,7 +27,6 @@ import java.math.RoundingMode;
 @JsonSerialize(using = Measured.Writer.class)
 @JsonDeserialize(using = Measured.Reader.class)
 public @interface Measured {
-    /** Writes a value; for Jackson. */
     final class Writer extends JsonSerializer<Double> {
         @Override
         public void serialize(Double value, JsonGenerator out, SerializerProvider provider)
@@ -41,7 +40,6 @@ public @interface Measured {
         }
     }
 
-    /** Reads a value; for Jackson. */
     final class Reader extends JsonDeserializer<Double> {
         @Override
         public Double deserialize(JsonParser in, DeserializationContext context)

@@ -50,7 +50,6 @@ final class HistoryRows {
         return STEPS_AND_ROWS[STEPS_AND_ROWS.length - 1][0];
     }
 
-    /** Adds counts to the rows of a time. */
     void add(long second, long[] counts) {
         for (Ring ring : rings) {
             int[] row = row(ring, second);
@@ -75,7 +74,6 @@ final class HistoryRows {
         return row;
     }
 
-    /** Sets some columns to 0 in all rows. */
     void clear(int from, int to) {
         for (Ring ring : rings) {
             for (int[] row : ring.rows) {
@@ -146,11 +144,7 @@ final class HistoryRows {
         out.writeByte(left);
     }
 
-    /**
-     * Replaces all rows by those of a file.
-     *
-     * @throws IOException if they are not valid
-     */
+    /** Replaces all rows by those of a file. */
     void read(DataInputStream in) throws IOException {
         for (Ring ring : rings) {
             int count = in.readInt();

@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param section its object in /metrics.json
  * @param name its field there, with the unit last; empty if it is the whole section
  * @param family its name in /metrics; empty if it is not there
- * @param labels the names of its labels
- * @param help what it means, in sentences
  * @param read returns a number, or a map from label values to numbers or histograms; several label
  *     values are a list. Null and NaN mean that it is unknown. For {@link Type#JSON} it may return
  *     anything that Jackson writes
@@ -37,7 +35,6 @@ record Metric(
         JSON
     }
 
-    /** Returns whether it is in /metrics.json. */
     boolean isInJson() {
         return !section.isEmpty();
     }

@@ -102,7 +102,6 @@ public final class MetricsHistory {
      * Reads the history of an earlier process. A damaged file is ignored.
      *
      * @param file its name; created when the history is first saved
-     * @param self the id of this node
      */
     public MetricsHistory(Path file, int self) {
         this.file = file;
@@ -131,7 +130,6 @@ public final class MetricsHistory {
     /**
      * Adds a second. To be called by one thread. Once a minute it saves the history.
      *
-     * @param node the id of this node
      * @param now its numbers since its start
      * @param byOrigin those of its origins
      * @param statsOfOthers the last /metrics.json of the other nodes

@@ -43,7 +43,6 @@ public final class NodeMetrics implements AutoCloseable {
 
     private record Reading(List<Object> activity, Sample sample, ObjectNode stats) {}
 
-    /** The parts of a node that have metrics. */
     public record Parts(
             Edge edge,
             ClusterServer raft,
@@ -56,12 +55,7 @@ public final class NodeMetrics implements AutoCloseable {
             TrafficSampler traffic,
             LongSupplier droppedLogLines) {}
 
-    /**
-     * Creates the collector. The node's uptime starts here.
-     *
-     * @param expectsPeers whether nodes.yaml lists other members
-     * @param data the data directory
-     */
+    /** Creates the collector. The node's uptime starts here. */
     public NodeMetrics(Parts parts, boolean expectsPeers, Path data) {
         this.parts = parts;
         ClusterCheck members = new ClusterCheck(parts.cluster, expectsPeers);
@@ -76,12 +70,10 @@ public final class NodeMetrics implements AutoCloseable {
         return parts;
     }
 
-    /** Returns what finds the problems of the node. */
     public HealthMonitor health() {
         return health;
     }
 
-    /** Returns the metrics of the last days. */
     public MetricsHistory history() {
         return history;
     }
@@ -138,7 +130,6 @@ public final class NodeMetrics implements AutoCloseable {
         }
     }
 
-    /** Returns the object of /metrics.json. */
     public byte[] json() {
         return json(new Sample(this));
     }
@@ -159,7 +150,6 @@ public final class NodeMetrics implements AutoCloseable {
         return JsonRecords.bytes(all);
     }
 
-    /** Returns the text of /metrics. */
     public byte[] prometheus() {
         Sample sample = new Sample(this);
         Exposition text = new Exposition();
@@ -176,7 +166,6 @@ public final class NodeMetrics implements AutoCloseable {
         return value instanceof Double number && !Double.isFinite(number) ? null : value;
     }
 
-    /** Saves the history. */
     @Override
     public void close() {
         history.save();

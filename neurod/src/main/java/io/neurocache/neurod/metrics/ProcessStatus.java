@@ -54,14 +54,12 @@ public final class ProcessStatus {
                 : Long.MAX_VALUE;
     }
 
-    /** Returns the number of open files and sockets. */
     public static @Nullable Long openFiles() {
         return SYSTEM instanceof UnixOperatingSystemMXBean unix
                 ? unix.getOpenFileDescriptorCount()
                 : null;
     }
 
-    /** Returns the limit of open files and sockets. */
     public static @Nullable Long maxFiles() {
         return SYSTEM instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()

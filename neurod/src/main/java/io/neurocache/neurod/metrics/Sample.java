@@ -36,7 +36,6 @@ final class Sample {
     /** The most routes and the most origins in /metrics.json: the busiest ones. */
     private static final int MAX_LISTED = 50;
 
-    /** The most origins in /metrics. */
     private static final int MAX_ORIGIN_SERIES = 200;
 
     /** The histograms with quantiles of the last minute, besides those of origins. */

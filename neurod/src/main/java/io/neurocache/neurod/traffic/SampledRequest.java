@@ -105,7 +105,6 @@ public record SampledRequest(
         return NetUtil.bytesToIpAddress(network) + "/64";
     }
 
-    /** Returns how it was served. */
     public Kind kind() {
         return Kind.of(source, status);
     }

@@ -13,7 +13,6 @@ import java.util.function.Function;
 /**
  * The requests of a recent period, on one node or on several.
  *
- * @param seconds the length of the period
  * @param fills some cacheable misses of the last day, which show how slow the origins are
  */
 public record Traffic(long seconds, List<Part> parts, List<SampledRequest> fills) {
@@ -26,7 +25,6 @@ public record Traffic(long seconds, List<Part> parts, List<SampledRequest> fills
     public record Part(
             String site, Kind kind, long requests, long bytes, List<SampledRequest> sample) {}
 
-    /** Returns the traffic of several nodes together. */
     public static Traffic sum(Collection<Traffic> nodes) {
         return new Traffic(
                 nodes.stream().mapToLong(Traffic::seconds).max().orElse(0),
@@ -34,7 +32,6 @@ public record Traffic(long seconds, List<Part> parts, List<SampledRequest> fills
                 nodes.stream().flatMap(each -> each.fills.stream()).toList());
     }
 
-    /** Returns the sample. */
     public List<SampledRequest> requests() {
         return parts.stream().flatMap(part -> part.sample.stream()).toList();
     }

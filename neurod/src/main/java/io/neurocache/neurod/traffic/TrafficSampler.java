@@ -146,7 +146,6 @@ public final class TrafficSampler implements ResponseListener {
         }
     }
 
-    /** Creates an empty sampler, whose first minute starts at this time. */
     public TrafficSampler(long nowNanos) {
         this.startNanos = nowNanos;
     }

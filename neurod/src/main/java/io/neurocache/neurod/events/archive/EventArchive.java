@@ -26,7 +26,6 @@ import java.util.regex.Pattern;
  * from any thread.
  */
 public final class EventArchive {
-    /** The maximum length of a text or a note. */
     public static final int MAX_CHARS = 200;
 
     /** How often a node confirms that a problem persists. */
@@ -38,7 +37,6 @@ public final class EventArchive {
     private static final int DEFAULT_LIMIT = 100;
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}]");
 
-    /** The kinds of entries. */
     public enum Kind {
         INCIDENT,
         PURGE,
@@ -193,7 +191,6 @@ public final class EventArchive {
      */
     public record Page(List<Archived> events, boolean more) {}
 
-    /** Returns the entries that a request names. */
     public Page find(Query query) throws RequestException {
         long from = query.number("from", 0);
         long to = query.number("to", Long.MAX_VALUE);

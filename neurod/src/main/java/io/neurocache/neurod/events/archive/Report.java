@@ -22,7 +22,6 @@ public record Report(long revision, Archived entry) {
         Check.argument(entry.nodes().size() == 1, "a report must be of one node");
     }
 
-    /** Returns the id of the reporting node. */
     public int node() {
         return entry.nodes().getFirst();
     }

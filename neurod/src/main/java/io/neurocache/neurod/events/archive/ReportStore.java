@@ -78,7 +78,6 @@ public final class ReportStore {
         needsRewrite = isDamaged || !text.endsWith("\n");
     }
 
-    /** Adds or replaces a report of this node. */
     synchronized void report(Archived entry, long nowMillis) {
         // From the clock, so that the others also fetch the reports of a node that lost its disk.
         put(new Report(Math.max(revision(self) + 1, nowMillis), entry));
@@ -138,7 +137,6 @@ public final class ReportStore {
         return byKind.values().stream().flatMap(Collection::stream).toList();
     }
 
-    /** Drops the reports that ended more than 90 days ago. */
     synchronized void expire(long nowMillis) {
         long oldest = nowMillis - KEPT.toMillis();
         byKind.values().forEach(reports -> reports.removeIf(each -> each.entry().until() < oldest));

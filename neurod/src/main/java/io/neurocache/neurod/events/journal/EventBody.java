@@ -18,21 +18,17 @@ import org.jspecify.annotations.Nullable;
  * their lists, arrays and trees.
  */
 public sealed interface EventBody {
-    /** Returns the name of the type. */
     default String type() {
         return typeOf(getClass());
     }
 
-    /** Returns the name of the type that a record has. */
     static String typeOf(Class<?> record) {
         return record.getAnnotation(JsonTypeName.class).value();
     }
 
-    /** The node requests votes or pre-votes. */
     @JsonTypeName("election")
     record Election(long term, boolean pre, String reason) implements EventBody {}
 
-    /** The node has replied to a candidate. */
     @JsonTypeName("vote")
     record Vote(int from, int to, long term, boolean granted, boolean pre) implements EventBody {}
 
@@ -46,52 +42,41 @@ public sealed interface EventBody {
     record Append(int from, int to, long n, long entries, long bytes, long match)
             implements EventBody {}
 
-    /** The progress and the role of the node. */
     @JsonTypeName("commit")
     record Commit(long index, long applied, long term, String role) implements EventBody {}
 
-    /** The transfer of a Raft snapshot begins or ends. */
     @JsonTypeName("snap")
     record SnapshotTransfer(int from, int to, long bytes, String phase) implements EventBody {}
 
-    /** A member was added, promoted, demoted or removed, or has moved to a zone. */
     @JsonTypeName("member")
     record Member(String op, int id, String addr, @Default String zone) implements EventBody {}
 
-    /** The node receives messages from another one. */
     @JsonTypeName("node-up")
     record NodeUp(int id, String addr, String version) implements EventBody {}
 
-    /** The node no longer receives messages from another one. */
     @JsonTypeName("node-down")
     record NodeDown(int id, String reason) implements EventBody {}
 
-    /** A summary of recent hits. */
     @JsonTypeName("hit")
     record Hits(long count, long bytes, @JsonProperty("p99_ms") @Measured double p99Millis)
             implements EventBody {}
 
-    /** A summary of recent misses. */
     @JsonTypeName("miss")
     record Misses(long count, long bytes, @JsonProperty("p99_ms") @Measured double p99Millis)
             implements EventBody {}
 
-    /** An object was stored. */
     @JsonTypeName("fill")
     record Fill(
             String key, String from, long bytes, @Measured double ms, @Default int peer, int sample)
             implements EventBody {}
 
-    /** An object was evicted. */
     @JsonTypeName("evict")
     record Evict(String key, long bytes, String policy, int sample) implements EventBody {}
 
-    /** The node has applied a purge. */
     @JsonTypeName("purge")
     record Purged(String scope, List<String> names, boolean soft, int count, long index, int by)
             implements EventBody {}
 
-    /** A prefetch has started. */
     @JsonTypeName("prefetch")
     record PrefetchStarted(String key, @Measured double score, String reason, int sample)
             implements EventBody {}
@@ -114,11 +99,9 @@ public sealed interface EventBody {
             String state)
             implements EventBody {}
 
-    /** A note of an operator. */
     @JsonTypeName("annotation")
     record Annotation(String text) implements EventBody {}
 
-    /** The configuration was reloaded, or could not be. */
     @JsonTypeName("reload")
     record Reload(boolean ok, String changed, String error) implements EventBody {}
 
@@ -190,7 +173,6 @@ public sealed interface EventBody {
             List<RouteOrigins> origins)
             implements EventBody {}
 
-    /** A node in a snapshot. */
     record NodeState(
             int id,
             String raft,
@@ -219,6 +201,5 @@ public sealed interface EventBody {
         }
     }
 
-    /** A route in a snapshot. */
     record RouteOrigins(String pattern, String host, List<String> origins) {}
 }

@@ -70,12 +70,7 @@ public final class EventBus {
     private volatile boolean isStopping;
     private volatile boolean isClosed;
 
-    /**
-     * Creates a bus with an empty journal.
-     *
-     * @param node this node's id
-     * @param projection receives every event
-     */
+    /** Creates a bus with an empty journal. */
     public EventBus(
             int journalChars,
             int node,
@@ -115,12 +110,10 @@ public final class EventBus {
         projection.apply(event);
     }
 
-    /** Returns how many events of this node were dropped because the queue was full. */
     public long dropped() {
         return dropped.sum();
     }
 
-    /** Returns the number of clients that read the stream. */
     public int readers() {
         return MAX_STREAMS - streams.availablePermits();
     }
@@ -139,7 +132,6 @@ public final class EventBus {
      * Events for another node.
      *
      * @param reached the id up to which they are complete
-     * @param lines the events
      */
     public record EventBatch(long reached, List<String> lines) {}
 
@@ -245,7 +237,6 @@ public final class EventBus {
                 clock.millis(), node, 0, projection.snapshot(journal.oldest(), journal.newest()));
     }
 
-    /** Ends all streams and stops the thread. */
     public void stop() {
         isStopping = true;
         isClosed = true;

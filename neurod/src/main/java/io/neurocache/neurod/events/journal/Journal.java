@@ -58,7 +58,6 @@ final class Journal {
         return line;
     }
 
-    /** Returns up to a number of the lines after an id. */
     synchronized List<Line> after(long id, int max) {
         return lines.tailMap(id, false).values().stream().limit(max).toList();
     }
