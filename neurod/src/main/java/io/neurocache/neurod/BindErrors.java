@@ -14,12 +14,7 @@ final class BindErrors {
 
     private BindErrors() {}
 
-    /**
-     * Returns an exception with the reason and a hint.
-     *
-     * @param configured the address that the flag sets. If another one could not be bound, it is
-     *     that of a listener for sites
-     */
+    /** Explains a failure at the address of a flag, or else at a listener for sites. */
     static StartException of(HostPort configured, String flag, IOException e) {
         // Each layer wraps the exception with the reason.
         String detail =

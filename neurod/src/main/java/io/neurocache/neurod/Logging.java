@@ -11,8 +11,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Configures the log. {@code logback.xml} reads the operator's settings from system properties.
  * Logback loads it when the first logger is created, and again here if that was earlier.
- *
- * <p>Called once, by the main thread.
  */
 final class Logging {
     /** The system properties used in {@code logback.xml}. */

@@ -26,8 +26,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /**
  * The {@code neurod} program. Parses the command line and runs a {@link Daemon}. Reports failures
  * as an {@code error:} line, a {@code hint:} line and an exit code.
- *
- * <p>Used by the main thread.
  */
 public final class Neurod {
     // The exit codes. Scripts rely on them.
@@ -63,10 +61,6 @@ public final class Neurod {
         System.exit(program.run(List.of(args), System.getenv()));
     }
 
-    /**
-     * Parses the arguments, then checks the configuration or runs the daemon; returns the exit
-     * code.
-     */
     int run(List<String> args, Map<String, String> environment) {
         Options options;
         try {

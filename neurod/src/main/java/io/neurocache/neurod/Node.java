@@ -476,9 +476,6 @@ final class Node implements AutoCloseable {
         warmFromPeers();
     }
 
-    /**
-     * Stops what uses the cache, then aborts the remaining requests and closes the slab cleanly.
-     */
     @Override
     public void close() throws IOException {
         parts.close();

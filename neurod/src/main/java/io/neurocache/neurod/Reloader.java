@@ -312,10 +312,6 @@ final class Reloader {
                 && !text.equals(shared.stored());
     }
 
-    /**
-     * Renews the certificates that this node issues itself if they expire soon, and reads the files
-     * of the others again.
-     */
     void renew() {
         try {
             ServerCertificates next = loadCertificates(origins);
@@ -343,10 +339,7 @@ final class Reloader {
                 && node.certificateManager.copy(acme, node.raft.security().requireSecret());
     }
 
-    /**
-     * Applies a configuration to future requests and connections. If it throws, nothing has
-     * changed.
-     */
+    /** Applies to future requests and connections. If it throws, nothing has changed. */
     private void replace(Origins next, ServerCertificates nextCertificates, PortSecurity security)
             throws IOException {
         if (listeners != null && listeners.isEmpty()) {

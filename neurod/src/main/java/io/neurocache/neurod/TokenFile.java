@@ -19,8 +19,6 @@ import org.slf4j.LoggerFactory;
  * The file with the access token that remote writes and admin requests need: {@code nc_} and 256
  * random bits in base64url, readable by its owner only. Operators may replace the token with their
  * own.
- *
- * <p>Thread-safe as long as only one thread uses a file at a time.
  */
 final class TokenFile {
     private static final Logger LOG = LoggerFactory.getLogger(TokenFile.class);
@@ -29,11 +27,7 @@ final class TokenFile {
 
     private TokenFile() {}
 
-    /**
-     * Reads the token, creating it on the first start.
-     *
-     * @throws StartException if other users can read the file, it has no valid token, or I/O fails
-     */
+    /** Reads the token, which only its owner may read. The first start creates it. */
     static AccessToken ensure(Path file, SecureRandom random) throws StartException {
         try {
             if (!Files.exists(file)) {

@@ -17,11 +17,7 @@ public record BusyHours(LocalTime start, LocalTime end) {
 
     private static final int MINUTES_PER_DAY = 24 * 60;
 
-    /**
-     * Parses hours such as {@code 01:00-05:30}.
-     *
-     * @throws IllegalArgumentException if they have another form or no length
-     */
+    /** Parses hours such as {@code 01:00-05:30}. */
     public static BusyHours parse(String text) {
         Matcher matcher = FORM.matcher(text);
         Check.argument(

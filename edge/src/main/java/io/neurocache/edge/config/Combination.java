@@ -51,11 +51,7 @@ final class Combination {
 
     record Matched(Rule rule, Match match) {}
 
-    /**
-     * Combines rules, of which earlier ones come first.
-     *
-     * @param identityFields the fields that no client may send
-     */
+    /** Combines rules in their order. No client may send the identity fields. */
     Combination(List<Matched> matched, List<String> identityFields) {
         this.identityFields = identityFields;
         this.matched = List.copyOf(matched);

@@ -11,11 +11,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * What a rule requires of a request besides its path. All conditions must hold.
- *
- * <p>Immutable.
- */
+    /** What a rule requires of a request besides its path. All must hold. Immutable. */
 public final class Conditions {
     public static final Conditions NONE = new Conditions("", List.of());
 
@@ -32,11 +28,7 @@ public final class Conditions {
         this.list = list;
     }
 
-    /**
-     * Requires a host.
-     *
-     * @param host without a port, in any case
-     */
+    /** Requires a host, which has no port and may be in any case. */
     public static Conditions ofHost(String host) {
         return new Conditions(HostMap.normalized(host), List.of());
     }
@@ -48,11 +40,7 @@ public final class Conditions {
                 : new Conditions("", List.of(new Methods(List.copyOf(methods))));
     }
 
-    /**
-     * Requires a header field, a cookie or a parameter of the query.
-     *
-     * @param pattern {@code NAME} or {@code NAME=VALUE}
-     */
+    /** Requires a header field, cookie or parameter: {@code NAME} or {@code NAME=VALUE}. */
     public static Conditions of(NamedPattern.Place place, String pattern) {
         return new Conditions("", List.of(NamedPattern.parse(place, pattern)));
     }

@@ -34,11 +34,7 @@ public interface Mapping {
 
     boolean isMapping(String key);
 
-    /**
-     * Reads a nested mapping; null if it is missing or something else.
-     *
-     * @param known the accepted keys; empty for any
-     */
+    /** Reads a mapping with known keys, or any if none is known; null if there is none. */
     @Nullable Mapping mapping(String key, Collection<String> known);
 
     /** Reads a nested mapping that may have any keys, and needs at least one. */

@@ -22,10 +22,6 @@ public record OriginGroup(
         String healthPath,
         OriginRules rules,
         OriginSite site) {
-    /**
-     * Requires addresses, positive timeouts, and a health path that is empty or starts with a
-     * slash.
-     */
     public OriginGroup {
         addresses = List.copyOf(addresses);
         Check.argument(!addresses.isEmpty(), "a group must have at least one address");

@@ -55,10 +55,7 @@ public final class Route {
     private final boolean isConditional;
     private final long identity;
 
-    /**
-     * How stored responses are used while the edge has no lease from its cluster, and so cannot
-     * know whether they were purged.
-     */
+    /** What the edge does without a lease, when it cannot know what was purged. */
     public enum WhenPartitioned {
 
         /** Requests for them get 503. */
@@ -413,11 +410,7 @@ public final class Route {
         return identity;
     }
 
-    /**
-     * Returns the cache key of a page.
-     *
-     * @param scheme that the client used
-     */
+    /** Returns the cache key of a page, for the scheme that the client used. */
     public String pageKey(String scheme, String authority, String target) {
         return variantOf(
                 CacheKey.ofPage(

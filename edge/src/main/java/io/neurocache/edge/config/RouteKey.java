@@ -208,9 +208,6 @@ public final class RouteKey<T> {
     public static final RouteKey<SetCookie> SET_COOKIE =
             oneOf("set-cookie", SetCookie.REFUSE).opensUnless(SetCookie.REFUSE::equals);
 
-    /**
-     * The only cookies that the origin gets if the response may be shared; {@code none} for none.
-     */
     public static final RouteKey<List<Glob>> PASS_COOKIES =
             list("pass-cookies", 64, Glob::ofText).addingUp(Match.LITERAL).scope(Scope.OWN_ORIGIN);
 

@@ -69,12 +69,7 @@ final class RuleList {
         }
     }
 
-    /**
-     * Creates a list.
-     *
-     * @param hosts those of the site; empty for the general rules
-     * @param series returns the number under which the requests for a name are counted
-     */
+    /** Creates the rules for the hosts of a site, or the general ones for none. */
     RuleList(List<Rule> rules, List<String> hosts, ToIntFunction<String> series) {
         this.rules = rules;
         this.hosts = hosts;

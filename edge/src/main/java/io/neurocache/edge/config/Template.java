@@ -15,11 +15,7 @@ public final class Template {
 
     private Template() {}
 
-    /**
-     * Returns the text of a key that takes no variables.
-     *
-     * @throws IllegalArgumentException if it has one
-     */
+    /** Returns the text of a key that takes no variables, or throws if it has one. */
     public static String literal(String text) {
         Check.argument(
                 variables(text).isEmpty(),

@@ -69,11 +69,7 @@ enum LineFormat {
         };
     }
 
-    /**
-     * Appends a line.
-     *
-     * @param millis the time at the end of the response, since the epoch
-     */
+    /** Appends the line of a response that ended at this time since the epoch. */
     abstract void append(LineBuffer to, RequestRecord response, long millis);
 
     private static String protocol(HttpVersion version) {

@@ -57,11 +57,7 @@ final class LogFile implements AutoCloseable {
         }
     }
 
-    /**
-     * Opens a log.
-     *
-     * @param file null for standard output
-     */
+    /** Opens a file, or standard output for null. */
     LogFile(@Nullable Path file) throws IOException {
         context.getStatusManager().add(this::report);
         context.start();

@@ -68,18 +68,10 @@ final class AcmeAuthority implements AutoCloseable {
         void publish(String keyAuthorization) throws IOException, InterruptedException;
     }
 
-    /**
-     * When the authority suggests to renew a certificate.
-     *
-     * @param nextCheck when to check again; null if the authority does not say
-     */
+    /** The time that the authority suggests, and when to ask again if it says so. */
     record RenewalWindow(Instant start, Instant end, @Nullable Instant nextCheck) {}
 
-    /**
-     * Does not connect yet.
-     *
-     * @throws IOException when the file with the authority's authorities cannot be read
-     */
+    /** Reads the file with the trusted authorities, but does not connect yet. */
     AcmeAuthority(Acme acme, KeyPair account) throws IOException, GeneralSecurityException {
         this.acme = acme;
         this.account = account;

@@ -87,11 +87,6 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
 
     private record Settings(Acme acme, SharedSecret secret) {}
 
-    /**
-     * Creates a manager without hosts.
-     *
-     * @param directory the directory of certificates in the data directory
-     */
     public CertificateManager(ClusterAccess cluster, Path directory, Clock clock) {
         this.cluster = cluster;
         this.store = new SealedStore(cluster);
@@ -99,11 +94,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         this.clock = clock;
     }
 
-    /**
-     * Replaces the hosts and the authority. The Raft server must be running.
-     *
-     * @param acme null for no hosts
-     */
+    /** Replaces the hosts, or removes them for null. The Raft server must be running. */
     public synchronized void configure(@Nullable Acme acme, SharedSecret secret) {
         boolean hasHosts = acme != null && !acme.hosts().isEmpty();
         settings = hasHosts ? new Settings(Objects.requireNonNull(acme), secret) : null;

@@ -55,11 +55,7 @@ record Diagnosis(
         CACHE
     }
 
-    /**
-     * A suggestion.
-     *
-     * @param line to copy; empty if nothing needs copying
-     */
+    /** A suggestion, with a line to copy unless that is empty. */
     record Change(String text, String line, Target target) {
         static final Change NOTHING = new Change("Nothing has to change.", "", Target.NOTHING);
 
@@ -121,8 +117,6 @@ record Diagnosis(
         return new Diagnosis(
                 Verdict.NOT_CACHED, code, Decider.ROUTE, "", title, text, Change.NOTHING);
     }
-
-    // ---- A response is stored.
 
     private static Diagnosis ofCopy(UrlReport report, StoredCopy copy, long now) {
         Freshness freshness = copy.freshness();

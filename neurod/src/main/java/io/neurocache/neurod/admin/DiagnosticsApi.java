@@ -80,11 +80,7 @@ final class DiagnosticsApi {
                 ProcessStatus.availableBytes());
     }
 
-    /**
-     * Returns recent lines of the service log.
-     *
-     * @param after the number of the last line that the client knows; 0 for none
-     */
+    /** Returns the recent lines of the service log after a number, 0 for all. */
     AdminReply.Logs logs(int node, long after, Level level) {
         List<ILoggingEvent> events = recent();
         long newest = events.isEmpty() ? 0 : events.getLast().getSequenceNumber();

@@ -222,8 +222,6 @@ final class NotStored {
                 Target.OPTIONS);
     }
 
-    // ---- There is no response that could be stored.
-
     private static Diagnosis noRoute(UrlReport report) {
         boolean isKey = report.request().authority().isEmpty();
         String host = report.request().authority();

@@ -32,11 +32,7 @@ final class ObjectSearch {
     /** The lowest key that was displaced; empty if none was. */
     private String before = "";
 
-    /**
-     * Some objects of a node.
-     *
-     * @param next where to continue; 0 at the end
-     */
+    /** Some objects of a node, and where to continue: 0 at the end. */
     record Page(List<CachedObject> objects, int next) {}
 
     /** Reads the pages of one node, the first from 1. */

@@ -96,13 +96,7 @@ public final class ClusterConfig {
         this.clock = clock;
     }
 
-    // ---- For the daemon.
-
-    /**
-     * Reports what this node did with a version.
-     *
-     * @param problem why it cannot use the version; empty if it does
-     */
+    /** Reports why this node cannot use a version, or with an empty text that it does. */
     public void report(long version, String problem) {
         unreported = version + " " + problem;
         repeatReport();
@@ -127,8 +121,6 @@ public final class ClusterConfig {
                     }
                 });
     }
-
-    // ---- For operators.
 
     /** Returns the current version, or {@link Version#NONE}. */
     public Version current() throws IOException, InterruptedException {
@@ -180,11 +172,7 @@ public final class ClusterConfig {
                 : Optional.empty();
     }
 
-    /**
-     * Waits until nodes have reported on a version.
-     *
-     * @return by node, why it does not use the version; empty if it does
-     */
+    /** Waits for the nodes, and returns why each does not use a version; empty if it does. */
     public Map<Integer, String> awaitNodes(long version, SortedSet<Integer> nodes, Duration atMost)
             throws IOException, InterruptedException {
         Map<Integer, String> problems = new TreeMap<>();

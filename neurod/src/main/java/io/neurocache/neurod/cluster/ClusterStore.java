@@ -50,11 +50,7 @@ public final class ClusterStore {
         }
     }
 
-    /**
-     * Writes a value if the current one is still the expected one.
-     *
-     * @return false if another node has changed it
-     */
+    /** Writes a value if the current one is the expected one. Returns whether it was. */
     public boolean replace(String key, Content expected, ByteString value)
             throws IOException, InterruptedException {
         ByteString name = ByteString.utf8(key);

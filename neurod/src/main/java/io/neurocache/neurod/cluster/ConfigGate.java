@@ -22,11 +22,7 @@ public final class ConfigGate {
 
     ConfigGate() {}
 
-    /**
-     * Starts to hold back leases.
-     *
-     * @param onChange runs when there may be a {@link #pending} change; must not block
-     */
+    /** Starts to hold back leases. The listener runs for each change, and must not block. */
     public void follow(Runnable onChange) {
         follower = onChange;
     }

@@ -24,11 +24,6 @@ public final class RaftSettings {
 
     private RaftSettings() {}
 
-    /**
-     * Returns the configuration of this node's Raft server.
-     *
-     * @throws StartException if the secret or the certificate cannot be used
-     */
     public static ClusterServerConfig of(Settings settings, String version, Path directory)
             throws StartException {
         RaftServerConfig config =
@@ -106,11 +101,7 @@ public final class RaftSettings {
         return new HostPort(listen.isWildcard() ? host : listen.host(), port);
     }
 
-    /**
-     * Returns the host at which peers reach this node's Raft port.
-     *
-     * @param chosen the host in its identity, or empty
-     */
+    /** Returns where peers reach the Raft port, given the host of the identity or "". */
     public static String host(Settings settings, String chosen) {
         String given = settings.join().advertise().isEmpty() ? chosen : settings.join().advertise();
         if (!given.isEmpty() || !settings.raftListen().isWildcard()) {

@@ -75,11 +75,7 @@ public record Acme(
         schemes = List.copyOf(schemes);
     }
 
-    /**
-     * Returns the file with a host's certificate and key. It may not exist yet.
-     *
-     * @param tls the directory of certificates
-     */
+    /** Returns the file for a host's certificate and key, which may not exist yet. */
     public static Path file(Path tls, String host) {
         return tls.resolve("acme").resolve(host.replace('*', '_') + ".pem");
     }

@@ -29,8 +29,6 @@ import org.slf4j.LoggerFactory;
 /**
  * The contents of origins.yaml: the sites, where they are served, and where their pages come from.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param listeners the public listeners of the sites; a reload cannot change them
  * @param certificates the certificate files of those hosts that have any
  * @param clientAuthorities the files with the authorities of clients, for the hosts whose clients

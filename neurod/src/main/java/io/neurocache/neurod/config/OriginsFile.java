@@ -19,9 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.Node;
 
-/**
- * Parses origins.yaml: the sites, their listeners, and routes for requests that belong to no site.
- */
+    /** Parses origins.yaml. */
 public final class OriginsFile {
     private static final List<String> FILE_KEYS =
             List.of("sites", "listen", "origins", "trusted-proxies", "acme", "notify");
@@ -150,9 +148,7 @@ public final class OriginsFile {
                 : preset.around(own.getFirst(), mapping.line("preset"), mapping.errors());
     }
 
-    /**
-     * Parses the path of a file that a configuration names. It is relative to that configuration.
-     */
+    /** Parses the path of a file, which is relative to the configuration that names it. */
     static Path path(Path from, String text) {
         Path path = Values.path(text);
         if (from.equals(SHARED) && !path.isAbsolute()) {

@@ -73,11 +73,7 @@ final class RuleReader {
         return rules;
     }
 
-    /**
-     * Reads the routes of a site or preset.
-     *
-     * @param source returns where a route is defined
-     */
+    /** Reads the routes of a site or preset. */
     List<Rule> routes(YamlMapping site, Function<YamlMapping, Rule.Source> source) {
         return list(
                 site,

@@ -7,10 +7,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.function.Function;
 
-/**
- * Parses the values of options and files. A parser throws {@link IllegalArgumentException} with the
- * accepted values.
- */
+/** Parses the values of options and files, like {@link Units}. */
 final class Values {
 
     private Values() {}

@@ -23,11 +23,7 @@ record Variables(Map<String, String> environment, String prefix) {
     private static final Pattern REFERENCE =
             Pattern.compile("\\$\\$\\{?|\\$\\{(?:([A-Za-z_]\\w*+)(?::-([^{}]*+))?})?");
 
-    /**
-     * Returns a text with the values of its variables.
-     *
-     * @throws IllegalArgumentException if one is malformed, forbidden or not set
-     */
+    /** Replaces the variables, or throws if one is malformed, forbidden or not set. */
     String expand(String text) {
         return expand(text, UnaryOperator.identity());
     }

@@ -83,12 +83,7 @@ final class YamlMapping implements Mapping {
         this.mapping = mapping;
     }
 
-    /**
-     * Reads a mapping.
-     *
-     * @param known the accepted keys; empty if the caller validates them
-     * @return null if the node is missing or not a mapping
-     */
+    /** Reads a node like {@link #mapping}. */
     static @Nullable YamlMapping of(
             Path file,
             ConfigErrors configErrors,

@@ -20,11 +20,7 @@ final class EventSampler {
         this.maxPerSecond = maxPerSecond;
     }
 
-    /**
-     * Decides whether an event is published.
-     *
-     * @return how many events it represents, at least 1; 0 if it is dropped
-     */
+    /** Returns how many events this one represents if it is published, else 0. */
     int sample(long nowNanos) {
         long now = Math.floorDiv(nowNanos, SECOND_NANOS);
         long before = second.get();

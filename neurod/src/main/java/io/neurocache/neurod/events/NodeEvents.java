@@ -59,11 +59,7 @@ public final class NodeEvents implements AutoCloseable {
     private long summaryNanos = System.nanoTime();
     private long stateNanos = summaryNanos - STATE_NANOS;
 
-    /**
-     * Opens the event archive in a directory.
-     *
-     * @param cluster carries messages to other nodes
-     */
+    /** Opens the event archive in a directory. */
     public NodeEvents(
             ClusterServerConfig config,
             ClusterAccess cluster,
@@ -190,8 +186,6 @@ public final class NodeEvents implements AutoCloseable {
         eventBus.publish(new EventBody.Annotation(text));
         archive.add(Kind.DEPLOY, text, "");
     }
-
-    // ---- Lifecycle.
 
     /**
      * Starts the event bus, the periodic events about the cache, and the exchange of events with

@@ -149,8 +149,6 @@ final class PeerEventSync {
         return hasNewWatcher;
     }
 
-    // ---- Received messages.
-
     private void handle(PeerMessage message, long nowNanos) {
         PeerState from = peers.get(message.from());
         if (from == null) {
@@ -211,8 +209,6 @@ final class PeerEventSync {
             from.reached = event.source();
         }
     }
-
-    // ---- Sent messages.
 
     private void detectDown(int id, PeerState each, long nowNanos) {
         if (nowNanos - each.receivedNanos >= DOWN_NANOS && !each.isDown) {

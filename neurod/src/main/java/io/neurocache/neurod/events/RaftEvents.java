@@ -45,11 +45,6 @@ final class RaftEvents {
         long publishedNanos;
     }
 
-    /**
-     * Creates the publisher.
-     *
-     * @param electionTimeout returns the election timeout, reported with every new leader
-     */
     RaftEvents(int self, Supplier<Duration> electionTimeout, Consumer<EventBody> publisher) {
         this.self = self;
         this.electionTimeout = electionTimeout;

@@ -82,11 +82,6 @@ public final class HealthMonitor {
      */
     public record Reload(String error, long succeededMillis) {}
 
-    /**
-     * Creates a monitor without problems.
-     *
-     * @param data the data directory, whose disk is checked
-     */
     public HealthMonitor(
             Edge edge,
             ClusterServer raft,

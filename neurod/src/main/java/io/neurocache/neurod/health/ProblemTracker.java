@@ -69,11 +69,7 @@ final class ProblemTracker {
         }
     }
 
-    /**
-     * Creates a tracker without problems.
-     *
-     * @param listener gets each change, during {@link #update}
-     */
+    /** Creates a tracker whose listener gets each change, during {@link #update}. */
     ProblemTracker(BiConsumer<Problem, Change> listener) {
         this.listener = listener;
     }

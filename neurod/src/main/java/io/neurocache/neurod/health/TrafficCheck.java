@@ -39,11 +39,7 @@ final class TrafficCheck {
         this.edge = edge;
     }
 
-    /**
-     * Adds what is wrong.
-     *
-     * @param ended gets the ids of problems that are over for sure
-     */
+    /** Adds what is wrong, and the ids of the problems that are over for sure. */
     void run(List<Finding> findings, Set<String> ended) {
         visitors(findings);
         origins(findings, ended);

@@ -9,11 +9,7 @@ import java.util.TreeSet;
 
 /** The decoded parameters of a request, by name. */
 public record Query(Map<String, String> values) {
-    /**
-     * Parses the query of a request target.
-     *
-     * @throws RequestException if a parameter is repeated or malformed
-     */
+    /** Parses the query of a request target. Rejects repeated and malformed parameters. */
     public static Query of(String target) throws RequestException {
         Map<String, String> values = new HashMap<>();
         int mark = target.indexOf('?');

@@ -119,8 +119,6 @@ final class HistoryRows {
         return found;
     }
 
-    // ---- The file.
-
     /** Writes all rows. Most numbers are small and take one byte. */
     void write(DataOutputStream out) throws IOException {
         for (Ring ring : rings) {

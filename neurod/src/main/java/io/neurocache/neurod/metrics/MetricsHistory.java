@@ -33,8 +33,6 @@ import org.slf4j.LoggerFactory;
 /**
  * The traffic of the last seven days: of this node and the others, with their origins. Kept in a
  * file across restarts. Takes at most 5 MB, and 2 MB for each other node.
- *
- * <p>Safe from any thread.
  */
 public final class MetricsHistory {
     /** The columns of a node. All but the last two are named as in /metrics.json. */
@@ -98,11 +96,7 @@ public final class MetricsHistory {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Totals(long second, long[] ofNode, Map<String, long[]> byOrigin) {}
 
-    /**
-     * Reads the history of an earlier process. A damaged file is ignored.
-     *
-     * @param file its name; created when the history is first saved
-     */
+    /** Reads the history of an earlier process, unless the file is missing or damaged. */
     public MetricsHistory(Path file, int self) {
         this.file = file;
         this.self = self;
@@ -251,8 +245,6 @@ public final class MetricsHistory {
         }
     }
 
-    // ---- For clients.
-
     /** What this node has served in the last minutes. The ratio is NaN without requests. */
     record Recent(double requestsPerSecond, double hitRatio) {}
 
@@ -327,8 +319,6 @@ public final class MetricsHistory {
         }
         return points;
     }
-
-    // ---- The file.
 
     /** Writes the history to its file. A failure is logged; the next call tries again. */
     public void save() {

@@ -16,11 +16,7 @@ public final class ProcessStatus {
 
     private ProcessStatus() {}
 
-    /**
-     * Returns a size that Linux reports in KiB, in bytes.
-     *
-     * @param file below /proc, such as self/status or meminfo
-     */
+    /** Returns a size in bytes that a file below /proc has in KiB. */
     static @Nullable Long kernelBytes(String file, String name) {
         try {
             for (String line : Files.readAllLines(Path.of("/proc", file))) {

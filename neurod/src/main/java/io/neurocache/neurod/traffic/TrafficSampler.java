@@ -190,12 +190,7 @@ public final class TrafficSampler implements ResponseListener {
         return Traffic.merge(all, PERIOD_REQUESTS);
     }
 
-    /**
-     * Returns the traffic of a window.
-     *
-     * @param site its {@linkplain Route#site name}; empty for all
-     * @param maxRequests the size of the sample
-     */
+    /** Returns the traffic of a {@linkplain Route#site site}, or of all for an empty name. */
     public Traffic read(String site, Window window, int maxRequests) {
         NavigableMap<Long, List<Part>> all;
         long now;

@@ -62,11 +62,7 @@ public final class Notifier {
         webhook = url;
     }
 
-    /**
-     * Posts what is due. To be called every second.
-     *
-     * @param isInCharge whether this node posts for the cluster
-     */
+    /** Posts what is due, if this node is in charge. To be called every second. */
     public void tick(long nowMillis, boolean isInCharge) {
         URI url = webhook;
         if (attempt != null) {

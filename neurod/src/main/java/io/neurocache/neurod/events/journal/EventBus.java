@@ -128,11 +128,7 @@ public final class EventBus {
         return outbox.after(after, isWatched, journal.newest());
     }
 
-    /**
-     * Events for another node.
-     *
-     * @param reached the id up to which they are complete
-     */
+    /** Events for another node, which are complete up to the id {@code reached}. */
     public record EventBatch(long reached, List<String> lines) {}
 
     // ---- Readers.

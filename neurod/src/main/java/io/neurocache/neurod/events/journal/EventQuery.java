@@ -21,11 +21,6 @@ record EventQuery(long after, long maxBytes, Set<String> types, int node, boolea
 
     private static final List<String> NAMES = List.of("after", "bytes", "types", "node", "batch");
 
-    /**
-     * Parses a request.
-     *
-     * @throws RequestException if a parameter is unknown, repeated or malformed
-     */
     static EventQuery of(RequestHead request) throws RequestException {
         Query query = Query.of(request.target());
         if (!NAMES.containsAll(query.values().keySet())) {
