@@ -35,7 +35,8 @@ final class HeapTrim {
         }
         long idle = collections - lastCollections;
         lastCollections = collections;
-        if (idle >= 0 && isWorthwhile(committedBytes(), idleLiveBytes, idle)) {
+        long committed = oldGeneration().mapToLong(pool -> pool.getUsage().getCommitted()).sum();
+        if (idle >= 0 && isWorthwhile(committed, idleLiveBytes, idle)) {
             System.gc();
             idleLiveBytes = liveBytes();
         }
@@ -50,10 +51,6 @@ final class HeapTrim {
      */
     static boolean isWorthwhile(long committedBytes, long liveBytes, long collections) {
         return collections <= IDLE_COLLECTIONS && committedBytes > 2 * liveBytes + MIN_BYTES;
-    }
-
-    private static long committedBytes() {
-        return oldGeneration().mapToLong(pool -> pool.getUsage().getCommitted()).sum();
     }
 
     /** Returns what was live after the last collection. */

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-    /** What a rule requires of a request besides its path. All must hold. Immutable. */
+/** What a rule requires of a request besides its path. All must hold. Immutable. */
 public final class Conditions {
     public static final Conditions NONE = new Conditions("", List.of());
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.config.KeyNormalizer.Parameters;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.List;
@@ -25,16 +26,12 @@ public record KeyRule(String host, String version, KeyNormalizer normalizer) {
         List<String> words =
                 Stream.of(line.split(" ", -1)).map(word -> URLDecoder.decode(word, UTF_8)).toList();
         Check.argument(words.size() >= FIXED_WORDS, "too few words", words.size());
+        var parameters = words.stream().skip(FIXED_WORDS).map(Parameters::parse).toList();
+        boolean sortsQuery = Boolean.parseBoolean(words.get(2));
         return new KeyRule(
                 words.get(0),
                 words.get(1),
-                new KeyNormalizer(
-                        words.stream()
-                                .skip(FIXED_WORDS)
-                                .map(KeyNormalizer.Parameters::parse)
-                                .toList(),
-                        Boolean.parseBoolean(words.get(2)),
-                        words.get(3)));
+                new KeyNormalizer(parameters, sortsQuery, words.get(3)));
     }
 
     /** Returns it as a line of ASCII. */

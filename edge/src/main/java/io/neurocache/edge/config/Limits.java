@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
@@ -17,12 +18,8 @@ public record Limits(Map<Limit, Long> values) {
         Map<Limit, Long> all = new EnumMap<>(Limit.class);
         for (Limit limit : Limit.values()) {
             long value = values.getOrDefault(limit, limit.defaultValue());
-            if (!limit.accepts(value)) {
-                throw new IllegalArgumentException(
-                        String.format(
-                                "%s is %d; it must be %d to %d",
-                                limit.key(), value, limit.min(), limit.max()));
-            }
+            String range = "it must be " + limit.min() + " to " + limit.max();
+            Check.argument(limit.accepts(value), limit.key() + " is " + value + "; " + range);
             all.put(limit, value);
         }
         values = Collections.unmodifiableMap(all);

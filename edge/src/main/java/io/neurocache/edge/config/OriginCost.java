@@ -53,4 +53,8 @@ public record OriginCost(double perGb, double perMillionRequests, @Nullable Busy
     public double priceOfMillionFetches(long bytes) {
         return perMillionRequests + perGb * (double) bytes / 1_000;
     }
+
+    String describePrices() {
+        return perGb + " per GB, " + perMillionRequests + " per million requests";
+    }
 }

@@ -5,7 +5,7 @@ import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 
-    /** Where a route sends its clients, with the status 301, 302, 303, 307 or 308. */
+/** Where a route sends its clients, with the status 301, 302, 303, 307 or 308. */
 public record Redirect(int status, UrlChange change) {
     /** Parses a path or URL, and optionally a status. */
     static Redirect parse(Glob path, String text) {

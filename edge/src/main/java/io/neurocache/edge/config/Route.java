@@ -65,7 +65,11 @@ public final class Route {
     }
 
     /** A rule that matches, and those of its keys that count. */
-    public record Applied(Rule rule, List<RouteKey<?>> keys) {}
+    public record Applied(Rule rule, List<RouteKey<?>> keys) {
+        private boolean restricts() {
+            return keys.stream().anyMatch(key -> rule.needs(key) == Match.POSSIBLE);
+        }
+    }
 
     /**
      * Creates the route of a combination.
@@ -83,28 +87,15 @@ public final class Route {
         this.hosts = hosts;
         site = hosts.isEmpty() ? HostMap.ANY : hosts.getFirst();
         applied = rules.applied();
-        restrictions =
-                applied.stream()
-                        .filter(each ->
-                                each.keys.stream()
-                                        .anyMatch(key -> each.rule.needs(key) == Match.POSSIBLE))
-                        .map(Applied::rule)
-                        .toList();
+        restrictions = applied.stream().filter(Applied::restricts).map(Applied::rule).toList();
         origins = Objects.requireNonNullElse(rules.find(RouteKey.ORIGIN), List.of());
         List<Rule> literal = rules.literal();
         Rule first = named != null || literal.isEmpty() ? named : literal.getFirst();
         pattern = first == null ? EVERYTHING : first.pattern();
         line = first == null ? 0 : first.source().line();
-        String host =
-                !hosts.isEmpty()
-                        ? hosts.getFirst()
-                        : first == null ? "" : first.conditions().host();
-        name =
-                Objects.requireNonNullElse(
-                        find(RouteKey.NAME),
-                        host.isEmpty() || pattern.toString().startsWith("/")
-                                ? host + pattern
-                                : host + "/" + pattern);
+        String host = hosts.isEmpty() ? (first == null ? "" : first.conditions().host()) : site;
+        String slash = host.isEmpty() || pattern.toString().startsWith("/") ? "" : "/";
+        name = Objects.requireNonNullElse(find(RouteKey.NAME), host + slash + pattern);
         series = hasDestination() ? numbers.applyAsInt(name) : 0;
         requestFields = rules.requestFields();
         originGroup =

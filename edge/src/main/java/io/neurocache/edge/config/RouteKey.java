@@ -130,11 +130,7 @@ public final class RouteKey<T> {
     public static final RouteKey<OriginCost> PRICE =
             of("price", OriginCost::read)
                     .byDefault(OriginCost.NONE)
-                    .shownAs(cost ->
-                            cost.perGb()
-                                    + " per GB, "
-                                    + cost.perMillionRequests()
-                                    + " per million requests")
+                    .shownAs(OriginCost::describePrices)
                     .scope(Scope.BESIDE_ORIGIN);
 
     public static final RouteKey<BusyHours> BUSY =

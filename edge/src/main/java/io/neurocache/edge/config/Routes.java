@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -186,15 +187,12 @@ public final class Routes {
 
     /** Returns whether there are origins, and none of their routes serves without a lease. */
     public boolean failsWhenPartitioned() {
-        List<Route> proxied =
-                all.stream()
-                        .map(Listed::route)
-                        .filter(route -> !route.origins().isEmpty())
-                        .toList();
-        return !proxied.isEmpty()
-                && proxied.stream()
-                        .allMatch(route ->
-                                route.get(RouteKey.WHEN_PARTITIONED) == Route.WhenPartitioned.FAIL);
+        return all.stream()
+                .map(Listed::route)
+                .filter(route -> !route.origins().isEmpty())
+                .map(route -> route.get(RouteKey.WHEN_PARTITIONED))
+                .collect(Collectors.toSet())
+                .equals(Set.of(Route.WhenPartitioned.FAIL));
     }
 
     public Set<TlsSettings> tlsSettings() {
@@ -294,14 +292,11 @@ public final class Routes {
     }
 
     public long longestStaleNanos() {
+        var keys = List.of(RouteKey.STALE_WHEN_PARTITIONED, RouteKey.WHEN_PARTITIONED);
+        Predicate<Rule> decides =
+                rule -> keys.stream().anyMatch(key -> rule.has(key) || rule.lifts(key));
         return all.stream()
-                .filter(each ->
-                        each.rule.has(RouteKey.ORIGIN)
-                                || Stream.of(
-                                                RouteKey.STALE_WHEN_PARTITIONED,
-                                                RouteKey.WHEN_PARTITIONED)
-                                        .anyMatch(
-                                                key -> each.rule.has(key) || each.rule.lifts(key)))
+                .filter(each -> each.rule.has(RouteKey.ORIGIN) || decides.test(each.rule))
                 .mapToLong(each -> each.route.staleWhenPartitionedNanos())
                 .max()
                 .orElse(0);

@@ -144,12 +144,8 @@ final class RuleList {
             for (Node each = node; each != null && each.last != null; each = each.parent) {
                 matched.add(each.last);
             }
-            route =
-                    new Route(
-                            new Combination(matched.reversed(), identityFields),
-                            null,
-                            hosts,
-                            series);
+            var combination = new Combination(matched.reversed(), identityFields);
+            route = new Route(combination, null, hosts, series);
             node.route = route;
         }
         return route.hasDestination() ? route : null;
@@ -185,10 +181,7 @@ final class RuleList {
                                 rule.conditions().allowHost(authority)
                                         && rule.pattern().matches(path.literal()))
                         .toList();
-        return combinations(
-                values(matching, RouteKey.IGNORE_QUERY),
-                values(matching, RouteKey.SORT_QUERY),
-                values(matching, RouteKey.SHARE_HOSTS));
+        return combinations(List.of(matching));
     }
 
     /** Returns the normalizers that any URL may have, except the one that changes nothing. */
@@ -199,32 +192,27 @@ final class RuleList {
             text.append(keys.isEmpty() ? "" : rule.describe(keys));
         }
         String version = HexFormat.of().formatHex(Sha256.of(text.toString()), 0, Long.BYTES);
-        return combinations(
-                        allValues(RouteKey.IGNORE_QUERY),
-                        allValues(RouteKey.SORT_QUERY),
-                        allValues(RouteKey.SHARE_HOSTS))
-                .stream()
+        return combinations(rules.stream().map(List::of).toList()).stream()
                 .filter(each -> !each.equals(KeyNormalizer.NONE))
                 .map(each -> new KeyRule(host, version, each))
                 .toList();
     }
 
-    private <T> Set<T> allValues(RouteKey<T> key) {
-        Set<T> values = new LinkedHashSet<>();
-        rules.forEach(rule -> values.addAll(values(List.of(rule), key)));
-        return values;
-    }
-
-    private static List<KeyNormalizer> combinations(
-            Set<List<KeyNormalizer.Parameters>> ignored, Set<Boolean> sorts, Set<String> shared) {
+    /** Returns each combination of the values that any of some lists of rules may give the keys. */
+    private static List<KeyNormalizer> combinations(List<List<Rule>> lists) {
         List<KeyNormalizer> normalizers = new ArrayList<>();
-        for (List<KeyNormalizer.Parameters> parameters : ignored) {
-            for (boolean isSorted : sorts) {
-                shared.forEach(
-                        host -> normalizers.add(new KeyNormalizer(parameters, isSorted, host)));
+        for (var parameters : allValues(lists, RouteKey.IGNORE_QUERY)) {
+            for (boolean isSorted : allValues(lists, RouteKey.SORT_QUERY)) {
+                for (String host : allValues(lists, RouteKey.SHARE_HOSTS)) {
+                    normalizers.add(new KeyNormalizer(parameters, isSorted, host));
+                }
             }
         }
         return normalizers;
+    }
+
+    private static <T> List<T> allValues(List<List<Rule>> lists, RouteKey<T> key) {
+        return lists.stream().flatMap(rules -> values(rules, key).stream()).distinct().toList();
     }
 
     /** Returns the values that a key may have, if any of the rules with conditions may match. */

@@ -78,7 +78,7 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
     /** Opens the log without starting its thread. */
     AccessLog(AccessLogSettings settings, InstantSource clock) throws IOException {
         this.path = settings.file();
-        this.format = LineFormat.of(settings.format());
+        this.format = LineFormat.valueOf(settings.format().name());
         this.clock = clock;
         this.file = new LogFile(path);
         this.writer = Thread.ofPlatform().name("access-log").daemon().unstarted(this::run);

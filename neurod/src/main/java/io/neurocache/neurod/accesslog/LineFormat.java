@@ -7,9 +7,9 @@ import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.neurod.accesslog.LineBuffer.Escaping;
-import io.neurocache.neurod.config.AccessLogSettings;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Objects;
 
 /** Writes a response as a line of the access log. URLs are written without secrets. */
 enum LineFormat {
@@ -24,7 +24,7 @@ enum LineFormat {
                     .add(NetUtil.toAddressString(response.visitor().address()));
             to.add("\",\"method\":\"").add(request.method(), Escaping.JSON);
             to.add("\",\"host\":\"").add(request.authority(), Escaping.JSON);
-            uri(to.add("\",\"uri\":\""), request.target(), Escaping.JSON);
+            to.add("\",\"uri\":\"").add(UrlText.of(request.target()), Escaping.JSON);
             to.add("\",\"proto\":\"").add(protocol(response.protocol()));
             to.add("\",\"status\":").add(response.status(), 1);
             to.add(",\"bytes\":").add(response.bodyBytes(), 1);
@@ -34,7 +34,7 @@ enum LineFormat {
             to.add(",\"cache\":\"").add(response.outcome().text());
             to.add("\",\"route\":\"").add(route == null ? "" : route.name(), Escaping.JSON);
             to.add("\",\"origin\":\"").add(response.upstream(), Escaping.JSON);
-            uri(to.add("\",\"referer\":\""), field(request, "Referer"), Escaping.JSON);
+            to.add("\",\"referer\":\"").add(UrlText.of(field(request, "Referer")), Escaping.JSON);
             to.add("\",\"user_agent\":\"").add(field(request, "User-Agent"), Escaping.JSON);
             to.add("\",\"request_id\":\"").add(response.visitor().requestId()).add("\"}\n");
         }
@@ -47,10 +47,10 @@ enum LineFormat {
                     .add(" - - [")
                     .addTime(millis, CLF);
             to.add("] \"").add(orDash(request.method()), Escaping.HEX);
-            uri(to.add(" "), orDash(request.target()), Escaping.HEX);
+            to.add(" ").add(UrlText.of(orDash(request.target())), Escaping.HEX);
             to.add(" ").add(protocol(response.protocol()));
             to.add("\" ").add(response.status(), 1).add(" ").add(response.bodyBytes(), 1);
-            uri(to.add(" \""), orDash(field(request, "Referer")), Escaping.HEX);
+            to.add(" \"").add(UrlText.of(orDash(field(request, "Referer"))), Escaping.HEX);
             to.add("\" \"").add(orDash(field(request, "User-Agent")), Escaping.HEX);
             to.add("\"\n");
         }
@@ -61,13 +61,6 @@ enum LineFormat {
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss", Locale.ROOT);
     private static final DateTimeFormatter CLF =
             DateTimeFormatter.ofPattern("dd/MMM/uuuu:HH:mm:ss xx", Locale.ENGLISH);
-
-    static LineFormat of(AccessLogSettings.Format format) {
-        return switch (format) {
-            case JSON -> JSON;
-            case COMBINED -> COMBINED;
-        };
-    }
 
     /** Appends the line of a response that ended at this time since the epoch. */
     abstract void append(LineBuffer to, RequestRecord response, long millis);
@@ -82,15 +75,10 @@ enum LineFormat {
     }
 
     private static String field(RequestHead request, String name) {
-        String value = request.fields().first(name);
-        return value == null ? "" : value;
+        return Objects.requireNonNullElse(request.fields().first(name), "");
     }
 
     private static String orDash(String value) {
         return value.isEmpty() ? "-" : value;
-    }
-
-    private static void uri(LineBuffer to, String uri, Escaping escaping) {
-        to.add(UrlText.of(uri), escaping);
     }
 }

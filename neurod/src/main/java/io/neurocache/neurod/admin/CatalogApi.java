@@ -153,12 +153,10 @@ final class CatalogApi {
                                         * (isByBytes ? entry.object().size() : 1)
                                 : -1;
         new TopEntries(cluster, query.count("limit", DEFAULT_TOP, MAX_TOP), rank)
-                .find((best, isComplete) ->
-                        Responses.json(
-                                exchange,
-                                new Top(
-                                        best.stream().map(CatalogApi::shown).toList(),
-                                        isComplete)));
+                .find((best, isComplete) -> {
+                    List<CachedObject> objects = best.stream().map(CatalogApi::shown).toList();
+                    Responses.json(exchange, new Top(objects, isComplete));
+                });
     }
 
     private static CachedObject shown(CacheEntry entry) {
@@ -200,12 +198,8 @@ final class CatalogApi {
 
     void object(Exchange exchange, Query query) throws RequestException {
         Selection selection = select(exchange, new Query(Map.of("key", query.text("key"))));
-        search(
-                exchange,
-                query,
-                selection,
-                "",
-                found -> Responses.json(exchange, best(selection.names, found)));
+        Receiver receiver = found -> Responses.json(exchange, best(selection.names, found));
+        search(exchange, query, selection, "", receiver);
     }
 
     private Found best(List<String> keys, Listing listing)
@@ -231,12 +225,8 @@ final class CatalogApi {
             throw new RequestException(
                     "Specify \"key\", \"prefix\" or \"all=true\". Tags cannot be counted.");
         }
-        search(
-                exchange,
-                query,
-                select(exchange, query),
-                "",
-                found -> Responses.json(exchange, count(found)));
+        Receiver receiver = found -> Responses.json(exchange, count(found));
+        search(exchange, query, select(exchange, query), "", receiver);
     }
 
     static PurgeCount count(Listing listing) {

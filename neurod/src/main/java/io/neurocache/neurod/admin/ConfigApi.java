@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -58,17 +59,14 @@ final class ConfigApi {
         if (request.isRead()) {
             requests.start(exchange, () -> show(exchange, query));
         } else if (base.matches("\\d{1,18}")) {
-            BodyAggregator.collect(
-                    exchange,
-                    ClusterConfig.MAX_BYTES,
+            Consumer<byte[]> apply =
                     file ->
                             requests.start(
                                     exchange,
-                                    () ->
-                                            Responses.json(
-                                                    exchange,
-                                                    apply(file, Long.parseLong(base), query))),
-                    () -> Responses.text(exchange, 413, "The file is larger than 512 KiB."));
+                                    () -> Responses.json(exchange, apply(file, base, query)));
+            Runnable reject =
+                    () -> Responses.text(exchange, 413, "The file is larger than 512 KiB.");
+            BodyAggregator.collect(exchange, ClusterConfig.MAX_BYTES, apply, reject);
         } else {
             throw new RequestException(
                     428, "If-Match must have the version that this one replaces, 0 for the first.");
@@ -138,7 +136,7 @@ final class ConfigApi {
      *
      * @param base the number of the version that it replaces; 0 for the first one
      */
-    private Record apply(byte[] file, long base, Query query)
+    private Record apply(byte[] file, String base, Query query)
             throws RequestException, IOException, InterruptedException {
         String text;
         try {
@@ -154,7 +152,7 @@ final class ConfigApi {
         }
         String conflict = "Another version has been applied since. Look at it first.";
         long number =
-                config.apply(text, base)
+                config.apply(text, Long.parseLong(base))
                         .orElseThrow(() -> new RequestException(412, conflict))
                         .number();
         List<AdminReply.ConfigOutcome> nodes = new ArrayList<>();

@@ -28,6 +28,7 @@ final class Dashboard {
 
     private static final String PAGE = "index.html";
     private static final String CHALLENGE = "Bearer realm=\"neurocache\"";
+    private static final String IMMUTABLE = "public, max-age=31536000, immutable";
     private static final String SIGN_IN = "sign-in.html";
     private static final Pattern FILE =
             Pattern.compile("(assets/)?[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}");
@@ -93,15 +94,12 @@ final class Dashboard {
                         exchange.request().fields(),
                         each -> file(name + "." + suffix(each)).isPresent());
         byte[] body = file(encoding.isEmpty() ? name : name + "." + suffix(encoding)).orElseThrow();
+        boolean isAsset = name.startsWith("assets/") && status == 200;
         Fields.Builder fields =
                 Fields.builder(8)
                         .add("Date", HttpDate.format(System.currentTimeMillis()))
                         .add("Content-Type", TYPES.getOrDefault(extension, "text/plain"))
-                        .add(
-                                "Cache-Control",
-                                name.startsWith("assets/") && status == 200
-                                        ? "public, max-age=31536000, immutable"
-                                        : "no-cache")
+                        .add("Cache-Control", isAsset ? IMMUTABLE : "no-cache")
                         .add("Vary", "Accept-Encoding");
         if (!encoding.isEmpty()) {
             fields.add("Content-Encoding", encoding);

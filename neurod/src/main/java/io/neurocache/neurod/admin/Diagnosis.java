@@ -12,6 +12,7 @@ import io.neurocache.edge.insight.UrlReport;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.neurod.config.TrackingParameters;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -80,6 +81,44 @@ record Diagnosis(
         SHELL
     }
 
+    /** The diagnoses whose code decides everything but their text and their change. */
+    enum Code {
+        REDIRECT(Verdict.NOT_CACHED, Decider.ROUTE, "", "Redirected"),
+        RESPOND(Verdict.NOT_CACHED, Decider.ROUTE, "", "Fixed response"),
+        FORWARD_AUTH(Verdict.NOT_CACHED, Decider.ROUTE, "", "For one user"),
+        PUT(Verdict.CACHED, Decider.REQUEST, "", "Served from cache"),
+        MAX_AGE(Verdict.CACHED, Decider.RESPONSE, "Cache-Control", "Served from cache"),
+        EXPIRES(Verdict.CACHED, Decider.RESPONSE, "Expires", "Served from cache"),
+        ROUTE_TTL(Verdict.CACHED, Decider.ROUTE, "", "Served from cache"),
+        ESTIMATED(Verdict.CACHED, Decider.RESPONSE, "Last-Modified", "Served from cache"),
+        QUERY(Verdict.NOT_CACHED, Decider.ROUTE, "", "Stored for this link only"),
+        VARY_MANY(Verdict.NOT_CACHED, Decider.RESPONSE, "Vary", "Stored for few visitors"),
+        EXPIRED_ON_ARRIVAL(Verdict.NOT_CACHED, Decider.RESPONSE, "Date", CHECKED),
+        NO_LIFETIME(Verdict.NOT_CACHED, Decider.RESPONSE, "", CHECKED),
+        ORIGIN_FAILED(Verdict.FAILING, Decider.ORIGIN, "", "The origin does not respond"),
+        TRUNCATED(Verdict.FAILING, Decider.ORIGIN, "", "The origin breaks off its response"),
+        NEVER_REQUESTED(Verdict.UNKNOWN, Decider.ORIGIN, "", "No request yet"),
+        RESTRICTED(Verdict.UNKNOWN, Decider.ROUTE, "", "No admitted request yet"),
+        REMOVED(Verdict.NOT_CACHED, Decider.CACHE, "", "No longer stored");
+
+        private final Verdict verdict;
+        private final Decider decider;
+        private final String field;
+        private final String title;
+
+        Code(Verdict verdict, Decider decider, String field, String title) {
+            this.verdict = verdict;
+            this.decider = decider;
+            this.field = field;
+            this.title = title;
+        }
+
+        Diagnosis of(String text, Change change) {
+            return new Diagnosis(verdict, label(this), decider, field, title, text, change);
+        }
+    }
+
+    private static final String CHECKED = "Stored, but checked each time";
     private static final String NOT_ASKED = ", so the origin is not asked.";
     private static final String LIFETIME = "Cache-Control: public, max-age=60";
 
@@ -95,17 +134,15 @@ record Diagnosis(
         Route route = report.route();
         if (route != null && route.redirect() != null) {
             String to = UrlText.of(route.redirect().change().to());
-            return byRoute("redirect", "Redirected", "The route redirects to " + to + NOT_ASKED);
+            return Code.REDIRECT.of("The route redirects to " + to + NOT_ASKED, Change.NOTHING);
         }
         if (route != null && route.origins().isEmpty()) {
             String text = "The route responds with " + route.get(RouteKey.RESPOND) + NOT_ASKED;
-            return byRoute("respond", "Fixed response", text);
+            return Code.RESPOND.of(text, Change.NOTHING);
         }
         if (route != null && !route.access().identityFields().isEmpty()) {
-            return byRoute(
-                    "forward-auth",
-                    "For one user",
-                    "forward-auth names the user to the origin, so no response is shared.");
+            String text = "forward-auth names the user to the origin, so no response is shared.";
+            return Code.FORWARD_AUTH.of(text, Change.NOTHING);
         }
         if (route != null && !route.isCached()) {
             return NotStored.explain(Storability.Reason.CACHE_OFF, report);
@@ -113,31 +150,14 @@ record Diagnosis(
         return copy == null ? NotStored.explain(report) : ofCopy(report, copy, now);
     }
 
-    private static Diagnosis byRoute(String code, String title, String text) {
-        return new Diagnosis(
-                Verdict.NOT_CACHED, code, Decider.ROUTE, "", title, text, Change.NOTHING);
-    }
-
     private static Diagnosis ofCopy(UrlReport report, StoredCopy copy, long now) {
         Freshness freshness = copy.freshness();
         if (copy.isUpload()) {
-            return new Diagnosis(
-                    Verdict.CACHED,
-                    "put",
-                    Decider.REQUEST,
-                    "",
-                    "Served from cache",
-                    "A client stored it with PUT.",
-                    Change.NOTHING);
+            return Code.PUT.of("A client stored it with PUT.", Change.NOTHING);
         }
         Set<String> tracking = TrackingParameters.in(report.key());
         if (!tracking.isEmpty()) {
-            return new Diagnosis(
-                    Verdict.NOT_CACHED,
-                    "query",
-                    Decider.ROUTE,
-                    "",
-                    "Stored for this link only",
+            return Code.QUERY.of(
                     "Each value of "
                             + String.join(", ", tracking)
                             + " gets a copy of its own, so most visitors are the first to ask for"
@@ -148,26 +168,19 @@ record Diagnosis(
         }
         String vary = personal(copy.fields(), report.route());
         if (!vary.isEmpty()) {
-            return new Diagnosis(
-                    Verdict.NOT_CACHED,
-                    "vary-many",
-                    Decider.RESPONSE,
-                    "Vary",
-                    "Stored for few visitors",
+            return Code.VARY_MANY.of(
                     "The response varies by " + vary + ", so nearly every visitor needs a copy.",
                     new Change(
                             "If the page is the same for all of them, name only what changes it:",
                             "Vary: Accept-Encoding",
                             Target.RESPONSE));
         }
-        boolean isRevalidated =
-                freshness.alwaysValidate() || freshness.freshnessLifetimeMillis() == 0;
-        if (isRevalidated) {
+        if (freshness.alwaysValidate() || freshness.freshnessLifetimeMillis() == 0) {
             return revalidated(report, copy);
         }
-        Lifetime lifetime = Lifetime.of(copy);
-        if (lifetime == Lifetime.ERROR) {
-            return error(copy);
+        String lifetime = duration(freshness.freshnessLifetimeMillis());
+        if (freshness.source() == Freshness.Source.HEURISTIC && copy.status() >= FIRST_ERROR) {
+            return error(copy.status(), lifetime);
         }
         if (freshness.correctedInitialAgeMillis() >= freshness.freshnessLifetimeMillis()
                 && report.history().error() == null) {
@@ -181,26 +194,28 @@ record Diagnosis(
                                 ? "It has expired; the next request checks it with the origin."
                                 : "It has expired, and is served because the origin does not"
                                         + " respond.";
-        return new Diagnosis(
-                Verdict.CACHED,
-                lifetime.code,
-                lifetime.decider(),
-                lifetime.field,
-                "Served from cache",
-                state + " " + lifetime.text(freshness.freshnessLifetimeMillis()),
-                lifetime == Lifetime.ESTIMATED
-                        ? lifetime(report, "To decide it yourself, let the origin state it:")
-                        : Change.NOTHING);
+        String stated = state + " The origin states a lifetime of " + lifetime + ".";
+        return switch (freshness.source()) {
+            case EXPLICIT -> Code.MAX_AGE.of(stated, Change.NOTHING);
+            case EXPIRES -> Code.EXPIRES.of(stated, Change.NOTHING);
+            case FIXED, DEFAULT, OVERRIDDEN, NONE ->
+                    Code.ROUTE_TTL.of(
+                            state + " The route states a lifetime of " + lifetime + ".",
+                            Change.NOTHING);
+            case HEURISTIC ->
+                    Code.ESTIMATED.of(
+                            state
+                                    + " The origin states no lifetime, so it is estimated: "
+                                    + lifetime
+                                    + ", a tenth of the page's age but at most a day. Visitors who"
+                                    + " may be signed in still get their page from the origin.",
+                            lifetime(report, "To decide it yourself, let the origin state it:"));
+        };
     }
 
     /** Explains a copy that was never fresh, such as when the clocks of the hosts differ. */
     private static Diagnosis expiredOnArrival(Freshness freshness) {
-        return new Diagnosis(
-                Verdict.NOT_CACHED,
-                "expired-on-arrival",
-                Decider.RESPONSE,
-                "Date",
-                "Stored, but checked each time",
+        return Code.EXPIRED_ON_ARRIVAL.of(
                 "By its Date or Age, the response was already "
                         + duration(freshness.correctedInitialAgeMillis())
                         + " old when it arrived, but its lifetime is only "
@@ -211,77 +226,33 @@ record Diagnosis(
                                 + " NTP. If they agree, a cache at the origin sends old pages."));
     }
 
-    private static Diagnosis error(StoredCopy copy) {
+    private static Diagnosis error(int status, String lifetime) {
         return new Diagnosis(
                 Verdict.NOT_CACHED,
-                Lifetime.ERROR.code,
+                "error-ttl",
                 Decider.ROUTE,
                 "",
-                "Error " + copy.status() + ", stored only briefly",
-                Lifetime.ERROR.text(copy.freshness().freshnessLifetimeMillis()),
+                "Error " + status + ", stored only briefly",
+                "Errors are kept for " + lifetime + ", so that a new page appears at once.",
                 Change.toRoute(
                         "If many visitors request it, keep errors longer to protect the origin:",
                         "error-ttl: 10s"));
     }
 
-    /** Where the lifetime of a stored response comes from. */
-    private enum Lifetime {
-        CACHE_CONTROL("max-age", "Cache-Control", "The origin states a lifetime of %s."),
-        EXPIRES("expires", "Expires", "The origin states a lifetime of %s."),
-        ROUTE("route-ttl", "", "The route states a lifetime of %s."),
-        ERROR("error-ttl", "", "Errors are kept for %s, so that a new page appears at once."),
-        ESTIMATED(
-                "estimated",
-                "Last-Modified",
-                "The origin states no lifetime, so it is estimated: %s, a tenth of the page's age"
-                        + " but at most a day. Visitors who may be signed in still get their page"
-                        + " from the origin.");
-
-        private final String code;
-        private final String field;
-        private final String text;
-
-        Lifetime(String code, String field, String text) {
-            this.code = code;
-            this.field = field;
-            this.text = text;
-        }
-
-        static Lifetime of(StoredCopy copy) {
-            return switch (copy.freshness().source()) {
-                case EXPLICIT -> CACHE_CONTROL;
-                case EXPIRES -> EXPIRES;
-                case HEURISTIC -> copy.status() < FIRST_ERROR ? ESTIMATED : ERROR;
-                case FIXED, DEFAULT, OVERRIDDEN, NONE -> ROUTE;
-            };
-        }
-
-        Decider decider() {
-            return this == ROUTE || this == ERROR ? Decider.ROUTE : Decider.RESPONSE;
-        }
-
-        String text(long millis) {
-            return text.formatted(duration(millis));
-        }
-    }
-
     private static Diagnosis revalidated(UrlReport report, StoredCopy copy) {
-        boolean isStated =
-                copy.freshness().source().isExplicit() || copy.freshness().alwaysValidate();
-        boolean hasExpires = copy.freshness().source() == Freshness.Source.EXPIRES;
+        Freshness freshness = copy.freshness();
+        String advice = "If visitors may see a page that is a minute old, let the origin say so:";
+        Change change = lifetime(report, advice);
+        if (!freshness.source().isExplicit() && !freshness.alwaysValidate()) {
+            return Code.NO_LIFETIME.of(
+                    "The origin states no lifetime, so it is asked before each use.", change);
+        }
+        String field = freshness.source() == Freshness.Source.EXPIRES ? "Expires" : "Cache-Control";
+        String text =
+                "The origin wants to be asked before each use. Unchanged pages are not sent again,"
+                        + " but every visitor waits for the origin.";
         return new Diagnosis(
-                Verdict.NOT_CACHED,
-                isStated ? "no-cache" : "no-lifetime",
-                Decider.RESPONSE,
-                isStated ? (hasExpires ? "Expires" : "Cache-Control") : "",
-                "Stored, but checked each time",
-                isStated
-                        ? "The origin wants to be asked before each use. Unchanged pages are not"
-                                + " sent again, but every visitor waits for the origin."
-                        : "The origin states no lifetime, so it is asked before each use.",
-                lifetime(
-                        report,
-                        "If visitors may see a page that is a minute old, let the origin say so:"));
+                Verdict.NOT_CACHED, "no-cache", Decider.RESPONSE, field, CHECKED, text, change);
     }
 
     /** Returns the fields in Vary that differ between most visitors, unless the key has them. */
@@ -290,8 +261,7 @@ record Diagnosis(
                 route == null
                         ? Fields.EMPTY
                         : route.storePolicy().keyFields().addToVary(Fields.EMPTY);
-        return Stream.ofNullable(fields.first("Vary"))
-                .flatMap(vary -> Stream.of(vary.split("[, ]+")))
+        return Stream.of(Objects.toString(fields.first("Vary"), "").split("[, ]+"))
                 .filter(name -> !name.isEmpty() && !Tokens.has(chosen, "Vary", name))
                 .filter(name -> !HARMLESS_VARY.contains(Tokens.lower(name)))
                 .collect(Collectors.joining(", "));

@@ -153,14 +153,12 @@ record Explanation(
         if (error != null) {
             return "no response, " + ago(error.timeMillis());
         }
-        return response == null
-                ? "not asked yet through this node"
-                : response.status()
-                        + (response.tookMillis() == OriginResponse.UNKNOWN
-                                ? ""
-                                : " in " + Diagnosis.duration(response.tookMillis()))
-                        + ", "
-                        + ago(response.timeMillis());
+        if (response == null) {
+            return "not asked yet through this node";
+        }
+        long took = response.tookMillis();
+        String in = took == OriginResponse.UNKNOWN ? "" : " in " + Diagnosis.duration(took);
+        return response.status() + in + ", " + ago(response.timeMillis());
     }
 
     private String ago(long time) {
@@ -181,17 +179,12 @@ record Explanation(
     private String stored() {
         String nodes = holders.stream().map(id -> "n" + id).collect(Collectors.joining(", "));
         @Nullable StoredCopy copy = report.copy();
-        if (holders.isEmpty()) {
-            return "no";
+        if (copy == null) {
+            return nodes.isEmpty() ? "no" : "on " + nodes;
         }
-        long left = copy == null ? 0 : copy.freshness().ttlSeconds(now);
-        return "on "
-                + nodes
-                + (copy == null
-                        ? ""
-                        : left < 0
-                                ? ", expired " + Diagnosis.duration(-left * 1_000) + " ago"
-                                : ", fresh for " + Diagnosis.duration(left * 1_000));
+        long left = copy.freshness().ttlSeconds(now);
+        String time = Diagnosis.duration(Math.abs(left) * 1_000);
+        return "on " + nodes + (left < 0 ? ", expired " + time + " ago" : ", fresh for " + time);
     }
 
     private String requests(List<Outcome> outcomes) {

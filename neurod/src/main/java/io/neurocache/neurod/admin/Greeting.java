@@ -37,13 +37,12 @@ public record Greeting(Edge edge, Origins origins, PrintStream out) {
         line("Dashboard", "http://" + new HostPort(host, operators.port()) + "/ui/");
         for (AdminReply.Site site : sites) {
             // An event loop must not wait for the terminal.
+            Runnable print = () -> printHome(site.url(), sites.size());
             edge.refresher()
                     .refresh(
                             site.url(),
                             SelectedVariant.NONE.id(),
-                            _ ->
-                                    Thread.startVirtualThread(
-                                            () -> printHome(site.url(), sites.size())));
+                            _ -> Thread.startVirtualThread(print));
         }
     }
 

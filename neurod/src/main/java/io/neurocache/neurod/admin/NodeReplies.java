@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-    /** The replies to a request to all nodes, and the nodes that failed or were too slow. */
+/** The replies to a request to all nodes, and the nodes that failed or were too slow. */
 record NodeReplies<T>(List<T> values, List<Integer> missingNodes) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeReplies.class);
 

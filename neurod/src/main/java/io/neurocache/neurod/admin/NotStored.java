@@ -10,6 +10,7 @@ import io.neurocache.edge.insight.UrlReport;
 import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.neurod.admin.Diagnosis.Change;
+import io.neurocache.neurod.admin.Diagnosis.Code;
 import io.neurocache.neurod.admin.Diagnosis.Decider;
 import io.neurocache.neurod.admin.Diagnosis.Target;
 import io.neurocache.neurod.admin.Diagnosis.Verdict;
@@ -200,15 +201,11 @@ final class NotStored {
                 || !path.matches("[\\w./%~-]*")) {
             return Change.toRoute(text, "set-cookie: strip");
         }
-        String line =
+        String place =
                 report.site() == null
-                        ? "- { pattern: \"/"
-                                + path
-                                + "\", origin: \""
-                                + route.origins().getFirst()
-                                + "\", set-cookie: strip }"
-                        : "- { path: \"/" + path + "\", set-cookie: strip }";
-        return new Change(text, line, Target.ROUTES);
+                        ? "pattern: \"/" + path + "\", origin: \"" + route.origins().getFirst()
+                        : "path: \"/" + path;
+        return new Change(text, "- { " + place + "\", set-cookie: strip }", Target.ROUTES);
     }
 
     private static Change larger(UrlReport report) {
@@ -242,27 +239,20 @@ final class NotStored {
     }
 
     private static Diagnosis failing(OriginError error, UrlReport report) {
-        boolean isTruncated = error.stage() == OriginError.Stage.BODY;
-        return new Diagnosis(
-                Verdict.FAILING,
-                isTruncated ? "truncated" : "origin-failed",
-                Decider.ORIGIN,
-                "",
-                isTruncated ? "The origin breaks off its response" : "The origin does not respond",
-                error.upstream()
-                        + ": "
-                        + error.detail()
-                        + (isTruncated
-                                ? ". Visitors get a part of the page, and it is not stored."
-                                : ". No copy is stored that could be served instead."),
-                new Change(
-                        isTruncated
-                                ? "Look into the log of the origin. Check from this node's host"
-                                        + " whether it sends everything:"
-                                : "Check from this node's host that the server runs and listens:",
-                        (isTruncated ? "curl -o /dev/null " : "curl -i ")
-                                + curlArguments(error, report.route(), report.request().target()),
-                        Target.SHELL));
+        String cause = error.upstream() + ": " + error.detail();
+        String curl = curlArguments(error, report.route(), report.request().target());
+        if (error.stage() == OriginError.Stage.BODY) {
+            String advice =
+                    "Look into the log of the origin. Check from this node's host whether it sends"
+                            + " everything:";
+            return Code.TRUNCATED.of(
+                    cause + ". Visitors get a part of the page, and it is not stored.",
+                    new Change(advice, "curl -o /dev/null " + curl, Target.SHELL));
+        }
+        String advice = "Check from this node's host that the server runs and listens:";
+        return Code.ORIGIN_FAILED.of(
+                cause + ". No copy is stored that could be served instead.",
+                new Change(advice, "curl -i " + curl, Target.SHELL));
     }
 
     /** Returns how curl reaches a target at the origin that failed. */
@@ -290,12 +280,7 @@ final class NotStored {
         if (route != null && route.access().isRestricted()) {
             return restricted(route.access());
         }
-        return new Diagnosis(
-                Verdict.UNKNOWN,
-                "never-requested",
-                Decider.ORIGIN,
-                "",
-                "No request yet",
+        return Code.NEVER_REQUESTED.of(
                 "Nobody has requested it through this node. " + plan(report.route()),
                 new Change(
                         "Open the page once, or send a request. Then ask again:",
@@ -305,12 +290,7 @@ final class NotStored {
 
     /** Requests that a route does not admit do not count as requests for the URL. */
     private static Diagnosis restricted(AccessRules access) {
-        return new Diagnosis(
-                Verdict.UNKNOWN,
-                "restricted",
-                Decider.ROUTE,
-                "",
-                "No admitted request yet",
+        return Code.RESTRICTED.of(
                 (!access.signatures().isEmpty() || !access.services().isEmpty()
                                 ? "The route needs a signed URL, or the approval of forward-auth."
                                 : access.users().isEmpty()
@@ -345,12 +325,7 @@ final class NotStored {
     }
 
     private static Diagnosis gone(UrlReport report, OriginResponse response) {
-        return new Diagnosis(
-                Verdict.NOT_CACHED,
-                "removed",
-                Decider.CACHE,
-                "",
-                "No longer stored",
+        return Code.REMOVED.of(
                 response.status() < Diagnosis.FIRST_ERROR
                         ? "It was stored, and has been purged or evicted since. The next request"
                                 + " stores it again."

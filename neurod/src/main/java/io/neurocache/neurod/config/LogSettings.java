@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.Check;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.slf4j.event.Level;
@@ -34,11 +35,9 @@ public record LogSettings(Level level, Map<String, Level> components, Format for
                 level = Values.oneOf(Level.class).apply(part);
             } else {
                 String component = part.substring(0, equals);
-                if (!component.matches(COMPONENT)) {
-                    throw new IllegalArgumentException(
-                            ConfigErrors.quoted(component)
-                                    + " is not a component name, such as edge");
-                }
+                Check.argument(
+                        component.matches(COMPONENT),
+                        ConfigErrors.quoted(component) + " is not a component name, such as edge");
                 components.put(
                         component, Values.oneOf(Level.class).apply(part.substring(equals + 1)));
             }

@@ -47,6 +47,8 @@ import picocli.CommandLine.Parameters;
             "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration.",
         })
 public final class Options {
+    private static final String CHECK = "--check-config";
+
     @Parameters(hidden = true)
     List<String> sites = List.of();
 
@@ -65,35 +67,27 @@ public final class Options {
             if (Flag.HEADINGS.containsKey(flag)) {
                 groups.add(group(Flag.HEADINGS.get(flag)));
             }
-            var option = OptionSpec.builder(flag.toString()).paramLabel(flag.label);
+            var option = option(flag.help, flag.toString()).paramLabel(flag.label);
             if (flag == Flag.LIMIT) {
                 option.type(String[].class).splitRegex(",").hideParamSyntax(true);
             }
-            groups.getLast().addArg(option.arity("1").description(flag.help).build());
+            groups.getLast().addArg(option.arity("1").build());
         }
-        groups.add(
-                group("Other")
-                        .addArg(
-                                OptionSpec.builder("--check-config")
-                                        .description(
-                                                "Check the configuration and exit with 0 or 2.")
-                                        .build())
-                        .addArg(
-                                OptionSpec.builder("--version")
-                                        .versionHelp(true)
-                                        .description("Print the version.")
-                                        .build())
-                        .addArg(
-                                OptionSpec.builder("-h", "--help")
-                                        .usageHelp(true)
-                                        .description("Print this help.")
-                                        .build()));
+        var other = group("Other");
+        other.addArg(option("Check the configuration and exit with 0 or 2.", CHECK).build());
+        other.addArg(option("Print the version.", "--version").versionHelp(true).build());
+        other.addArg(option("Print this help.", "-h", "--help").usageHelp(true).build());
+        groups.add(other);
         groups.forEach(group -> command.addArgGroup(group.build()));
         line = new CommandLine(command).setExpandAtFiles(false).setOverwrittenOptionsAllowed(true);
     }
 
     private static ArgGroupSpec.Builder group(String heading) {
         return ArgGroupSpec.builder().validate(false).heading("%n" + heading + ":%n");
+    }
+
+    private static OptionSpec.Builder option(String help, String... names) {
+        return OptionSpec.builder(names).description(help);
     }
 
     /**
@@ -163,7 +157,7 @@ public final class Options {
     }
 
     public boolean isCheck() {
-        return line.getParseResult().matchedOptionValue("--check-config", false);
+        return line.getParseResult().matchedOptionValue(CHECK, false);
     }
 
     public CommandLine line() {

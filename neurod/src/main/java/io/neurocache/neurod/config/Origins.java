@@ -173,17 +173,10 @@ public record Origins(
     }
 
     private static String line(Listener listener) {
-        List<String> parts = new ArrayList<>();
-        parts.add(Units.label(listener.scheme()) + " " + listener.address());
-        if (listener.http3()) {
-            parts.add("http3");
-        }
-        if (listener.publicPort() != 0) {
-            parts.add("public port " + listener.publicPort());
-        }
-        if (!listener.proxies().isEmpty()) {
-            parts.add("PROXY protocol from " + listener.proxies().size() + " ranges");
-        }
-        return String.join(", ", parts);
+        int proxies = listener.proxies().size();
+        return (Units.label(listener.scheme()) + " " + listener.address())
+                + (listener.http3() ? ", http3" : "")
+                + (listener.publicPort() == 0 ? "" : ", public port " + listener.publicPort())
+                + (proxies == 0 ? "" : ", PROXY protocol from " + proxies + " ranges");
     }
 }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.Node;
 
-    /** Parses origins.yaml. */
+/** Parses origins.yaml. */
 public final class OriginsFile {
     private static final List<String> FILE_KEYS =
             List.of("sites", "listen", "origins", "trusted-proxies", "acme", "notify");
@@ -74,8 +74,8 @@ public final class OriginsFile {
                     .filter(rule -> !rule.conditions().host().isEmpty())
                     .findFirst()
                     .ifPresent(rule ->
-                            configErrors.add(
-                                    file + ":" + rule.source().line(),
+                            mapping.addAtRule(
+                                    rule,
                                     "a route with a host is never used beside the site \"*\"; make"
                                             + " it a site"));
         }
@@ -121,12 +121,11 @@ public final class OriginsFile {
             if (Stream.concat(origins.flatMap(List::stream), service.map(ForwardAuth::address))
                     .anyMatch(
                             each -> each.isSocket() && !each.socket().startsWith(SHARED_SOCKETS))) {
-                file.errors()
-                        .add(
-                                file.file() + ":" + rule.source().line(),
-                                "in the configuration of the cluster, a socket must be in "
-                                        + SHARED_SOCKETS
-                                        + "; put a link to it there");
+                file.addAtRule(
+                        rule,
+                        "in the configuration of the cluster, a socket must be in "
+                                + SHARED_SOCKETS
+                                + "; put a link to it there");
             }
         }
     }
@@ -163,10 +162,7 @@ public final class OriginsFile {
     static String host(String text) {
         Check.argument(!text.matches("[^:\\[\\]]+:\\d*"), "must be a host name without a port");
         // Host names follow the same rules as in an address.
-        String bare =
-                text.startsWith("[") && text.endsWith("]")
-                        ? text.substring(1, text.length() - 1)
-                        : text;
+        String bare = text.replaceFirst("(?s)^\\[(.*)]\\z", "$1");
         return new HostPort(bare, 0).host().toLowerCase(Locale.ROOT);
     }
 }

@@ -65,28 +65,22 @@ final class RuleReader {
             Function<YamlMapping, List<Rule>> reader) {
         List<Rule> rules = new ArrayList<>();
         parent.forEach(
-                key,
-                "a list of routes",
-                "a route",
-                known,
-                route -> rules.addAll(reader.apply(route)));
+                key, "a list of routes", "a route", known, it -> rules.addAll(reader.apply(it)));
         return rules;
     }
 
     /** Reads the routes of a site or preset. */
     List<Rule> routes(YamlMapping site, Function<YamlMapping, Rule.Source> source) {
-        return list(
-                site,
-                "routes",
-                routeKeys("path"),
-                mapping -> {
-                    if (!mapping.has("path") && CONDITION_KEYS.stream().noneMatch(mapping::has)) {
-                        mapping.addAtStart(
-                                "a route needs a condition, such as a path or a cookie; settings"
-                                        + " for all go to the site");
-                    }
-                    return route(mapping, "path", source.apply(mapping));
-                });
+        return list(site, "routes", routeKeys("path"), each -> siteRoute(each, source.apply(each)));
+    }
+
+    private List<Rule> siteRoute(YamlMapping mapping, Rule.Source source) {
+        if (!mapping.has("path") && CONDITION_KEYS.stream().noneMatch(mapping::has)) {
+            mapping.addAtStart(
+                    "a route needs a condition, such as a path or a cookie; settings for all go to"
+                            + " the site");
+        }
+        return route(mapping, "path", source);
     }
 
     /** Reads a route, as one rule for each path. If there are errors, the result is incomplete. */
@@ -162,10 +156,8 @@ final class RuleReader {
         }
         RateLimit limit = rule.find(RouteKey.RATE_LIMIT);
         if (limit != null) {
-            rule =
-                    rule.with(
-                            RouteKey.RATE_LIMIT,
-                            new RateLimit(limit.requests(), limit.period(), ++rateLimitCount));
+            var own = new RateLimit(limit.requests(), limit.period(), ++rateLimitCount);
+            rule = rule.with(RouteKey.RATE_LIMIT, own);
         }
         TlsSettings tls = mapping.originTls(origins);
         rule = tls == null ? rule : rule.with(RouteKey.ORIGIN_TLS, tls);
@@ -182,7 +174,7 @@ final class RuleReader {
                 error = error(rule, rules.subList(0, index), rules);
             }
             if (error != null) {
-                parent.errors().add(parent.file() + ":" + rule.source().line(), error);
+                parent.addAtRule(rule, error);
             }
         }
     }
@@ -204,12 +196,9 @@ final class RuleReader {
         for (Rule first : earlier) {
             for (RouteKey<?> key : first.covers(rule) ? rule.keys() : List.<RouteKey<?>>of()) {
                 if (first.hides(rule, key)) {
-                    return key.name()
-                            + " of "
-                            + route
-                            + " is never used, because the one in line "
-                            + first.source().line()
-                            + " matches the same requests and comes first; swap them";
+                    return ("%s of %s is never used, because the one in line %d matches the same"
+                                    + " requests and comes first; swap them")
+                            .formatted(key.name(), route, first.source().line());
                 }
             }
         }

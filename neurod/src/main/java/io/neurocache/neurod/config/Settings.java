@@ -2,7 +2,6 @@ package io.neurocache.neurod.config;
 
 import io.neurocache.base.x509.ClusterAuthority;
 import io.neurocache.edge.address.HostPort;
-import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
@@ -26,7 +25,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -76,7 +74,7 @@ public record Settings(
         JoinSettings join,
         Options options) {
 
-    private static final String CLUSTER_ORIGINS = "origins.yaml";
+    static final String CLUSTER_ORIGINS = "origins.yaml";
 
     public static final String TLS_DIRECTORY = "tls";
 
@@ -106,9 +104,7 @@ public record Settings(
         }
         List<Routes.Listed> routes = origins.routes().all();
         boolean hasPrice =
-                routes.stream()
-                        .map(listed -> listed.route().get(RouteKey.PRICE))
-                        .anyMatch(cost -> !cost.isFree());
+                routes.stream().anyMatch(each -> !each.route().get(RouteKey.PRICE).isFree());
         if (objective != CacheObjective.MONEY || hasPrice) {
             return "";
         }
@@ -130,7 +126,7 @@ public record Settings(
      * cluster. If it exists, {@code --origins} is ignored.
      */
     public Path clusterOrigins() {
-        return clusterOrigins(dataDirectory);
+        return dataDirectory.resolve(CLUSTER_ORIGINS);
     }
 
     /** Returns the text of this node's own origins.yaml; empty if it has none. */
@@ -141,10 +137,6 @@ public record Settings(
     /** Returns whether that copy had errors, such as a missing certificate, and is not used. */
     public boolean lacksClusterOrigins() {
         return origins.file().isEmpty() && Files.exists(clusterOrigins());
-    }
-
-    static Path clusterOrigins(Path dataDirectory) {
-        return dataDirectory.resolve(CLUSTER_ORIGINS);
     }
 
     /** Parses an origins.yaml for the whole cluster, as this node would use it. */
@@ -232,11 +224,9 @@ public record Settings(
         line.append(" edge-listen=").append(listen);
         line.append(" routes=").append(routes().all().size());
         line.append(" drain-delay=").append(Units.formatDuration(drainDelay));
-        for (Map.Entry<Limit, Long> entry : limits.values().entrySet()) {
-            Limit limit = entry.getKey();
-            line.append(' ').append(limit.key()).append('=');
-            line.append(limit.unit().format(entry.getValue()));
-        }
+        limits.values()
+                .forEach((limit, value) ->
+                        line.append(" " + limit.key() + "=" + limit.unit().format(value)));
         return line.toString();
     }
 

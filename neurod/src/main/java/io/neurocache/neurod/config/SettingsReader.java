@@ -1,5 +1,7 @@
 package io.neurocache.neurod.config;
 
+import static java.util.stream.Collectors.joining;
+
 import io.neurocache.base.Check;
 import io.neurocache.base.Suggestion;
 import io.neurocache.cluster.client.ClientConfig;
@@ -60,7 +62,7 @@ final class SettingsReader {
         Nodes nodes = nodesFile == null ? Nodes.NONE : NodesFile.read(nodesFile, configErrors);
         int id = id(nodes, nodesFile);
         Path dataDirectory = dataDirectory(id);
-        Path clusterOrigins = Settings.clusterOrigins(dataDirectory);
+        Path clusterOrigins = dataDirectory.resolve(Settings.CLUSTER_ORIGINS);
         Path originsFile = value(Flag.ORIGINS, Values::path);
         CommandLineSites sites = new CommandLineSites(options.sites, configErrors);
         String arguments = originsText(sites);
@@ -91,13 +93,12 @@ final class SettingsReader {
                         edge == null ? sites.loopback(DEFAULT_EDGE_PORT) : edge);
         HostPort raftListen = raftListen(nodes, id, nodesFile, raftSecurity);
         JoinSettings join = join(raftListen, raftSecurity, dataDirectory, id);
+        String zone = listed == null ? join.identity().zone() : listed.zone();
+        Duration drainDelay = listen.isLoopback() ? Duration.ZERO : REMOTE_DRAIN_DELAY;
         Settings settings =
                 new Settings(
                         nodesFile == null ? join.identity().id() : id,
-                        value(
-                                Flag.ZONE,
-                                Zones::parse,
-                                listed == null ? join.identity().zone() : listed.zone()),
+                        value(Flag.ZONE, Zones::parse, zone),
                         dataDirectory,
                         disks,
                         eviction,
@@ -113,10 +114,7 @@ final class SettingsReader {
                         originsFile,
                         arguments,
                         origins,
-                        value(
-                                Flag.DRAIN_DELAY,
-                                Units.durations("0s", "10m"),
-                                listen.isLoopback() ? Duration.ZERO : REMOTE_DRAIN_DELAY),
+                        value(Flag.DRAIN_DELAY, Units.durations("0s", "10m"), drainDelay),
                         log(),
                         accessLog(dataDirectory),
                         snapshots(dataDirectory),
@@ -192,9 +190,7 @@ final class SettingsReader {
         if (nodes.list().isEmpty()) {
             return id == null ? DEFAULT_ID : id;
         }
-        String ids =
-                String.join(
-                        ", ", nodes.list().stream().map(m -> Integer.toString(m.id())).toList());
+        String ids = nodes.list().stream().map(m -> "" + m.id()).collect(joining(", "));
         if (!options.has(Flag.ID) && nodes.list().size() == 1) {
             return nodes.list().getFirst().id();
         }
@@ -281,8 +277,7 @@ final class SettingsReader {
         }
         if (certificate != null) {
             reject(Flag.TLS_CERT, "requires --tls-key");
-        }
-        if (key != null) {
+        } else if (key != null) {
             reject(Flag.TLS_KEY, "requires --tls-cert");
         }
         return new CertificateSource.Development(dataDirectory.resolve(Settings.TLS_DIRECTORY));

@@ -161,12 +161,11 @@ final class SitesReader {
             YamlMapping site, List<String> hosts) {
         Path keyFile = site.string("key", site::path);
         site.requireFor("key", "cert");
+        if (site.has("key") && keyFile == null) {
+            return null;
+        }
         return site.file(
-                "cert",
-                file ->
-                        site.has("key") && keyFile == null
-                                ? null
-                                : check(site, hosts, file, keyFile == null ? file : keyFile));
+                "cert", file -> check(site, hosts, file, keyFile == null ? file : keyFile));
     }
 
     private static CertificateSource.Files check(

@@ -7,7 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
-    /** Thrown if the daemon cannot start or has to stop, with the next step as a hint. */
+/** Thrown if the daemon cannot start or has to stop, with the next step as a hint. */
 public final class StartException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -7,6 +7,7 @@ import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.ErrorPage;
 import io.neurocache.edge.config.Mapping;
 import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.TlsSettings;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.PemFiles;
@@ -207,6 +208,10 @@ final class YamlMapping implements Mapping {
         addAt(values.getOrDefault(key, mapping), message);
     }
 
+    void addAtRule(Rule rule, String message) {
+        configErrors.add(file + ":" + rule.source().line(), message);
+    }
+
     /** Returns the 1-based line at which the mapping starts. */
     int line() {
         return mapping.getStartMark().getLine() + 1;
@@ -258,7 +263,7 @@ final class YamlMapping implements Mapping {
     }
 
     interface FileReader<T> {
-        @Nullable T read(Path file) throws IOException;
+        T read(Path file) throws IOException;
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Describes purges and changes of the cluster for the archive. */
 final class ArchiveWriter {
@@ -103,13 +104,9 @@ final class ArchiveWriter {
                         .distinct()
                         .toList();
         int more = all.size() - MAX_NAMES;
-        String names =
-                all.stream()
-                        .limit(MAX_NAMES)
-                        .map(ObjectEvents::shown)
-                        .collect(
-                                Collectors.joining(
-                                        ", ", "", more > 0 ? " and " + more + " more" : ""));
+        String rest = more > 0 ? " and " + more + " more" : "";
+        Stream<String> shown = all.stream().limit(MAX_NAMES).map(ObjectEvents::shown);
+        String names = shown.collect(Collectors.joining(", ", "", rest));
         return switch (purge.target()) {
             case KEYS -> names;
             case PREFIX -> names + "**";

@@ -51,11 +51,8 @@ public record Query(Map<String, String> values) {
             throws RequestException {
         T chosen = choices.get(values.getOrDefault(name, defaultText));
         if (chosen == null) {
-            throw new RequestException(
-                    name
-                            + " must be one of "
-                            + String.join(", ", new TreeSet<>(choices.keySet()))
-                            + ".");
+            String names = String.join(", ", new TreeSet<>(choices.keySet()));
+            throw new RequestException(name + " must be one of " + names + ".");
         }
         return chosen;
     }

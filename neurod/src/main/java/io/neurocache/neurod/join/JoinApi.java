@@ -207,12 +207,8 @@ public final class JoinApi {
                         joiner.secret().authority().hash());
         for (int tries = 1; ; tries++) {
             try {
-                Guests.Reply reply =
-                        Guests.send(
-                                invitation.server(),
-                                invitation.authority(),
-                                request,
-                                Guests.TIMEOUT);
+                Endpoint server = invitation.server();
+                var reply = Guests.send(server, invitation.authority(), request, Guests.TIMEOUT);
                 if (!reply.secret().isEmpty()) {
                     return reply.secret();
                 } else if (reply.rejection().isEmpty()) {

@@ -226,12 +226,8 @@ public final class Joiner implements AutoCloseable {
             if (clusters.size() > 1) {
                 throw new IOException(clusters + " are in different clusters");
             }
-            join(
-                    members,
-                    raft.security(),
-                    identity.host(),
-                    "",
-                    new Identity.Reset(raft.directoryId(), ""));
+            var reset = new Identity.Reset(raft.directoryId(), "");
+            join(members, raft.security(), identity.host(), "", reset);
             return;
         }
         if (!isEmpty()) {

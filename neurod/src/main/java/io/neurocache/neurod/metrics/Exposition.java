@@ -46,10 +46,8 @@ final class Exposition {
             long[] cumulative = times.cumulative();
             for (int i = 0; i < cumulative.length; i++) {
                 List<String> withLimit = new ArrayList<>(labels);
-                withLimit.add(
-                        "le=\""
-                                + (i == Histogram.LIMITS ? "+Inf" : Histogram.limitSeconds(i))
-                                + "\"");
+                Object limit = i == Histogram.LIMITS ? "+Inf" : Histogram.limitSeconds(i);
+                withLimit.add("le=\"" + limit + "\"");
                 line(metric.family() + "_bucket", withLimit, (double) cumulative[i]);
             }
             line(metric.family() + "_sum", labels, times.totalNanos() / 1e9);

@@ -109,12 +109,10 @@ final class HistoryRows {
                 found.add(new int[width + 1]);
             }
             int[] sums = found.getLast();
-            Arrays.setAll(
-                    sums,
-                    i ->
-                            i == 0
-                                    ? start
-                                    : (int) Math.min(Integer.MAX_VALUE, (long) sums[i] + row[i]));
+            sums[0] = start;
+            for (int i = 1; i <= width; i++) {
+                sums[i] = (int) Math.min(Integer.MAX_VALUE, (long) sums[i] + row[i]);
+            }
         }
         return found;
     }

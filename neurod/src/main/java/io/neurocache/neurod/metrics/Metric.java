@@ -74,19 +74,11 @@ record Metric(
 
         void add(Type type, String name, String help, Function<Sample, @Nullable Object> read) {
             List<String> parts = List.of(name.split("[{,}]", 0));
-            String family =
-                    type == Type.JSON
-                            ? ""
-                            : prefix + parts.getFirst() + (type == Type.COUNTER ? "_total" : "");
-            all.add(
-                    new Metric(
-                            section,
-                            parts.getFirst(),
-                            family,
-                            type,
-                            parts.subList(1, parts.size()),
-                            help,
-                            read));
+            String field = parts.getFirst();
+            List<String> labels = parts.subList(1, parts.size());
+            String suffix = type == Type.COUNTER ? "_total" : "";
+            String family = type == Type.JSON ? "" : prefix + field + suffix;
+            all.add(new Metric(section, field, family, type, labels, help, read));
         }
     }
 }

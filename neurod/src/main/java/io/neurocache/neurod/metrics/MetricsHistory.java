@@ -191,11 +191,8 @@ public final class MetricsHistory {
         for (int i = 0; i < MAX_ORIGINS; i++) {
             long[] numbers = byOrigin.get(String.valueOf(origins[i]));
             if (numbers != null) {
-                subtract(
-                        numbers,
-                        last.byOrigin.getOrDefault(origins[i], numbers),
-                        grown,
-                        firstColumn(node, i));
+                long[] before = last.byOrigin.getOrDefault(origins[i], numbers);
+                subtract(numbers, before, grown, firstColumn(node, i));
             }
         }
         int parts = node == self ? 1 : Math.clamp(second - last.second, 1, MAX_REPORT_SECONDS);
@@ -272,14 +269,10 @@ public final class MetricsHistory {
         long from = query.number("from", Math.max(0, to * 1_000 - DEFAULT_MILLIS)) / 1_000;
         int kept = HistoryRows.stepFor(from, nowMillis / 1_000);
         int step = Math.ceilDiv(query.count("step", 1, MAX_STEP_SECONDS), kept) * kept;
+        long end = Math.min(to, nowMillis / 1_000);
         List<NodePoints> all = new ArrayList<>();
         synchronized (this) {
-            nodes.forEach((node, rows) ->
-                    all.add(
-                            points(
-                                    node,
-                                    rows.between(
-                                            kept, step, from, Math.min(to, nowMillis / 1_000)))));
+            nodes.forEach((id, rows) -> all.add(points(id, rows.between(kept, step, from, end))));
         }
         return JsonRecords.bytes(new Period(nowMillis, step, COLUMNS, ORIGIN_COLUMNS, all));
     }
@@ -301,9 +294,8 @@ public final class MetricsHistory {
             String origin = origins[i];
             if (origin != null) {
                 int first = firstColumn(node, i);
-                byOrigin.add(
-                        new OriginPoints(
-                                origin, points(rows, first, firstColumn(node, i + 1) - first)));
+                int width = firstColumn(node, i + 1) - first;
+                byOrigin.add(new OriginPoints(origin, points(rows, first, width)));
             }
         }
         return new NodePoints(node, points(rows, 0, COLUMNS.size()), byOrigin);

@@ -63,19 +63,13 @@ public final class ProcessStatus {
     }
 
     static @Nullable Double cpuSeconds() {
-        return ProcessHandle.current()
-                .info()
-                .totalCpuDuration()
-                .map(time -> time.toMillis() / 1e3)
-                .orElse(null);
+        ProcessHandle.Info process = ProcessHandle.current().info();
+        return process.totalCpuDuration().map(time -> time.toMillis() / 1e3).orElse(null);
     }
 
     static @Nullable Double startSeconds() {
-        return ProcessHandle.current()
-                .info()
-                .startInstant()
-                .map(time -> time.toEpochMilli() / 1e3)
-                .orElse(null);
+        ProcessHandle.Info process = ProcessHandle.current().info();
+        return process.startInstant().map(time -> time.toEpochMilli() / 1e3).orElse(null);
     }
 
     static long heapBytes() {
@@ -84,13 +78,10 @@ public final class ProcessStatus {
 
     /** Returns the memory of direct buffers known to the JVM, without Netty's own arenas. */
     static long directBytes() {
-        long sum = 0;
-        for (BufferPoolMXBean pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
-            if (pool.getName().equals("direct")) {
-                sum += pool.getMemoryUsed();
-            }
-        }
-        return sum;
+        return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .filter(pool -> pool.getName().equals("direct"))
+                .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                .sum();
     }
 
     static long threads() {

@@ -1,6 +1,6 @@
 package io.neurocache.neurod.events.journal;
 
-    /** A line of the journal, without its line break. Readers send it on as it is. */
+/** A line of the journal, without its line break. Readers send it on as it is. */
 record Line(long id, String type, long millis, int node, String text) {
     static final String SNAPSHOT = "snapshot";
 
