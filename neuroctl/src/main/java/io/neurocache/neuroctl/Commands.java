@@ -1,57 +1,22 @@
 package io.neurocache.neuroctl;
 
 import io.neurocache.neuroctl.access.CertShowCommand;
-import io.neurocache.neuroctl.access.LoginCommand;
-import io.neurocache.neuroctl.access.LogoutCommand;
 import io.neurocache.neuroctl.access.SettingsCommand;
-import io.neurocache.neuroctl.access.TokenCreateCommand;
-import io.neurocache.neuroctl.access.TokenListCommand;
-import io.neurocache.neuroctl.access.TokenRevokeCommand;
-import io.neurocache.neuroctl.cache.CacheGetCommand;
-import io.neurocache.neuroctl.cache.CacheLsCommand;
-import io.neurocache.neuroctl.cache.CacheOriginsCommand;
-import io.neurocache.neuroctl.cache.CachePrefetchCommand;
+import io.neurocache.neuroctl.access.TokenCommand;
 import io.neurocache.neuroctl.cache.CachePurgeCommand;
-import io.neurocache.neuroctl.cache.CachePutCommand;
-import io.neurocache.neuroctl.cache.CacheSlabsCommand;
-import io.neurocache.neuroctl.cache.CacheStatCommand;
-import io.neurocache.neuroctl.cache.CacheWarmCommand;
-import io.neurocache.neuroctl.cache.ExplainCommand;
+import io.neurocache.neuroctl.cache.ObjectCommand;
+import io.neurocache.neuroctl.cache.PrefetchCommand;
+import io.neurocache.neuroctl.cache.ReportCommand;
 import io.neurocache.neuroctl.cache.TopCommand;
-import io.neurocache.neuroctl.cluster.ClusterAddCommand;
-import io.neurocache.neuroctl.cluster.ClusterDrainCommand;
-import io.neurocache.neuroctl.cluster.ClusterFenceCommand;
-import io.neurocache.neuroctl.cluster.ClusterMembersCommand;
-import io.neurocache.neuroctl.cluster.ClusterPromoteCommand;
-import io.neurocache.neuroctl.cluster.ClusterRemoveCommand;
-import io.neurocache.neuroctl.cluster.ClusterTransferLeaderCommand;
 import io.neurocache.neuroctl.cluster.DnsCommand;
-import io.neurocache.neuroctl.cluster.InviteCommand;
 import io.neurocache.neuroctl.cluster.JoinCommand;
-import io.neurocache.neuroctl.cluster.LeaveCommand;
-import io.neurocache.neuroctl.cluster.SnapshotRestoreCommand;
-import io.neurocache.neuroctl.cluster.SnapshotSaveCommand;
+import io.neurocache.neuroctl.cluster.MemberCommand;
+import io.neurocache.neuroctl.cluster.SnapshotCommand;
 import io.neurocache.neuroctl.command.Action;
-import io.neurocache.neuroctl.config.ConfigApplyCommand;
-import io.neurocache.neuroctl.config.ConfigCheckCommand;
-import io.neurocache.neuroctl.config.ConfigHistoryCommand;
-import io.neurocache.neuroctl.config.ConfigReloadCommand;
-import io.neurocache.neuroctl.config.ConfigRollbackCommand;
-import io.neurocache.neuroctl.config.ConfigViewCommand;
-import io.neurocache.neuroctl.config.SiteAddCommand;
-import io.neurocache.neuroctl.config.SiteListCommand;
-import io.neurocache.neuroctl.config.SiteRemoveCommand;
-import io.neurocache.neuroctl.config.SiteSetCommand;
-import io.neurocache.neuroctl.keys.CasCommand;
-import io.neurocache.neuroctl.keys.DelCommand;
-import io.neurocache.neuroctl.keys.GetCommand;
-import io.neurocache.neuroctl.keys.PutCommand;
-import io.neurocache.neuroctl.keys.ScanCommand;
-import io.neurocache.neuroctl.keys.WatchCommand;
-import io.neurocache.neuroctl.predict.PredictActivateCommand;
-import io.neurocache.neuroctl.predict.PredictDeactivateCommand;
-import io.neurocache.neuroctl.predict.PredictOffCommand;
-import io.neurocache.neuroctl.predict.PredictOnCommand;
+import io.neurocache.neuroctl.config.ConfigCommand;
+import io.neurocache.neuroctl.config.SiteCommand;
+import io.neurocache.neuroctl.keys.KeyCommand;
+import io.neurocache.neuroctl.predict.PredictCommand;
 import io.neurocache.neuroctl.predict.PredictStatusCommand;
 import io.neurocache.neuroctl.status.ClusterFinalizeCommand;
 import io.neurocache.neuroctl.status.DoctorCommand;
@@ -79,83 +44,83 @@ final class Commands {
                             List.of(
                                     StatusCommand.class,
                                     TopCommand.class,
-                                    ExplainCommand.class,
+                                    ReportCommand.Explain.class,
                                     CachePurgeCommand.class,
                                     EventsCommand.class,
                                     UiCommand.class,
-                                    SiteAddCommand.class,
-                                    SiteListCommand.class,
-                                    SiteSetCommand.class,
-                                    SiteRemoveCommand.class)),
+                                    SiteCommand.Add.class,
+                                    SiteCommand.Ls.class,
+                                    SiteCommand.Set.class,
+                                    SiteCommand.Remove.class)),
                     new Section(
                             "Configuration of all nodes",
                             List.of(
-                                    ConfigCheckCommand.class,
-                                    ConfigApplyCommand.class,
-                                    ConfigViewCommand.class,
-                                    ConfigHistoryCommand.class,
-                                    ConfigRollbackCommand.class,
-                                    ConfigReloadCommand.class)),
+                                    ConfigCommand.Check.class,
+                                    ConfigCommand.Apply.class,
+                                    ConfigCommand.View.class,
+                                    ConfigCommand.History.class,
+                                    ConfigCommand.Rollback.class,
+                                    ConfigCommand.Reload.class)),
                     new Section(
                             "Cached objects",
                             List.of(
-                                    CacheGetCommand.class,
-                                    CachePutCommand.class,
-                                    CachePrefetchCommand.class,
-                                    CacheWarmCommand.class,
-                                    CacheLsCommand.class,
-                                    CacheStatCommand.class,
-                                    CacheOriginsCommand.class,
-                                    CacheSlabsCommand.class)),
+                                    ObjectCommand.Get.class,
+                                    ObjectCommand.Put.class,
+                                    PrefetchCommand.Prefetch.class,
+                                    PrefetchCommand.Warm.class,
+                                    ObjectCommand.Ls.class,
+                                    ObjectCommand.Stat.class,
+                                    ReportCommand.Origins.class,
+                                    ReportCommand.Slabs.class)),
                     new Section(
                             "Cluster",
                             List.of(
                                     LogsCommand.class,
                                     DoctorCommand.class,
-                                    InviteCommand.class,
-                                    JoinCommand.class,
-                                    LeaveCommand.class,
+                                    JoinCommand.Invite.class,
+                                    JoinCommand.Join.class,
+                                    JoinCommand.Leave.class,
                                     DnsCommand.class,
-                                    ClusterMembersCommand.class,
-                                    ClusterAddCommand.class,
-                                    ClusterDrainCommand.class,
-                                    ClusterFenceCommand.class,
+                                    MemberCommand.Ls.class,
+                                    MemberCommand.Add.class,
+                                    MemberCommand.Drain.class,
+                                    MemberCommand.Fence.class,
                                     ClusterFinalizeCommand.class,
-                                    ClusterPromoteCommand.class,
-                                    ClusterRemoveCommand.class,
-                                    ClusterTransferLeaderCommand.class,
-                                    SnapshotSaveCommand.class,
-                                    SnapshotRestoreCommand.class)),
+                                    MemberCommand.Promote.class,
+                                    MemberCommand.Remove.class,
+                                    MemberCommand.TransferLeader.class,
+                                    SnapshotCommand.Save.class,
+                                    SnapshotCommand.Restore.class)),
                     new Section(
                             "Prediction",
                             List.of(
                                     PredictStatusCommand.class,
-                                    PredictOnCommand.class,
-                                    PredictOffCommand.class,
-                                    PredictActivateCommand.class,
-                                    PredictDeactivateCommand.class)),
+                                    PredictCommand.On.class,
+                                    PredictCommand.Off.class,
+                                    PredictCommand.Activate.class,
+                                    PredictCommand.Deactivate.class)),
                     new Section(
                             "Access",
                             List.of(
-                                    TokenCreateCommand.class,
-                                    TokenListCommand.class,
-                                    TokenRevokeCommand.class,
+                                    TokenCommand.Create.class,
+                                    TokenCommand.Ls.class,
+                                    TokenCommand.Revoke.class,
                                     CertShowCommand.class)),
                     new Section(
                             "Keys and values",
                             List.of(
-                                    GetCommand.class,
-                                    PutCommand.class,
-                                    DelCommand.class,
-                                    CasCommand.class,
-                                    ScanCommand.class,
-                                    WatchCommand.class)),
+                                    KeyCommand.Get.class,
+                                    KeyCommand.Put.class,
+                                    KeyCommand.Del.class,
+                                    KeyCommand.Cas.class,
+                                    KeyCommand.Scan.class,
+                                    KeyCommand.Watch.class)),
                     new Section(
                             "Settings of neuroctl",
                             List.of(
-                                    LoginCommand.class,
-                                    LogoutCommand.class,
-                                    SettingsCommand.class,
+                                    SettingsCommand.Login.class,
+                                    SettingsCommand.Logout.class,
+                                    SettingsCommand.Show.class,
                                     CompletionCommand.class,
                                     ManualCommand.class)));
 

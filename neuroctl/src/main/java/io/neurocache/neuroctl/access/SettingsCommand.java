@@ -1,49 +1,141 @@
 package io.neurocache.neuroctl.access;
 
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.LoginFile;
 import io.neurocache.neuroctl.command.Settings;
+import java.io.BufferedReader;
+import java.io.Console;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-@Command(
-        name = "settings",
-        header = "Show neuroctl's active settings, and with --origin where each comes from.",
-        footer = {"neuroctl settings", "neuroctl settings --origin"})
-@Action.Offline
-public final class SettingsCommand implements Action {
-    @Option(
-            names = "--origin",
-            description = "Show the flag, variable or login that set each value.")
-    boolean hasOrigin;
+/** The commands for neuroctl's own settings. */
+public sealed interface SettingsCommand extends Action {
+    /** The token is not an argument, which other users and the shell's history would see. */
+    @Command(
+            name = "login",
+            header = "Check a token, and use it and these nodes for all later commands.",
+            description = "The token comes from --token-file, NEURO_TOKEN, stdin or a prompt.\n",
+            footer = {
+                "neuroctl login https://a.example.com:8080,https://b.example.com:8080",
+                "neuroctl login https://cache.example.com:8080 --ca ca.pem < token"
+            })
+    @Action.Offline
+    final class Login implements SettingsCommand {
+        @Parameters(paramLabel = "URL,...", description = "One node, or several in case one fails.")
+        String urls = "";
 
-    @Override
-    public void run(Io io) throws IOException {
-        Map<String, String> fields = new LinkedHashMap<>();
-        List<List<?>> rows = new ArrayList<>();
-        rows.add(List.of("KEY", "VALUE", hasOrigin ? "ORIGIN" : ""));
-        for (Settings.Key key : Settings.Key.values()) {
-            Settings.Value value = io.settings().value(key);
-            String text = key.show(value.text());
-            rows.add(
-                    List.of(
-                            key.text(),
-                            text.isEmpty() ? "-" : text,
-                            hasOrigin ? value.origin() : ""));
-            fields.put(key.text(), text);
-            if (hasOrigin) {
-                fields.put(key.text() + "-origin", value.origin());
+        @Option(
+                names = "--ca",
+                paramLabel = "FILE",
+                description = "CA of the nodes, unless it is a public one or the cluster's own.")
+        @Nullable Path authority;
+
+        @Override
+        public void run(Io io) throws IOException {
+
+            Map<Settings.Key, String> login =
+                    new EnumMap<>(Map.of(Settings.Key.URL, urls, Settings.Key.TOKEN, token(io)));
+            if (authority != null) {
+                login.put(Settings.Key.CA, authority.toAbsolutePath().toString());
             }
+            if (login.containsValue("")) {
+                throw CommandException.usage("login needs a URL and a token");
+            }
+            Settings settings = io.settings().withLogin(login);
+            EdgeClient node = EdgeClient.firstHealthy(List.of(urls.split(",", -1)), settings);
+            String scope = node.json("/admin/session", AdminReply.Session.class).scope();
+            settings.loginFile().write(login);
+            io.info(
+                    "logged in with the scope "
+                            + scope
+                            + "; saved in "
+                            + settings.loginFile().path());
         }
-        if (io.format().isObject()) {
-            io.object(fields);
-        } else {
-            io.out().table(rows);
+
+        private static String token(Io io) throws IOException {
+            String given = io.settings().givenToken();
+            if (!given.isEmpty()) {
+                return given;
+            }
+            Console console = io.terminals().in() ? System.console() : null;
+            if (console != null) {
+                char[] typed = console.readPassword("Token: ");
+                return typed == null ? "" : new String(typed).strip();
+            }
+            var in = new BufferedReader(new InputStreamReader(io.in(), StandardCharsets.UTF_8));
+            return Objects.requireNonNullElse(in.readLine(), "").strip();
+        }
+    }
+
+    @Command(
+            name = "logout",
+            header = "Delete the saved login with its token.",
+            footer = "neuroctl logout")
+    @Action.Offline
+    final class Logout implements SettingsCommand {
+        @Override
+        public void run(Io io) throws IOException {
+            LoginFile file = io.settings().loginFile();
+            if (!file.exists()) {
+                throw CommandException.notFound(
+                        "not logged in", "neuroctl settings shows what is set");
+            }
+            Files.delete(file.path());
+            io.info("logged out; the token is valid until neuroctl token revoke");
+        }
+    }
+
+    @Command(
+            name = "settings",
+            header = "Show neuroctl's active settings, and with --origin where each comes from.",
+            footer = {"neuroctl settings", "neuroctl settings --origin"})
+    @Action.Offline
+    final class Show implements SettingsCommand {
+        @Option(
+                names = "--origin",
+                description = "Show the flag, variable or login that set each value.")
+        boolean hasOrigin;
+
+        @Override
+        public void run(Io io) throws IOException {
+            Map<String, String> fields = new LinkedHashMap<>();
+            List<List<?>> rows = new ArrayList<>();
+            rows.add(List.of("KEY", "VALUE", hasOrigin ? "ORIGIN" : ""));
+            for (Settings.Key key : Settings.Key.values()) {
+                Settings.Value value = io.settings().value(key);
+                String text = key.show(value.text());
+                rows.add(
+                        List.of(
+                                key.text(),
+                                text.isEmpty() ? "-" : text,
+                                hasOrigin ? value.origin() : ""));
+                fields.put(key.text(), text);
+                if (hasOrigin) {
+                    fields.put(key.text() + "-origin", value.origin());
+                }
+            }
+            if (io.format().isObject()) {
+                io.object(fields);
+            } else {
+                io.out().table(rows);
+            }
         }
     }
 }

@@ -9,56 +9,124 @@ import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Json;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(
-        name = "join",
-        header = "Make the node on this host a member of the cluster that invited it.",
-        footer = "neuroctl join nc1-TOKEN@a.example.com:7000")
-@Action.Timeout("2m")
-public final class JoinCommand implements Action {
-    private static final long POLL_MILLIS = 200;
+/** The commands with which the node on this host changes its cluster, or lets others join it. */
+public sealed interface JoinCommand extends Action {
+    @Command(
+            name = "invite",
+            header = "Print the command with which other hosts join this cluster.",
+            footer = {"neuroctl invite", "neuroctl invite --uses 4 --address a.example.com"})
+    @Action.Timeout("30s")
+    final class Invite implements JoinCommand {
+        @Option(
+                names = "--uses",
+                paramLabel = "N",
+                description = "How many nodes it admits. Default: 2.")
+        int uses = 2;
 
-    @Parameters(paramLabel = "INVITATION", description = "What neuroctl invite has printed.")
-    String invitation = "";
+        @Option(
+                names = "--ttl",
+                paramLabel = "TIME",
+                description = "How long it is valid. Default: 1h.")
+        String ttl = "1h";
 
-    @Option(
-            names = "--address",
-            paramLabel = "HOST",
-            description = "Where the cluster reaches this node.")
-    String address = "";
+        @Option(
+                names = "--address",
+                paramLabel = "HOST",
+                description = "Where other hosts reach this node.")
+        String address = "";
 
-    @Option(names = "--zone", paramLabel = "NAME", description = "The location of this node.")
-    String zone = "";
+        @Mixin final EdgeOption edge = new EdgeOption();
 
-    @Option(names = "--force", description = "Join even if this node has sites, keys or peers.")
-    boolean isForced;
-
-    @Mixin final EdgeOption edge = new EdgeOption();
-
-    @Override
-    public void run(Io io) throws IOException {
-        EdgeClient node = edge.localClient(io);
-        Map<String, ?> request =
-                Map.of(
-                        "invitation",
-                        invitation,
-                        "address",
-                        address,
-                        "zone",
-                        zone,
-                        "force",
-                        isForced);
-        int id = post(node, "/admin/join", request).path("node").asInt();
-        awaitReady(node, io);
-        io.result(Map.of("node", id), "this node is n" + id + " of the cluster, and ready");
+        @Override
+        public void run(Io io) throws IOException {
+            Map<String, ?> request = Map.of("uses", uses, "ttl", ttl, "address", address);
+            String invitation =
+                    post(edge.client(io), "/admin/invite", request).path("invitation").asText();
+            io.info(
+                    "run this on up to "
+                            + uses
+                            + (uses == 1 ? " host" : " hosts")
+                            + " within "
+                            + ttl
+                            + "; it gives full access to the cluster:");
+            io.data(Map.of("invitation", invitation), List.of("sudo neuroctl join " + invitation));
+        }
     }
 
-    static JsonNode post(EdgeClient node, String path, Map<String, ?> request) throws IOException {
+    @Command(
+            name = "join",
+            header = "Make the node on this host a member of the cluster that invited it.",
+            footer = "neuroctl join nc1-TOKEN@a.example.com:7000")
+    @Action.Timeout("2m")
+    final class Join implements JoinCommand {
+        private static final long POLL_MILLIS = 200;
+
+        @Parameters(paramLabel = "INVITATION", description = "What neuroctl invite has printed.")
+        String invitation = "";
+
+        @Option(
+                names = "--address",
+                paramLabel = "HOST",
+                description = "Where the cluster reaches this node.")
+        String address = "";
+
+        @Option(names = "--zone", paramLabel = "NAME", description = "The location of this node.")
+        String zone = "";
+
+        @Option(names = "--force", description = "Join even if this node has sites, keys or peers.")
+        boolean isForced;
+
+        @Mixin final EdgeOption edge = new EdgeOption();
+
+        @Override
+        public void run(Io io) throws IOException {
+            EdgeClient node = edge.localClient(io);
+            Map<String, ?> request =
+                    Map.of(
+                            "invitation",
+                            invitation,
+                            "address",
+                            address,
+                            "zone",
+                            zone,
+                            "force",
+                            isForced);
+            int id = post(node, "/admin/join", request).path("node").asInt();
+            awaitReady(node, io);
+            io.result(Map.of("node", id), "this node is n" + id + " of the cluster, and ready");
+        }
+    }
+
+    @Command(
+            name = "leave",
+            header = "Remove the node on this host from its cluster. Asks for confirmation.",
+            footer = {"neuroctl leave", "neuroctl leave --yes"})
+    @Action.Timeout("2m")
+    final class Leave implements JoinCommand {
+        @Option(names = "--force", description = "Leave without notifying the cluster.")
+        boolean isForced;
+
+        @Mixin final EdgeOption edge = new EdgeOption();
+
+        @Override
+        public void run(Io io) throws IOException {
+            EdgeClient node = edge.localClient(io);
+            io.confirm("the node at " + node.address() + " would drop its sites, keys and cache");
+            int id = post(node, "/admin/leave", Map.of("force", isForced)).path("node").asInt();
+            awaitReady(node, io);
+            io.result(Map.of("node", id), "n" + id + " has left, and is now a cluster of one");
+        }
+    }
+
+    private static JsonNode post(EdgeClient node, String path, Map<String, ?> request)
+            throws IOException {
         EdgeClient.Response response = node.post(path, AdminJson.write(request)).require(200, 409);
         if (response.status() == 409) {
             throw CommandException.failed(response.text().strip(), "nothing was changed");
@@ -67,7 +135,7 @@ public final class JoinCommand implements Action {
     }
 
     /** Waits until the node has restarted with its new identity. */
-    static void awaitReady(EdgeClient node, Io io) throws IOException {
+    private static void awaitReady(EdgeClient node, Io io) throws IOException {
         long end = System.nanoTime() + io.config().timeout().toNanos();
         String reason = "";
         while (System.nanoTime() - end < 0) {
@@ -80,7 +148,7 @@ public final class JoinCommand implements Action {
             } catch (IOException e) {
                 reason = String.valueOf(e.getMessage());
             }
-            Io.sleep(POLL_MILLIS);
+            Io.sleep(Join.POLL_MILLIS);
         }
         throw CommandException.tryLater(
                 "the node has changed its cluster, but is not ready yet (" + reason + ")",

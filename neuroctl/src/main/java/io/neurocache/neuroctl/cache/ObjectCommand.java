@@ -1,0 +1,246 @@
+package io.neurocache.neuroctl.cache;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.neurocache.cluster.admin.AdminReply.CachedObject;
+import io.neurocache.cluster.admin.AdminReply.Listing;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CacheName;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.EdgeOption;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.OutputFiles;
+import io.neurocache.neuroctl.command.Progress;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that read, store and list cached objects. */
+public sealed interface ObjectCommand extends Action {
+    @Command(
+            name = "cache get",
+            header =
+                    "Download an object through an edge, which fetches it first if it is not"
+                        + " cached.",
+            footer = {
+                "neuroctl cache get logo",
+                "neuroctl cache get https://example.com/logo.png --out logo.png",
+                "neuroctl cache get logo --edge 127.0.0.1:8081"
+            })
+    final class Get implements ObjectCommand {
+        @Parameters(paramLabel = "KEY", description = "URL of a page, or key as in /cache/KEY.")
+        String key = "";
+
+        @Option(names = "--out", paramLabel = "FILE", description = "Write to a file, atomically.")
+        @Nullable Path file;
+
+        @Mixin final EdgeOption edge = new EdgeOption();
+
+        @Override
+        public void run(Io io) throws IOException {
+            EdgeClient.Response response = edge.client(io).get(CacheName.of(key)).require(200);
+            try (InputStream body = response.body();
+                    Progress progress = new Progress(io)) {
+                if (file != null) {
+                    OutputFiles.write(file, progress.of(body)::transferTo);
+                } else {
+                    io.out().bytes(body);
+                    io.out().text(io.terminals().out() ? "\n" : "");
+                }
+            }
+            io.info(response.field("Cache-Status", "no Cache-Status"));
+        }
+    }
+
+    @Command(
+            name = "cache put",
+            header = "Store an object in the cache, and purge its old version from all edges.",
+            customSynopsis =
+                    "KEY VALUE|-|@FILE [--content-type T] [--cache-control C] [--tag T]...",
+            footer = {
+                "neuroctl cache put motd hello --content-type text/plain",
+                "neuroctl cache put img/logo.png @logo.png --tag release-7",
+                "neuroctl cache put feed - --cache-control max-age=60 < feed.xml"
+            })
+    final class Put implements ObjectCommand {
+        @Parameters(paramLabel = "KEY", description = "Key, as in /cache/KEY.")
+        String key = "";
+
+        @Parameters(
+                paramLabel = "VALUE",
+                description = "Body. Reads stdin for -, a file for @FILE.")
+        String value = "";
+
+        @Option(
+                names = "--content-type",
+                paramLabel = "T",
+                description = "Media type, such as image/png.")
+        String contentType = "";
+
+        @Option(
+                names = "--cache-control",
+                paramLabel = "C",
+                description = "Such as max-age=60. Default: the object never becomes stale.")
+        String cacheControl = "";
+
+        @Option(
+                names = "--tag",
+                paramLabel = "T",
+                description = "Tag to purge the object by. Repeatable.")
+        List<String> tags = List.of();
+
+        @Mixin final PendingWrite pending = new PendingWrite();
+        @Mixin final EdgeOption edge = new EdgeOption();
+
+        private record Stored(boolean created, String etag) {}
+
+        @Override
+        public void run(Io io) throws IOException {
+            Map<String, String> fields = fields();
+            CacheName name = CacheName.of(key);
+            if (name.isPage()) {
+                throw CommandException.usage(
+                        "the pages of a site come from its origin and cannot be put");
+            }
+            String path = name.path();
+            EdgeClient.Response response;
+            try (Progress progress = new Progress(io);
+                    InputStream body = progress.of(io.content(value))) {
+                response = edge.client(io).put(path, fields, body).require(201, 202, 204);
+            }
+            if (response.status() == 202) {
+                pending.finish(response, edge, io);
+                io.info("stored");
+            } else {
+                Stored stored = new Stored(response.status() == 201, response.field("ETag", ""));
+                io.result(
+                        stored,
+                        (stored.created() ? "created " : "replaced, new ETag ") + stored.etag());
+            }
+        }
+
+        private Map<String, String> fields() throws CommandException {
+            Map<String, String> fields =
+                    new TreeMap<>(
+                            Map.of(
+                                    "Content-Type",
+                                    contentType,
+                                    "Cache-Control",
+                                    cacheControl,
+                                    "Cache-Tag",
+                                    String.join(", ", tags)));
+            fields.values().removeIf(String::isEmpty);
+            for (Map.Entry<String, String> field : fields.entrySet()) {
+                if (!field.getValue().chars().allMatch(c -> c >= ' ' && c < 0x7f)) {
+                    throw CommandException.usage(
+                            field.getKey() + " must be ASCII without control characters");
+                }
+            }
+            return fields;
+        }
+    }
+
+    @Command(
+            name = "cache ls",
+            header = "List cached objects with their size, edges, request count and hash.",
+            footer = {
+                "neuroctl cache ls https://example.com/img/",
+                "neuroctl cache ls --limit 20 --json",
+                "neuroctl cache ls -o name"
+            })
+    @Action.Timeout("30s") // Each node goes through all its objects.
+    final class Ls implements ObjectCommand {
+        private static final int MAX_LIMIT = 10_000;
+
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "PREFIX",
+                description = "Only keys with this prefix.")
+        String prefix = "";
+
+        @Option(
+                names = "--limit",
+                paramLabel = "N",
+                description = "Maximum number of objects, up to 10000. Default: 1000.")
+        int limit = 1000;
+
+        @Option(names = "--after", paramLabel = "KEY", description = "Start after this key.")
+        String after = "";
+
+        @Mixin final EdgeOption edge = new EdgeOption();
+
+        @Override
+        public void run(Io io) throws IOException {
+            CommandException.requireRange("--limit", limit, MAX_LIMIT);
+            String path =
+                    EdgeClient.query(
+                            "/admin/objects",
+                            "prefix",
+                            prefix,
+                            "after",
+                            after,
+                            "limit",
+                            Integer.toString(limit),
+                            "timeout",
+                            CachedObjects.timeout(io));
+            Listing listing = edge.client(io).json(path, Listing.class);
+            switch (io.format()) {
+                case JSON, YAML -> io.object(listing);
+                case NAME, RAW ->
+                        io.out().lines(listing.objects().stream().map(CachedObjects::key).toList());
+                case TABLE -> io.out().lines(listing.objects().stream().map(Ls::row).toList());
+            }
+            CachedObjects.warnOfMissing(listing.missingNodes(), io);
+            if (listing.more() && !io.format().isObject()) {
+                String last = CachedObjects.key(listing.objects().getLast());
+                io.info("more keys follow; continue with --after \"" + last + "\"");
+            }
+        }
+
+        private static String row(CachedObject object) {
+            return "%s\t%d\t%s\t%d\t%s"
+                    .formatted(
+                            CachedObjects.key(object),
+                            object.size(),
+                            CachedObjects.names(object.edges()),
+                            object.requests(),
+                            object.hash());
+        }
+    }
+
+    @Command(
+            name = "cache stat",
+            header = "Show the metadata of a cached object. Exits with 3 if it is not cached.",
+            footer = {
+                "neuroctl cache stat https://example.com/logo.png",
+                "neuroctl cache stat logo --json"
+            })
+    final class Stat implements ObjectCommand {
+        @Parameters(
+                paramLabel = "KEY",
+                description = "URL or path of a page, or key as in /cache/KEY.")
+        String key = "";
+
+        @Mixin final EdgeOption edge = new EdgeOption();
+
+        private record Found(@JsonUnwrapped CachedObject object, List<Integer> missingNodes) {}
+
+        @Override
+        public void run(Io io) throws IOException {
+            String path =
+                    EdgeClient.query(
+                            "/admin/object", "key", key, "timeout", CachedObjects.timeout(io));
+            Found found = edge.client(io).json(path, Found.class);
+            io.object(found.object());
+            CachedObjects.warnOfMissing(found.missingNodes(), io);
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.neurocache.neuroctl.cache;
+
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.protocol.Limits;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CacheName;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.raft.ByteString;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that let edges fetch objects, by an entry in the Raft log. */
+public sealed interface PrefetchCommand extends Action {
+    @Command(
+            name = "cache prefetch",
+            header = "Fetch objects into the edges' caches before clients request them.",
+            footer = {
+                "neuroctl cache prefetch img/logo.png",
+                "neuroctl cache prefetch https://example.com/index.html --member 2"
+            })
+    final class Prefetch implements PrefetchCommand {
+        @Parameters(
+                arity = "1..*",
+                paramLabel = "KEY",
+                description = "URL of a page, or key as in /cache/KEY.")
+        List<String> keys = List.of();
+
+        @Option(
+                names = "--member",
+                paramLabel = "ID",
+                description = "Only on this member's edge. Repeatable.")
+        List<Integer> members = List.of();
+
+        @Override
+        public void run(Io io) throws IOException {
+            for (int id : members) {
+                CommandException.requireRange("--member", id, Integer.MAX_VALUE);
+            }
+            long index =
+                    io.client().prefetch(names(keys), members.stream().map(Long::valueOf).toList());
+            io.result(
+                    Map.of("index", index),
+                    "prefetch requested: edges fetch the objects they do not have");
+        }
+    }
+
+    @Command(
+            name = "cache warm",
+            header =
+                    "Fetch the most requested pages of an access log into the caches of all edges.",
+            footer = {
+                "neuroctl cache warm --from-log /var/lib/neurocache/access.log",
+                "neuroctl cache warm --from-log nginx.log.gz --site https://example.com --dry-run"
+            })
+    final class Warm implements PrefetchCommand {
+
+        /** What edges keep in their queues. */
+        private static final int MAX_TOP = 10_000;
+
+        /** Pages that are first seen after this many others are ignored. */
+        private static final int MAX_PAGES = 1_000_000;
+
+        private static final Set<String> NEVER_STORED = Set.of("operator", "local", "pass");
+
+        private static final Pattern COMBINED = Pattern.compile("\"GET (/\\S*) HTTP/[^\"]*\" 200 ");
+
+        @Option(
+                names = "--from-log",
+                required = true,
+                paramLabel = "FILE",
+                description =
+                        "Log of a node, or in the combined format; may be gzipped, - for stdin.")
+        String file = "";
+
+        @Option(
+                names = "--site",
+                paramLabel = "URL",
+                description = "Only this site; needed if the log has no hosts. Default: https.")
+        String siteUrl = "";
+
+        @Option(
+                names = "--top",
+                paramLabel = "N",
+                description = "Number of pages, up to 10000. Default: 1000.")
+        int top = 1000;
+
+        @Option(names = "--dry-run", description = "Print the pages, but do not fetch them.")
+        boolean isDryRun;
+
+        /** A line of a node's access log. */
+        private record Logged(String method, String host, String uri, int status, String cache) {}
+
+        @Override
+        public void run(Io io) throws IOException {
+            CommandException.requireRange("--top", top, MAX_TOP);
+            Map<String, Integer> counts = new HashMap<>();
+            try (InputStream in = io.content(file.equals("-") ? file : "@" + file);
+                    BufferedReader lines =
+                            new BufferedReader(
+                                    new InputStreamReader(
+                                            file.endsWith(".gz") ? new GZIPInputStream(in) : in,
+                                            StandardCharsets.UTF_8))) {
+                CacheName site = CacheName.of(siteUrl);
+                for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                    String page = page(line, site);
+                    if (!page.isEmpty()
+                            && (counts.size() < MAX_PAGES || counts.containsKey(page))) {
+                        counts.merge(page, 1, Integer::sum);
+                    }
+                }
+            }
+            List<String> pages =
+                    counts.entrySet().stream()
+                            .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
+                            .limit(top)
+                            .map(Map.Entry::getKey)
+                            .toList();
+            if (pages.isEmpty()) {
+                throw CommandException.notFound(
+                        "the log has no successful GET requests", "check --from-log and --site");
+            }
+            if (isDryRun) {
+                io.out().lines(pages);
+                return;
+            }
+            for (int i = 0; i < pages.size(); i += Limits.MAX_PURGE_NAMES) {
+                List<String> some =
+                        pages.subList(i, Math.min(pages.size(), i + Limits.MAX_PURGE_NAMES));
+                io.client().prefetch(names(some), List.of());
+            }
+            io.info("requested " + pages.size() + " pages: edges fetch those they do not have");
+        }
+
+        /** Returns the URL of a successful GET request; empty for other lines and sites. */
+        private static String page(String line, CacheName site) throws IOException {
+            if (line.startsWith("{")) {
+                Logged request;
+                try {
+                    request = AdminJson.read(line, Logged.class);
+                } catch (IOException _) {
+                    // The last line of a log that is being written may be incomplete.
+                    return "";
+                }
+                boolean isWanted =
+                        request.method().equals("GET")
+                                && request.status() == 200
+                                && !NEVER_STORED.contains(request.cache())
+                                && (!site.isPage() || request.host().equalsIgnoreCase(site.host()))
+                                && !request.uri().contains("=REDACTED");
+                String scheme = site.isPage() ? site.scheme() : "https";
+                return isWanted ? scheme + "://" + request.host() + request.uri() : "";
+            }
+            Matcher request = COMBINED.matcher(line);
+            if (!request.find() || request.group(1).contains("=REDACTED")) {
+                return "";
+            }
+            if (!site.isPage()) {
+                throw CommandException.usage(
+                        "the log does not name the site", "add --site https://example.com");
+            }
+            return site.scheme() + "://" + site.host() + request.group(1);
+        }
+    }
+
+    /** Converts the names of objects for one request. */
+    private static List<ByteString> names(List<String> texts) throws CommandException {
+        List<ByteString> names = texts.stream().map(ByteString::utf8).toList();
+        if (names.size() > Limits.MAX_PURGE_NAMES
+                || !names.stream().allMatch(Limits::isPurgeName)) {
+            throw CommandException.usage(
+                    "a prefetch takes 1 to %d names of 1 to %d bytes without control characters"
+                            .formatted(Limits.MAX_PURGE_NAMES, Limits.MAX_PURGE_NAME_BYTES));
+        }
+        return names;
+    }
+}

@@ -1,0 +1,122 @@
+package io.neurocache.neuroctl.cache;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.EdgeOption;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Json;
+import io.neurocache.neuroctl.command.Output;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The commands that print what one edge reports. */
+public sealed interface ReportCommand extends Action {
+    @Command(
+            name = "explain",
+            header = "Say why a URL is cached or not, and what to change.",
+            footer = {
+                "neuroctl explain https://example.com/cart",
+                "neuroctl explain /cart",
+                "neuroctl explain /cart --json"
+            })
+    final class Explain implements ReportCommand {
+        @Parameters(
+                paramLabel = "URL",
+                description = "URL as in a browser, its path, or /cache/KEY.")
+        String url = "";
+
+        @Mixin final EdgeOption edge = new EdgeOption();
+
+        @Override
+        public void run(Io io) throws IOException {
+            String as = io.format().isObject() ? "" : "&as=text"; // JSON is valid YAML.
+            io.out()
+                    .line(
+                            edge.client(io)
+                                    .text(EdgeClient.query("/admin/explain", "url", url) + as)
+                                    .strip());
+        }
+    }
+
+    @Command(
+            name = "cache origins",
+            header = "Show the origins of each route, how fast they respond, and which ones fail.",
+            footer = {
+                "neuroctl cache origins",
+                "neuroctl cache origins --edge 127.0.0.1:8081",
+                "neuroctl cache origins --json"
+            })
+    final class Origins implements ReportCommand {
+        @Mixin final EdgeOption edge = new EdgeOption();
+
+        @Override
+        public void run(Io io) throws IOException {
+            EdgeClient client = edge.client(io);
+            AdminReply.Routes routes = client.json("/admin/origins", AdminReply.Routes.class);
+            if (io.format().isObject()) {
+                io.object(routes);
+                return;
+            }
+            Map<String, List<String>> states = new HashMap<>();
+            for (JsonNode origin : client.metrics().path("origins")) {
+                String reason = origin.path("reason").asText("");
+                String health =
+                        origin.path("health").asText() + (reason.isEmpty() ? "" : ": " + reason);
+                states.put(
+                        origin.path("origin").asText(),
+                        List.of(millis(origin, "/ms/p50"), millis(origin, "/ms/p95"), health));
+            }
+            List<List<?>> rows = new ArrayList<>();
+            rows.add(List.of("PATTERN", "HOST", "ORIGIN", "P50", "P95", "HEALTH"));
+            for (AdminReply.Route route : routes.routes()) {
+                String host = route.host().isEmpty() ? "*" : route.host();
+                for (String origin : route.origins()) {
+                    List<String> row =
+                            new ArrayList<>(List.of(route.rule().pattern(), host, origin));
+                    row.addAll(states.getOrDefault(origin, List.of("-", "-", "unknown")));
+                    rows.add(row);
+                }
+            }
+            io.out().table(rows);
+        }
+
+        private static String millis(JsonNode origin, String path) {
+            return Output.number("%.0f ms", Json.number(origin, path));
+        }
+    }
+
+    @Command(
+            name = "cache slabs",
+            header = "Show how an edge divides its storage among objects of different sizes.",
+            footer = {"neuroctl cache slabs", "neuroctl cache slabs --edge 127.0.0.1:8081 --json"})
+    final class Slabs implements ReportCommand {
+        @Mixin final EdgeOption edge = new EdgeOption();
+
+        @Override
+        public void run(Io io) throws IOException {
+            AdminReply.Slab slab = edge.client(io).json("/admin/slab", AdminReply.Slab.class);
+            if (io.format().isObject()) {
+                io.object(slab);
+            } else {
+                io.out()
+                        .table(
+                                List.of("OBJECTS_UP_TO", "PAGES", "SLOTS", "USED"),
+                                slab.classes(),
+                                each ->
+                                        List.of(
+                                                Output.size(each.classBytes()),
+                                                each.pages(),
+                                                each.slots(),
+                                                each.usedSlots()));
+            }
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package io.neurocache.neuroctl.cluster;
+
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.RaftClientException;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.raft.HardState;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that list and change the members of the cluster. */
+public sealed interface MemberCommand extends Action {
+    @Command(
+            name = "cluster members",
+            aliases = "member list",
+            header = "List the members of the cluster.",
+            footer = {"neuroctl cluster members", "neuroctl cluster members --json"})
+    final class Ls implements MemberCommand {
+        private record Member(long id, String raft, String edge, String role, boolean draining) {
+            static Member of(Reply.Member member) {
+                return new Member(
+                        member.id(),
+                        member.raft(),
+                        member.edge(),
+                        member.kind().text(),
+                        member.isDrained());
+            }
+
+            List<?> row() {
+                return List.of(
+                        id,
+                        raft,
+                        edge.isEmpty() ? "-" : edge,
+                        draining ? role + ", draining" : role);
+            }
+        }
+
+        @Override
+        public void run(Io io) throws IOException {
+            List<Member> members = io.client().members().stream().map(Member::of).toList();
+            io.list("members", members, List.of("ID", "RAFT", "EDGE", "ROLE"), Member::row);
+        }
+    }
+
+    @Command(
+            name = "cluster add",
+            header = "Add a member to the cluster.",
+            footer = {
+                "neuroctl cluster add 4 10.0.0.4:7000 --learner",
+                "neuroctl cluster add 4 10.0.0.4:7000 --edge 10.0.0.4:8080"
+            })
+    final class Add implements MemberCommand {
+        @Mixin final MemberId member = new MemberId();
+
+        @Parameters(
+                index = "1",
+                paramLabel = "HOST:PORT",
+                description = "Raft address of the node.")
+        String raft = "";
+
+        @Option(names = "--learner", description = "Add it as a learner, which does not vote.")
+        boolean isLearner;
+
+        @Option(
+                names = "--edge",
+                paramLabel = "HOST:PORT",
+                description = "HTTP address of its edge.")
+        String edge = "";
+
+        @Override
+        public void run(Io io) throws IOException {
+            int id = member.get();
+            try {
+                Endpoint.list(edge.isEmpty() ? raft : raft + "," + edge);
+            } catch (IllegalArgumentException e) {
+                throw CommandException.usage(String.valueOf(e.getMessage()));
+            }
+            if (isLearner) {
+                io.client().addLearner(id, raft, edge);
+            } else {
+                addVoter(id, io);
+            }
+            io.info("added n" + id);
+        }
+
+        private void addVoter(int id, Io io) throws IOException {
+            try {
+                io.client().addVoter(id, raft, edge);
+            } catch (RaftClientException e) {
+                if (e.reason() != RaftClientException.Reason.TIMEOUT) {
+                    throw e;
+                }
+                String hint =
+                        "see neuroctl cluster members; if it is a learner, run neuroctl cluster promote %d once it has caught up"
+                                .formatted(id);
+                String message =
+                        "n%d was not confirmed as a voter: %s".formatted(id, e.getMessage());
+                throw CommandException.tryLater(message, hint).causedBy(e);
+            }
+        }
+    }
+
+    @Command(
+            name = "cluster drain",
+            header = "Drain a member's edge: peers stop using it, and its /health returns 503.",
+            footer = {"neuroctl cluster drain 3", "neuroctl cluster drain 3 --undo"})
+    final class Drain implements MemberCommand {
+        @Mixin final MemberId member = new MemberId();
+
+        @Option(names = "--undo", description = "Return the edge to service.")
+        boolean isUndo;
+
+        @Override
+        public void run(Io io) throws IOException {
+            int id = member.get();
+            if (isUndo) {
+                io.client().undrain(id);
+                io.info("n" + id + " is back in service");
+            } else {
+                io.client().drain(id);
+                io.info("draining n" + id + "; it still serves client requests");
+            }
+        }
+    }
+
+    @Command(
+            name = "cluster fence",
+            header = "State that a node is dead, so that no purge waits for it.",
+            description = "If the node is only partitioned, it may serve purged content.\n",
+            footer = {"neuroctl cluster fence 7", "neuroctl cluster fence 7 --timeout 30s"})
+    final class Fence implements MemberCommand {
+        @Mixin final MemberId member = new MemberId();
+
+        @Override
+        public void run(Io io) throws IOException {
+            io.client().fence(member.get());
+            io.info("fenced n" + member.get() + "; no purge waits for it until it is back");
+        }
+    }
+
+    @Command(
+            name = "cluster promote",
+            header = "Promote a learner to a voter.",
+            footer = {"neuroctl cluster promote 4", "neuroctl cluster promote 4 --timeout 30s"})
+    final class Promote implements MemberCommand {
+        @Mixin final MemberId member = new MemberId();
+
+        @Override
+        public void run(Io io) throws IOException {
+            io.client().promoteMember(member.get());
+            io.info("promoted n" + member.get());
+        }
+    }
+
+    @Command(
+            name = "cluster remove",
+            header = "Remove a member from the cluster. Asks for confirmation.",
+            footer = {"neuroctl cluster remove 4", "neuroctl cluster remove 4 --yes"})
+    final class Remove implements MemberCommand {
+        @Mixin final MemberId member = new MemberId();
+
+        @Override
+        public void run(Io io) throws IOException {
+            int id = member.get();
+            io.confirm("member n" + id + " would be removed from the cluster");
+            io.client().removeMember(id);
+            io.info("removed n" + id + "; stop neurod there, unless you add it again");
+            io.info("if it is dead, purges are pending until you run neuroctl cluster fence " + id);
+        }
+    }
+
+    @Command(
+            name = "cluster transfer-leader",
+            header = "Transfer leadership to a member, by default to the most up-to-date one.",
+            footer = {"neuroctl cluster transfer-leader", "neuroctl cluster transfer-leader 2"})
+    final class TransferLeader implements MemberCommand {
+        @Parameters(arity = "0..1", paramLabel = "ID", description = "Member id, from 1.")
+        @Nullable Integer id;
+
+        @Override
+        public void run(Io io) throws IOException {
+            if (id != null) {
+                CommandException.requireRange("ID", id, MemberId.MAX);
+            }
+            io.client().transferLeader(id == null ? HardState.NONE : id);
+            io.info("leadership transferred");
+        }
+    }
+
+    /** The argument of commands that change one member. */
+    final class MemberId {
+        static final int MAX = 65_535;
+
+        @Parameters(index = "0", paramLabel = "ID", description = "Member id, from 1.")
+        int id;
+
+        int get() throws CommandException {
+            CommandException.requireRange("ID", id, MAX);
+            return id;
+        }
+    }
+}

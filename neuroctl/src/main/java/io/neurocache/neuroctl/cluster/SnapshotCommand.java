@@ -1,0 +1,203 @@
+package io.neurocache.neuroctl.cluster;
+
+import io.neurocache.base.AtomicFiles;
+import io.neurocache.cluster.client.RaftClientException;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.recovery.ClusterRecovery;
+import io.neurocache.cluster.recovery.ClusterRecovery.Restored;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.OutputFiles;
+import io.neurocache.neuroctl.command.Progress;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands for backups. */
+public sealed interface SnapshotCommand extends Action {
+    @Command(
+            name = "snapshot save",
+            header = "Take a snapshot on the leader, and save it to a file.",
+            footer = {
+                "neuroctl snapshot save backup.snap",
+                "neuroctl snapshot save backup.snap --timeout 20m"
+            })
+    @Action.Timeout("5m") // Servers write the whole snapshot before they reply.
+    final class Save implements SnapshotCommand {
+        private static final int MAX_DOWNLOADS = 3;
+
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "FILE",
+                description =
+                        "Destination, gzipped JSON. Without it, the snapshot stays on the leader.")
+        @Nullable Path file;
+
+        /** How much of the current download has arrived. */
+        private long bytes;
+
+        private record Saved(long index, @Nullable String file, @Nullable Long bytes) {}
+
+        @Override
+        public void run(Io io) throws IOException {
+            Saved saved =
+                    file == null ? new Saved(io.client().snapshot(), null, null) : save(file, io);
+            if (!Path.of("/dev/stdout").equals(file)) {
+                io.data(saved, List.of(String.valueOf(saved.index())));
+            }
+        }
+
+        private Saved save(Path to, Io io) throws IOException {
+            // A pipe or a device cannot take back what it has received.
+            boolean mayStartOver = !Files.exists(to) || Files.isRegularFile(to);
+            for (int attempt = 1; ; attempt++) {
+                long index = io.client().snapshot();
+                try {
+                    // A snapshot contains all values of the cluster.
+                    OutputFiles.write(
+                            to, out -> download(index, out, io), AtomicFiles.mode("rw-------"));
+                    io.info("saved " + bytes + " bytes to " + to);
+                    return new Saved(index, to.toString(), bytes);
+                } catch (RaftClientException e) {
+                    if (!mayStartOver
+                            || attempt == MAX_DOWNLOADS
+                            || e.reason() == RaftClientException.Reason.TIMEOUT) {
+                        throw downloadFailed(e);
+                    }
+                    // The leader replaces a snapshot that it has found damaged.
+                    io.info("starting over: " + e.getMessage());
+                }
+            }
+        }
+
+        private void download(long index, OutputStream out, Io io) throws IOException {
+            bytes = 0;
+            try (Progress progress = new Progress(io)) {
+                Reply.Piece piece;
+                do {
+                    piece = io.client().readSnapshot(index, bytes);
+                    if (piece.data().length() == 0 && !piece.done()) {
+                        throw CommandException.failed(
+                                "the server sent an incomplete snapshot", "try again");
+                    }
+                    out.write(piece.data().array());
+                    bytes += piece.data().length();
+                    progress.add(piece.data().length());
+                } while (!piece.done());
+            }
+        }
+
+        private static IOException downloadFailed(RaftClientException e) {
+            return switch (e.reason()) {
+                case REJECTED, NOT_FOUND ->
+                        CommandException.failed(
+                                e.getMessage() + " (" + e.endpoint() + ")",
+                                "try again; if it fails again, check the log and the disk of that"
+                                        + " node");
+                case UNREACHABLE, TIMEOUT, NO_LEADER, OVERLOADED, UNAUTHORIZED, PROTOCOL_ERROR -> e;
+            };
+        }
+    }
+
+    @Command(
+            name = "snapshot restore",
+            header =
+                    "Create the data directory of a new cluster from a snapshot or a stopped node.",
+            footer = {
+                "neuroctl snapshot restore backup.snap --data-dir /var/lib/neurocache",
+                "neuroctl snapshot restore /mnt/n2 --data-dir /var/lib/neurocache --id 2"
+            })
+    @Action.Offline
+    final class Restore implements SnapshotCommand {
+        /** Where a node keeps its Raft data within its data directory. */
+        private static final String RAFT = "raft";
+
+        private static final String NEXT_STEPS =
+                """
+                Tokens that were revoked later are valid again. Objects without an origin are lost.
+                Restore on one node only: each restored directory is a cluster of its own. Next:
+                1. Without --raft-secret-file, copy the file "secret" of an old data directory into it.
+                2. Start this node with the restored directory, and the others with empty ones.
+                   With a nodes.yaml, first give the others "role: joins".
+                3. Add the others: neuroctl invite, or with a nodes.yaml neuroctl cluster add.
+                4. Check neuroctl token list, and revoke those tokens again.\
+                """;
+
+        @Parameters(
+                paramLabel = "SOURCE",
+                description = "File of \"snapshot save\", or a stopped node's data directory.")
+        Path source = Path.of("");
+
+        @Option(
+                names = "--data-dir",
+                required = true,
+                paramLabel = "DIR",
+                description = "New or empty data directory. Required.")
+        Path dataDir = Path.of("");
+
+        @Option(
+                names = "--id",
+                paramLabel = "ID",
+                description = "Id of the one node to restore; the others join it. Default: 1.")
+        int id = 1;
+
+        @Override
+        public void run(Io io) throws IOException {
+            CommandException.requireRange("--id", id, MemberCommand.MemberId.MAX);
+            if (!Files.exists(source)) {
+                throw CommandException.notFound(source + " does not exist", "check the path");
+            }
+            Path directory = dataDir.toAbsolutePath();
+            create(directory);
+            Restored restored = restore(directory);
+            io.info("restored " + restored.keys() + " keys to " + directory + ", for --id " + id);
+            io.info(
+                    "This copy ends at term %d, index %d. The new cluster lacks what was written later."
+                                    .formatted(restored.term(), restored.index())
+                            + " Do not start the old cluster again.");
+            io.info(NEXT_STEPS);
+        }
+
+        private static void create(Path directory) throws IOException {
+            if (!Files.exists(directory)) {
+                Files.createDirectories(directory, AtomicFiles.mode("rwx------"));
+            }
+            try (Stream<Path> files = Files.list(directory)) {
+                // A killed restore leaves that one, and a container has no shell to delete it.
+                if (files.anyMatch(file -> !file.endsWith(RAFT + ".tmp"))) {
+                    throw CommandException.failed(
+                            directory + " is not empty",
+                            "choose a new directory, so that nothing is overwritten");
+                }
+            }
+        }
+
+        private Restored restore(Path directory) throws IOException {
+            Path data = Files.isDirectory(source.resolve(RAFT)) ? source.resolve(RAFT) : source;
+            try {
+                return ClusterRecovery.restore(data, directory.resolve(RAFT), id);
+            } catch (ZipException e) {
+                throw CommandException.failed(
+                        source + " is not a complete snapshot: " + e.getMessage(),
+                        "use a file from \"neuroctl snapshot save\"");
+            } catch (IOException e) {
+                if (!Files.isDirectory(source)) {
+                    throw e;
+                }
+                String hint =
+                        "use the data directory of a stopped node; if it is damaged, restore"
+                            + " another node's, a backup, or raft/raft-ID.snap if it exists";
+                throw CommandException.failed(String.valueOf(e.getMessage()), hint).causedBy(e);
+            }
+        }
+    }
+}

@@ -1,0 +1,565 @@
+package io.neurocache.neuroctl.keys;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.neurocache.cluster.client.CasResult;
+import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.cluster.protocol.Consistency;
+import io.neurocache.cluster.protocol.Content;
+import io.neurocache.cluster.protocol.Limits;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.ExitCode;
+import io.neurocache.neuroctl.command.Format;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.IoConsumer;
+import io.neurocache.neuroctl.command.ObjectStream;
+import io.neurocache.neuroctl.command.Output;
+import io.neurocache.neuroctl.command.OutputFiles;
+import io.neurocache.raft.ByteString;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands for keys and values. */
+public sealed interface KeyCommand extends Action {
+    @Command(
+            name = "get",
+            header = "Print the value of a key.",
+            footer = {
+                "neuroctl get alpha",
+                "neuroctl get alpha --out value.bin",
+                "neuroctl get alpha --meta --json"
+            })
+    final class Get implements KeyCommand {
+        @Parameters(paramLabel = "KEY", description = "Key to read.")
+        String key = "";
+
+        @Option(names = "--out", paramLabel = "FILE", description = "Write to a file, atomically.")
+        @Nullable Path file;
+
+        @Option(names = "--meta", description = "Print the index and length instead of the value.")
+        boolean isMeta;
+
+        @Mixin final ReadOption read = new ReadOption();
+
+        private record Entry(
+                String key, @JsonUnwrapped @Nullable Value content, long index, int bytes) {}
+
+        @Override
+        public void run(Io io) throws IOException {
+            Reply.Found found =
+                    io.client().get(key(key), read.consistency).orElseThrow(() -> notFound(key));
+            ByteString value = found.value();
+            if (file != null) {
+                OutputFiles.write(file, out -> out.write(value.array()));
+            } else if (io.format().isObject()) {
+                io.object(
+                        new Entry(
+                                key,
+                                isMeta ? null : Value.of(value),
+                                found.index(),
+                                value.length()));
+            } else if (isMeta) {
+                io.out()
+                        .table(
+                                List.of(
+                                        List.of("KEY", "INDEX", "BYTES"),
+                                        List.of(key, found.index(), value.length())));
+            } else if (io.format() == Format.NAME) {
+                io.out().line(key);
+            } else {
+                io.out().bytes(value);
+                io.out().text(io.terminals().out() ? "\n" : "");
+            }
+        }
+    }
+
+    @Command(
+            name = "put",
+            aliases = "set",
+            header = "Set a key to a value, the contents of a file (@FILE) or stdin (-).",
+            customSynopsis = "KEY VALUE|-|@FILE [--if-absent]",
+            footer = {
+                "neuroctl put alpha 123",
+                "neuroctl put alpha @value.bin",
+                "neuroctl put alpha - --if-absent < value.bin"
+            })
+    final class Put implements KeyCommand {
+        @Parameters(paramLabel = "KEY", description = "Key to set.")
+        String key = "";
+
+        @Parameters(
+                paramLabel = "VALUE",
+                description = "Value. Reads stdin for -, a file for @FILE.")
+        String value = "";
+
+        @Option(
+                names = "--if-absent",
+                description = "Exit with 6 if the key exists, and keep its value.")
+        boolean isIfAbsent;
+
+        @Override
+        public void run(Io io) throws IOException {
+            ByteString name = key(key);
+            ByteString bytes = value(value, io);
+            CasResult result =
+                    isIfAbsent
+                            ? io.client().cas(name, new Content.Absent(), bytes)
+                            : new CasResult.Swapped(io.client().put(name, bytes));
+            printWrite(key, result, io);
+        }
+    }
+
+    @Command(
+            name = "del",
+            header = "Delete keys. Exits with 3 if a key does not exist.",
+            customSynopsis = "KEY... | --prefix P [--dry-run] [--yes]",
+            footer = {
+                "neuroctl del alpha",
+                "neuroctl del alpha beta gamma",
+                "neuroctl del --prefix user/ --dry-run"
+            })
+    final class Del implements KeyCommand {
+        private static final int MAX_DELETED = 100_000;
+
+        @Parameters(paramLabel = "KEY", description = "Keys to delete.")
+        List<String> keys = List.of();
+
+        @Option(
+                names = "--prefix",
+                paramLabel = "P",
+                description = "Delete up to 100000 keys with this prefix. Asks for confirmation.")
+        String prefix = "";
+
+        @Option(names = "--dry-run", description = "Count the keys, but delete none.")
+        boolean isDryRun;
+
+        private record Result(List<String> deleted, List<String> missing) {}
+
+        @Override
+        public void run(Io io) throws IOException {
+            if (keys.isEmpty() == prefix.isEmpty() || (isDryRun && prefix.isEmpty())) {
+                throw CommandException.usage(
+                        "del takes KEY..., or --prefix P and optionally --dry-run");
+            }
+            if (!prefix.isEmpty()) {
+                deletePrefix(io);
+                return;
+            }
+            List<ByteString> checked = new ArrayList<>();
+            for (String key : keys) {
+                checked.add(key(key));
+            }
+            List<String> missing = delete(checked, io);
+            if (!missing.isEmpty()) {
+                throw notFound(String.join(", ", missing));
+            }
+        }
+
+        /** Keys that others delete concurrently are not an error. */
+        private void deletePrefix(Io io) throws IOException {
+            List<ByteString> found = new ArrayList<>();
+            KeyPager pager =
+                    new KeyPager(
+                            ByteString.utf8(prefix),
+                            ByteString.EMPTY,
+                            true,
+                            Consistency.LINEARIZABLE);
+            boolean hasMore =
+                    pager.forEach(io.client(), MAX_DELETED, item -> found.add(item.key()));
+            String effect =
+                    found.size() + (found.size() == 1 ? " key" : " keys") + " would be deleted";
+            if (isDryRun) {
+                io.out().line(effect + (hasMore ? "; more keys have this prefix" : ""));
+                return;
+            }
+            if (!found.isEmpty()) {
+                io.confirm(effect);
+            }
+            List<String> missing = delete(found, io);
+            if (!missing.isEmpty()) {
+                io.info("already deleted by others: " + missing.size());
+            }
+            if (hasMore) {
+                io.info("more keys have this prefix; run the command again to delete them");
+            }
+        }
+
+        /** Deletes keys, prints the result and returns the keys that did not exist. */
+        private static List<String> delete(List<ByteString> keys, Io io) throws IOException {
+            List<String> deleted = new ArrayList<>();
+            List<String> missing = new ArrayList<>();
+            for (ByteString key : keys) {
+                (io.client().del(key) ? deleted : missing).add(Output.printable(key));
+            }
+            if (io.format() == Format.NAME) {
+                io.out().lines(deleted);
+            } else {
+                io.result(new Result(deleted, missing), "deleted: " + deleted.size());
+            }
+            return missing;
+        }
+    }
+
+    @Command(
+            name = "cas",
+            header = "Set a key if it has the expected value. Exits with 6 if it does not.",
+            customSynopsis = "KEY EXPECT VALUE | KEY --absent VALUE",
+            footer = {
+                "neuroctl cas alpha 123 124",
+                "neuroctl cas lock --absent me",
+                "neuroctl cas alpha @old.bin @new.bin"
+            })
+    final class Cas implements KeyCommand {
+        @Parameters(index = "0", paramLabel = "KEY", description = "Key to set.")
+        String key = "";
+
+        @Parameters(
+                index = "1..*",
+                arity = "1..*",
+                paramLabel = "VALUE",
+                description =
+                        "Expected value, then new value. Reads stdin for -, a file for @FILE.")
+        List<String> values = List.of();
+
+        @Option(names = "--absent", description = "Set the key only if it does not exist.")
+        boolean isAbsent;
+
+        @Override
+        public void run(Io io) throws IOException {
+            if (values.size() != (isAbsent ? 1 : 2)) {
+                throw CommandException.usage("cas takes KEY EXPECT VALUE, or KEY --absent VALUE");
+            }
+            ByteString name = key(key);
+            Content expect =
+                    isAbsent
+                            ? new Content.Absent()
+                            : new Content.Value(value(values.getFirst(), io));
+            printWrite(key, io.client().cas(name, expect, value(values.getLast(), io)), io);
+        }
+    }
+
+    @Command(
+            name = "scan",
+            aliases = {"keys", "get --prefix"},
+            header = "List keys and values in byte order.",
+            footer = {
+                "neuroctl scan user/ --limit 20",
+                "neuroctl scan --keys-only",
+                "neuroctl scan user/ --after user/7 --json"
+            })
+    final class Scan implements KeyCommand {
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "PREFIX",
+                description = "Only keys with this prefix.")
+        String prefix = "";
+
+        @Option(
+                names = "--limit",
+                paramLabel = "N",
+                description = "Maximum number of keys, up to 1000000000. Default: 1000.")
+        int limit = 1000;
+
+        @Option(names = "--after", paramLabel = "KEY", description = "Start after this key.")
+        String after = "";
+
+        @Option(names = "--keys-only", description = "Omit the values.")
+        boolean isKeysOnly;
+
+        @Mixin final ReadOption read = new ReadOption();
+
+        private record Item(String key, @JsonUnwrapped @Nullable Value content) {}
+
+        @Override
+        public void run(Io io) throws IOException {
+            CommandException.requireRange("--limit", limit, ObjectStream.MAX_ITEMS);
+            KeyPager pager =
+                    new KeyPager(
+                            ByteString.utf8(prefix),
+                            ByteString.utf8(after),
+                            isKeysOnly || io.format() == Format.NAME,
+                            read.consistency);
+            ObjectStream items = new ObjectStream(io);
+            items.end(pager.forEach(io.client(), limit, item -> print(item, items, io)));
+        }
+
+        private static void print(Reply.Item item, ObjectStream items, Io io) throws IOException {
+            String key = Output.printable(item.key());
+            ByteString value =
+                    item.value() instanceof Content.Value(ByteString bytes) ? bytes : null;
+            if (io.format().isObject()) {
+                items.object(key, new Item(key, value == null ? null : Value.of(value)));
+            } else if (value != null && io.format() == Format.RAW) {
+                io.out().text(key + "\t");
+                io.out().bytes(value);
+                items.line(key, "");
+            } else {
+                items.line(key, value == null ? key : key + "\t" + Output.printable(value));
+            }
+        }
+    }
+
+    @Command(
+            name = "watch",
+            header = "Print a key, or all keys with a prefix, whenever they change.",
+            customSynopsis = "KEY | --prefix P [--exec CMD]",
+            description =
+                    """
+                    Environment of CMD, which also gets the value on stdin:
+                      NEURO_WATCH_EVENT      put or del.
+                      NEURO_WATCH_KEY        The key.
+                      NEURO_WATCH_VALUE      The value, if it is text of at most 64 KiB.
+                    If CMD fails, the watch ends with 1.
+                    """,
+            footer = {
+                "neuroctl watch alpha",
+                "neuroctl watch --prefix user/ --json",
+                "neuroctl watch site/banner --exec 'cat > banner.txt'"
+            })
+    final class Watch implements KeyCommand {
+
+        private static final int MAX_KEYS = 1000;
+        private static final int MAX_VARIABLE_BYTES = 64 << 10;
+
+        @Parameters(arity = "0..1", paramLabel = "KEY", description = "Key to watch.")
+        @Nullable String key;
+
+        @Option(
+                names = "--prefix",
+                paramLabel = "P",
+                description = "Watch up to 1000 keys with this prefix.")
+        @Nullable String prefix;
+
+        @Option(
+                names = "--exec",
+                paramLabel = "CMD",
+                description = "Run a shell command for each change, one at a time, instead.")
+        @Nullable String command;
+
+        private record Change(String change, String key, @JsonUnwrapped @Nullable Value content) {}
+
+        @Override
+        public void run(Io io) throws IOException {
+            if ((key == null) == (prefix == null)) {
+                throw CommandException.usage("watch takes either KEY or --prefix P");
+            }
+            if (command != null && command.isBlank()) {
+                throw CommandException.usage("--exec needs a command");
+            }
+            Map<ByteString, ByteString> known = read(io);
+            while (true) {
+                io.pause(1);
+                Map<ByteString, ByteString> current = read(io);
+                Set<ByteString> deleted = new HashSet<>(known.keySet());
+                deleted.removeAll(current.keySet());
+                for (Map.Entry<ByteString, ByteString> each : current.entrySet()) {
+                    ByteString before = known.get(each.getKey());
+                    if (before == null || !before.equals(each.getValue())) {
+                        report("put", each.getKey(), each.getValue(), io);
+                    }
+                }
+                for (ByteString each : deleted) {
+                    report("del", each, ByteString.EMPTY, io);
+                }
+                known = current;
+            }
+        }
+
+        private Map<ByteString, ByteString> read(Io io) throws IOException {
+            Map<ByteString, ByteString> values = new LinkedHashMap<>();
+            if (key != null) {
+                ByteString name = key(key);
+                io.client()
+                        .get(name, Consistency.LINEARIZABLE)
+                        .ifPresent(found -> values.put(name, found.value()));
+            } else if (prefix != null) {
+                KeyPager pager =
+                        new KeyPager(
+                                ByteString.utf8(prefix),
+                                ByteString.EMPTY,
+                                false,
+                                Consistency.LINEARIZABLE);
+                pager.forEach(
+                        io.client(),
+                        MAX_KEYS,
+                        item -> {
+                            if (item.value() instanceof Content.Value(ByteString value)) {
+                                values.put(item.key(), value);
+                            }
+                        });
+            }
+            return values;
+        }
+
+        private void report(String change, ByteString name, ByteString value, Io io)
+                throws IOException {
+            if (command != null) {
+                execute(command, change, name, value);
+            } else {
+                Change json =
+                        new Change(
+                                change, name.text(), change.equals("put") ? Value.of(value) : null);
+                io.data(json, List.of(change + "\t" + json.key() + "\t" + Output.printable(value)));
+            }
+        }
+
+        /**
+         * Runs a command and waits for its end, so that commands see the changes in their order.
+         */
+        private static void execute(String command, String change, ByteString key, ByteString value)
+                throws IOException {
+            ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", command);
+            builder.inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE);
+            builder.environment().put("NEURO_WATCH_EVENT", change);
+            builder.environment().put("NEURO_WATCH_KEY", key.text());
+            // Linux limits a variable to 128 KiB, and it cannot contain a zero.
+            builder.environment().remove("NEURO_WATCH_VALUE");
+            if (value.length() <= MAX_VARIABLE_BYTES && value.text().indexOf('\0') < 0) {
+                builder.environment().put("NEURO_WATCH_VALUE", value.text());
+            }
+            Process process = builder.start();
+            try (OutputStream in = process.getOutputStream()) {
+                in.write(value.array());
+            } catch (IOException _) {
+                // The command need not read its input.
+            }
+            int status;
+            try {
+                status = process.waitFor();
+            } catch (InterruptedException _) {
+                process.destroy();
+                Thread.currentThread().interrupt();
+                throw new ClosedByInterruptException();
+            }
+            if (status != 0) {
+                throw CommandException.failed(
+                        "the command exited with " + status + " for " + Output.printable(key),
+                        "add \"|| true\" to it to continue after a failure");
+            }
+        }
+    }
+
+    /** A value in JSON: text or, if it is not UTF-8, base64 with an "encoding", as on the wire. */
+    record Value(String value, @Nullable String encoding) {
+        static Value of(ByteString bytes) {
+            String text = bytes.text();
+            return ByteString.utf8(text).equals(bytes)
+                    ? new Value(text, null)
+                    : new Value(Base64.getEncoder().encodeToString(bytes.array()), "base64");
+        }
+    }
+
+    /** Converts an argument to a key. */
+    private static ByteString key(String text) throws CommandException {
+        ByteString key = ByteString.utf8(text);
+        if (!Limits.isKey(key)) {
+            throw CommandException.failed(
+                    "InvalidKey: a key must be 1 to 1024 bytes of UTF-8 without control characters",
+                    "quote the key, and check it for line breaks");
+        }
+        return key;
+    }
+
+    /** Returns a value given literally, on stdin ({@code -}) or in a file ({@code @FILE}). */
+    private static ByteString value(String text, Io io) throws IOException {
+        try (InputStream in = io.content(text)) {
+            byte[] bytes = in.readNBytes(Limits.MAX_VALUE_BYTES + 1);
+            if (bytes.length > Limits.MAX_VALUE_BYTES) {
+                throw CommandException.failed(
+                        "TooLarge: a value can have up to 1 MiB",
+                        "use neuroctl cache put for larger objects");
+            }
+            return ByteString.wrap(bytes);
+        }
+    }
+
+    private static CommandException notFound(String keys) {
+        return CommandException.notFound("no such key: " + keys, "neuroctl scan lists the keys");
+    }
+
+    /** Prints the result of a write, or fails with the value that prevented it. */
+    private static void printWrite(String key, CasResult result, Io io) throws IOException {
+        long index =
+                switch (result) {
+                    case CasResult.Swapped swapped -> swapped.index();
+                    case CasResult.Mismatch(Content.Absent()) ->
+                            throw mismatch("the key does not exist");
+                    case CasResult.Mismatch(Content.Value(ByteString value)) ->
+                            throw mismatch(
+                                    "the current value is \"" + Output.printable(value) + "\"");
+                    case CasResult.MismatchUnknownValue() ->
+                            throw mismatch("the key has another value");
+                };
+        if (io.format() == Format.NAME) {
+            io.out().line(key);
+        } else {
+            record Written(String key, long index) {}
+            io.result(new Written(key, index), "written at index " + index);
+        }
+    }
+
+    private static CommandException mismatch(String actual) {
+        return new CommandException(
+                ExitCode.CAS_FAILED,
+                "CasFailed: " + actual,
+                "nothing was written; read the key again before you retry");
+    }
+
+    /**
+     * Reads keys page by page. Each page is a separate read, so concurrent changes may or may not
+     * be visible. Immutable.
+     *
+     * @param prefix only keys with this prefix; empty for all
+     * @param after only keys after this one; empty for all
+     */
+    record KeyPager(ByteString prefix, ByteString after, boolean keysOnly, Consistency read) {
+
+        /**
+         * Passes up to {@code limit} keys to the consumer, in order.
+         *
+         * @return whether there are more
+         */
+        boolean forEach(RaftClient client, int limit, IoConsumer<Reply.Item> consumer)
+                throws IOException {
+            ByteString last = after;
+            int left = limit;
+            while (true) {
+                int pageSize = Math.min(left, Limits.MAX_SCAN_ITEMS);
+                Reply.Scanned page = client.scan(prefix, last, pageSize, keysOnly, read);
+                for (Reply.Item item : page.items()) {
+                    consumer.accept(item);
+                }
+                left -= page.items().size();
+                if (!page.more() || left <= 0 || page.items().isEmpty()) {
+                    return page.more();
+                }
+                last = page.items().getLast().key();
+            }
+        }
+    }
+
+    /** The option of commands that read replicated data. */
+    final class ReadOption {
+        @Option(
+                names = "--read",
+                paramLabel = "HOW",
+                description = "linearizable (default), or stale: may return old data.")
+        Consistency consistency = Consistency.LINEARIZABLE;
+    }
+}
