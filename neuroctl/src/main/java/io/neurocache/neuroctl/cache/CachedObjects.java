@@ -1,9 +1,6 @@
 package io.neurocache.neuroctl.cache;
 
-import io.neurocache.cluster.admin.AdminReply.CachedObject;
 import io.neurocache.neuroctl.command.Io;
-import io.neurocache.neuroctl.command.Output;
-import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -11,10 +8,6 @@ import java.util.stream.Collectors;
 /** What the commands that show cached objects share. */
 final class CachedObjects {
     private CachedObjects() {}
-
-    static String key(CachedObject object) {
-        return Output.printable(ByteString.utf8(object.key()));
-    }
 
     static String names(List<Integer> nodes) {
         return nodes.stream().map(node -> "n" + node).collect(Collectors.joining(","));

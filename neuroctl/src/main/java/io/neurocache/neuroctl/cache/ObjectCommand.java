@@ -8,7 +8,9 @@ import io.neurocache.neuroctl.command.CacheName;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.EdgeOption;
+import io.neurocache.neuroctl.command.Format;
 import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Output;
 import io.neurocache.neuroctl.command.OutputFiles;
 import io.neurocache.neuroctl.command.Progress;
 import java.io.IOException;
@@ -29,7 +31,7 @@ public sealed interface ObjectCommand extends Action {
             name = "cache get",
             header =
                     "Download an object through an edge, which fetches it first if it is not"
-                        + " cached.",
+                            + " cached.",
             footer = {
                 "neuroctl cache get logo",
                 "neuroctl cache get https://example.com/logo.png --out logo.png",
@@ -192,27 +194,23 @@ public sealed interface ObjectCommand extends Action {
                             "timeout",
                             CachedObjects.timeout(io));
             Listing listing = edge.client(io).json(path, Listing.class);
-            switch (io.format()) {
-                case JSON, YAML -> io.object(listing);
-                case NAME, RAW ->
-                        io.out().lines(listing.objects().stream().map(CachedObjects::key).toList());
-                case TABLE -> io.out().lines(listing.objects().stream().map(Ls::row).toList());
-            }
+            io.data(
+                    listing,
+                    listing.objects().stream().map(each -> line(each, io.format())).toList());
             CachedObjects.warnOfMissing(listing.missingNodes(), io);
             if (listing.more() && !io.format().isObject()) {
-                String last = CachedObjects.key(listing.objects().getLast());
+                String last = Output.printable(listing.objects().getLast().key());
                 io.info("more keys follow; continue with --after \"" + last + "\"");
             }
         }
 
-        private static String row(CachedObject object) {
-            return "%s\t%d\t%s\t%d\t%s"
-                    .formatted(
-                            CachedObjects.key(object),
-                            object.size(),
-                            CachedObjects.names(object.edges()),
-                            object.requests(),
-                            object.hash());
+        private static String line(CachedObject object, Format format) {
+            String key = Output.printable(object.key());
+            String edges = CachedObjects.names(object.edges());
+            return format != Format.TABLE
+                    ? key
+                    : "%s\t%d\t%s\t%d\t%s"
+                            .formatted(key, object.size(), edges, object.requests(), object.hash());
         }
     }
 

@@ -11,7 +11,6 @@ import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Output;
-import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -130,7 +129,7 @@ public final class TopCommand implements Action {
             lines.add("  " + fix.label() + ": " + fix.saving() + " " + fix.risk());
             lines.add("    " + fix.command());
         }
-        return lines.stream().map(line -> Output.printable(ByteString.utf8(line))).toList();
+        return lines.stream().map(Output::printable).toList();
     }
 
     private static List<?> row(SiteTraffic site) {
@@ -164,6 +163,6 @@ public final class TopCommand implements Action {
                 entry.errors(),
                 Output.size(entry.bytes()),
                 Output.duration(entry.originMs()),
-                entry.name().isEmpty() ? "-" : Output.printable(ByteString.utf8(entry.name())));
+                entry.name().isEmpty() ? "-" : Output.printable(entry.name()));
     }
 }

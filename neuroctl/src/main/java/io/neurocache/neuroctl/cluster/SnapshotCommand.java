@@ -195,7 +195,7 @@ public sealed interface SnapshotCommand extends Action {
                 }
                 String hint =
                         "use the data directory of a stopped node; if it is damaged, restore"
-                            + " another node's, a backup, or raft/raft-ID.snap if it exists";
+                                + " another node's, a backup, or raft/raft-ID.snap if it exists";
                 throw CommandException.failed(String.valueOf(e.getMessage()), hint).causedBy(e);
             }
         }

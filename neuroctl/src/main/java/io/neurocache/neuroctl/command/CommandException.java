@@ -15,12 +15,10 @@ public final class CommandException extends IOException {
         this.hint = hint;
     }
 
-    /** Creates a permanent failure. */
     public static CommandException failed(String message, String hint) {
         return new CommandException(ExitCode.FAILED, message, hint);
     }
 
-    /** Creates a temporary failure. */
     public static CommandException tryLater(String message, String hint) {
         return new CommandException(ExitCode.TRY_LATER, message, hint);
     }

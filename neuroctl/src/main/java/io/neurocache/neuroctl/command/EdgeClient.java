@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.protocol.Reply;
 import java.io.ByteArrayInputStream;
@@ -78,14 +79,8 @@ public final class EdgeClient {
         this.settings = settings;
         this.timeoutMillis = (int) settings.timeout().toMillis();
         this.member = "";
-        String port = isSecure ? ":443" : "";
         try {
-            this.edge =
-                    Endpoint.parse(
-                            parts.matches()
-                                    ? parts.group(2)
-                                            + Objects.requireNonNullElse(parts.group(3), port)
-                                    : address);
+            this.edge = Endpoint.parse(parts.matches() ? authority(parts, isSecure) : address);
         } catch (IllegalArgumentException e) {
             throw CommandException.usage(
                     String.valueOf(e.getMessage()),
@@ -99,6 +94,10 @@ public final class EdgeClient {
         this.settings = other.settings;
         this.timeoutMillis = timeoutMillis;
         this.member = member;
+    }
+
+    private static String authority(Matcher url, boolean isSecure) {
+        return url.group(2) + Objects.requireNonNullElse(url.group(3), isSecure ? ":443" : "");
     }
 
     /** Returns a client for the edge of a member. */
@@ -153,11 +152,7 @@ public final class EdgeClient {
     public static boolean isHttp(String address) {
         try {
             URL url = URI.create("http://" + address + "/health/live").toURL();
-            HttpURLConnection connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
-            connection.setConnectTimeout(PROBE_MILLIS);
-            connection.setReadTimeout(PROBE_MILLIS);
-            connection.setInstanceFollowRedirects(false);
-            return connection.getResponseCode() > 0;
+            return open(url, PROBE_MILLIS).getResponseCode() > 0;
         } catch (IOException | IllegalArgumentException _) {
             return false;
         }
@@ -203,6 +198,10 @@ public final class EdgeClient {
         return AdminJson.read(text(path), type);
     }
 
+    public List<AdminReply.Site> sites() throws IOException {
+        return json("/admin/sites", AdminReply.Sites.class).sites();
+    }
+
     /** Returns the node's {@code /metrics.json}. */
     public JsonNode metrics() throws IOException {
         return Json.parse(text("/metrics.json"));
@@ -210,63 +209,56 @@ public final class EdgeClient {
 
     /** Sends a GET request for a path of the node. */
     public Response get(String path) throws IOException {
-        return send("GET", NO_PAGE, path, Map.of(), null);
+        return finish(connect(new Head("GET", NO_PAGE, path, Map.of()), false), null);
     }
 
     /** Requests a cached object. A page is requested with its own scheme and host, and no token. */
     public Response get(CacheName object) throws IOException {
-        return send("GET", object, object.path(), Map.of(), null);
+        return finish(connect(new Head("GET", object, object.path(), Map.of()), false), null);
     }
 
     /** Sends a POST request with JSON, or with an empty body. */
     public Response post(String path, String json) throws IOException {
-        InputStream body = new ByteArrayInputStream(json.getBytes(UTF_8));
-        return send("POST", NO_PAGE, path, Map.of("Content-Type", "application/json"), body);
+        Head head = new Head("POST", NO_PAGE, path, Map.of("Content-Type", "application/json"));
+        return send(head, new ByteArrayInputStream(json.getBytes(UTF_8)));
     }
 
-    /** Sends a PUT request with these header fields. */
     public Response put(String path, Map<String, String> fields, InputStream body)
             throws IOException {
-        return send("PUT", NO_PAGE, path, fields, body);
+        return send(new Head("PUT", NO_PAGE, path, fields), body);
     }
 
-    private Response send(
-            String method,
-            CacheName object,
-            String path,
-            Map<String, String> fields,
-            @Nullable InputStream body)
-            throws IOException {
-        byte[] start = body == null ? new byte[0] : body.readNBytes(BUFFER_BYTES);
+    private record Head(String method, CacheName object, String path, Map<String, String> fields) {}
+
+    private Response send(Head head, InputStream body) throws IOException {
+        byte[] start = body.readNBytes(BUFFER_BYTES);
         // Only large bodies are streamed: the JDK then discards the message of a rejection.
-        HttpURLConnection connection =
-                connect(method, object, path, fields, start.length == BUFFER_BYTES);
-        return finish(
-                connection,
-                body == null
-                        ? null
-                        : new SequenceInputStream(new ByteArrayInputStream(start), body));
+        HttpURLConnection connection = connect(head, start.length == BUFFER_BYTES);
+        return finish(connection, new SequenceInputStream(new ByteArrayInputStream(start), body));
     }
 
     /** Opens a connection for a POST request, but sends nothing. */
     HttpURLConnection connect(String path) throws CommandException {
-        return connect("POST", NO_PAGE, path, Map.of(), false);
+        return connect(new Head("POST", NO_PAGE, path, Map.of()), false);
     }
 
-    private HttpURLConnection connect(
-            String method,
-            CacheName object,
-            String path,
-            Map<String, String> fields,
-            boolean isStreamed)
-            throws CommandException {
-        String relayed =
-                query("/admin/relay", "to", member, "timeout", relayTimeout(), "path", path);
+    private HttpURLConnection connect(Head head, boolean isStreamed) throws CommandException {
+        String path =
+                member.isEmpty()
+                        ? head.path
+                        : query(
+                                "/admin/relay",
+                                "to",
+                                member,
+                                "timeout",
+                                relayTimeout(),
+                                "path",
+                                head.path);
         try {
-            HttpURLConnection connection = prepare(object, member.isEmpty() ? path : relayed);
-            connection.setRequestMethod(method);
-            fields.forEach(connection::setRequestProperty);
-            connection.setDoOutput(!method.equals("GET"));
+            HttpURLConnection connection = prepare(head.object, path);
+            connection.setRequestMethod(head.method);
+            head.fields.forEach(connection::setRequestProperty);
+            connection.setDoOutput(!head.method.equals("GET"));
             if (isStreamed) {
                 connection.setChunkedStreamingMode(CHUNK_BYTES);
                 connection.setRequestProperty("Expect", "100-continue");
@@ -312,10 +304,7 @@ public final class EdgeClient {
         boolean hasToken = !token.isEmpty() && !object.isPage();
         boolean isTls = isSecure || object.scheme().equals("https") || (hasToken && !isLocal);
         URL url = new URL(isTls ? "https" : "http", address.getHostAddress(), edge.port(), path);
-        HttpURLConnection connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
-        connection.setConnectTimeout(timeoutMillis);
-        connection.setReadTimeout(timeoutMillis);
-        connection.setInstanceFollowRedirects(false);
+        HttpURLConnection connection = open(url, timeoutMillis);
         String host = object.isPage() ? object.host() : edge.toString();
         connection.setRequestProperty("Host", host);
         if (hasToken) {
@@ -324,6 +313,14 @@ public final class EdgeClient {
         if (connection instanceof HttpsURLConnection secure) {
             EdgeTls.configure(secure, host, EdgeTls.trust(settings, token, isLocal));
         }
+        return connection;
+    }
+
+    private static HttpURLConnection open(URL url, int timeoutMillis) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
+        connection.setConnectTimeout(timeoutMillis);
+        connection.setReadTimeout(timeoutMillis);
+        connection.setInstanceFollowRedirects(false);
         return connection;
     }
 

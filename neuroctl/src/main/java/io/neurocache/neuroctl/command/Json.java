@@ -27,7 +27,10 @@ public final class Json {
             JsonMapper.builder()
                     .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                     .defaultPropertyInclusion(JsonInclude.Value.ALL_NON_NULL)
-                    .addModule(new SimpleModule().addSerializer(double.class, new Rounding()))
+                    .addModule(
+                            new SimpleModule()
+                                    .addSerializer(double.class, new Rounding())
+                                    .addSerializer(Double.class, new Rounding()))
                     .build();
 
     /** The control characters that JSON allows in strings, but YAML and terminals do not. */
@@ -48,7 +51,6 @@ public final class Json {
         }
     }
 
-    /** Parses a document. */
     public static JsonNode parse(String text) throws IOException {
         return MAPPER.readTree(text);
     }
@@ -82,7 +84,7 @@ public final class Json {
     }
 
     /** Returns JSON without a line break. */
-    static String line(Object value) throws IOException {
+    public static String line(Object value) throws IOException {
         return escape(CONTROL, MAPPER.writeValueAsString(value));
     }
 

@@ -43,7 +43,6 @@ public final class Output {
         bytes(ByteString.utf8(text));
     }
 
-    /** Writes text and a line break. */
     public void line(String text) throws OutputException {
         text(text + "\n");
     }
@@ -64,20 +63,17 @@ public final class Output {
 
     /** Writes a table with aligned columns; the first row is the header. */
     public void table(List<? extends List<?>> rows) throws OutputException {
-        List<Integer> widths = new ArrayList<>();
+        int[] widths = new int[rows.stream().mapToInt(List::size).max().orElse(0)];
         for (List<?> row : rows) {
             for (int i = 0; i < row.size(); i++) {
-                if (i == widths.size()) {
-                    widths.add(0);
-                }
-                widths.set(i, Math.max(widths.get(i), row.get(i).toString().length()));
+                widths[i] = Math.max(widths[i], row.get(i).toString().length());
             }
         }
         for (List<?> row : rows) {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < row.size(); i++) {
                 String cell = row.get(i).toString();
-                line.append(cell).append(" ".repeat(widths.get(i) - cell.length() + 2));
+                line.append(cell).append(" ".repeat(widths[i] - cell.length() + 2));
             }
             line(line.toString().stripTrailing());
         }
@@ -114,13 +110,17 @@ public final class Output {
         return hours < 2 ? seconds / 60 + " min" : hours < 48 ? hours + " h" : hours / 24 + " days";
     }
 
+    /** Escapes control characters, which a terminal would obey. */
+    public static String printable(String text) {
+        return Json.escape(CONTROL, text);
+    }
+
     /** Returns a value as text for people, with control characters escaped. */
     public static String printable(ByteString value) {
         String text = value.text();
-        if (!ByteString.utf8(text).equals(value)) {
-            return "(" + value.length() + " bytes of binary data)";
-        }
-        return Json.escape(CONTROL, text);
+        return ByteString.utf8(text).equals(value)
+                ? printable(text)
+                : "(" + value.length() + " bytes of binary data)";
     }
 
     /** An error while writing to stdout. */

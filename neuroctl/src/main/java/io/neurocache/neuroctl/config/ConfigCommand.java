@@ -82,7 +82,7 @@ public sealed interface ConfigCommand extends Action {
             if (version.number() == 0) {
                 io.info(
                         "this is the node's own file; neuroctl config apply gives all nodes the"
-                            + " same");
+                                + " same");
             }
             io.data(version, version.text().lines().toList());
         }

@@ -49,7 +49,7 @@ public sealed interface SiteCommand extends Action {
                                     origin,
                                     "acme",
                                     email));
-            for (AdminReply.Site site : node.json("/admin/sites", AdminReply.Sites.class).sites()) {
+            for (AdminReply.Site site : node.sites()) {
                 if (site.host().equalsIgnoreCase(name)) {
                     io.info("certificate: " + site.certificate());
                 }
@@ -73,7 +73,7 @@ public sealed interface SiteCommand extends Action {
         public void run(Io io) throws IOException {
             io.list(
                     "sites",
-                    edge.client(io).json("/admin/sites", AdminReply.Sites.class).sites(),
+                    edge.client(io).sites(),
                     List.of("HOST", "ORIGINS", "CERTIFICATE"),
                     site ->
                             List.of(

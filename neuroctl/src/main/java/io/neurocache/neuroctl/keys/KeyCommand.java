@@ -13,7 +13,7 @@ import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Format;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.IoConsumer;
-import io.neurocache.neuroctl.command.ObjectStream;
+import io.neurocache.neuroctl.command.Json;
 import io.neurocache.neuroctl.command.Output;
 import io.neurocache.neuroctl.command.OutputFiles;
 import io.neurocache.raft.ByteString;
@@ -24,11 +24,9 @@ import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,18 +66,11 @@ public sealed interface KeyCommand extends Action {
             if (file != null) {
                 OutputFiles.write(file, out -> out.write(value.array()));
             } else if (io.format().isObject()) {
-                io.object(
-                        new Entry(
-                                key,
-                                isMeta ? null : Value.of(value),
-                                found.index(),
-                                value.length()));
+                Value content = isMeta ? null : Value.of(value);
+                io.object(new Entry(key, content, found.index(), value.length()));
             } else if (isMeta) {
-                io.out()
-                        .table(
-                                List.of(
-                                        List.of("KEY", "INDEX", "BYTES"),
-                                        List.of(key, found.index(), value.length())));
+                List<?> row = List.of(key, found.index(), value.length());
+                io.out().table(List.of(List.of("KEY", "INDEX", "BYTES"), row));
             } else if (io.format() == Format.NAME) {
                 io.out().line(key);
             } else {
@@ -174,12 +165,7 @@ public sealed interface KeyCommand extends Action {
         /** Keys that others delete concurrently are not an error. */
         private void deletePrefix(Io io) throws IOException {
             List<ByteString> found = new ArrayList<>();
-            KeyPager pager =
-                    new KeyPager(
-                            ByteString.utf8(prefix),
-                            ByteString.EMPTY,
-                            true,
-                            Consistency.LINEARIZABLE);
+            KeyPager pager = new KeyPager(prefix, "", true, Consistency.LINEARIZABLE);
             boolean hasMore =
                     pager.forEach(io.client(), MAX_DELETED, item -> found.add(item.key()));
             String effect =
@@ -264,6 +250,10 @@ public sealed interface KeyCommand extends Action {
                 "neuroctl scan user/ --after user/7 --json"
             })
     final class Scan implements KeyCommand {
+        private static final int MAX_LIMIT = 1_000_000_000;
+        private static final String JSON_START = "{\"items\":[";
+        private static final String YAML_START = "items:\n";
+
         @Parameters(
                 arity = "0..1",
                 paramLabel = "PREFIX",
@@ -284,34 +274,47 @@ public sealed interface KeyCommand extends Action {
 
         @Mixin final ReadOption read = new ReadOption();
 
+        /** The key that was printed last; null before the first. */
+        private @Nullable String last;
+
         private record Item(String key, @JsonUnwrapped @Nullable Value content) {}
 
+        /** Prints item by item, also in JSON and YAML, because the items may not fit in memory. */
         @Override
         public void run(Io io) throws IOException {
-            CommandException.requireRange("--limit", limit, ObjectStream.MAX_ITEMS);
-            KeyPager pager =
-                    new KeyPager(
-                            ByteString.utf8(prefix),
-                            ByteString.utf8(after),
-                            isKeysOnly || io.format() == Format.NAME,
-                            read.consistency);
-            ObjectStream items = new ObjectStream(io);
-            items.end(pager.forEach(io.client(), limit, item -> print(item, items, io)));
+            CommandException.requireRange("--limit", limit, MAX_LIMIT);
+            boolean omitsValues = isKeysOnly || io.format() == Format.NAME;
+            KeyPager pager = new KeyPager(prefix, after, omitsValues, read.consistency);
+            boolean hasMore = pager.forEach(io.client(), limit, item -> print(item, io));
+            if (io.format() == Format.JSON) {
+                io.out().line((last == null ? JSON_START : "") + "],\"more\":" + hasMore + "}");
+            } else if (io.format() == Format.YAML) {
+                io.out().line((last == null ? YAML_START : "") + "more: " + hasMore);
+            } else if (hasMore && last != null) {
+                io.info("more keys follow; continue with --after \"" + last + "\"");
+            }
         }
 
-        private static void print(Reply.Item item, ObjectStream items, Io io) throws IOException {
+        private void print(Reply.Item item, Io io) throws IOException {
+            Output out = io.out();
             String key = Output.printable(item.key());
             ByteString value =
                     item.value() instanceof Content.Value(ByteString bytes) ? bytes : null;
-            if (io.format().isObject()) {
-                items.object(key, new Item(key, value == null ? null : Value.of(value)));
+            Item object =
+                    new Item(
+                            key, value == null || !io.format().isObject() ? null : Value.of(value));
+            if (io.format() == Format.JSON) {
+                out.text((last == null ? JSON_START : ",") + Json.line(object));
+            } else if (io.format() == Format.YAML) {
+                out.text((last == null ? YAML_START : "") + Json.yaml(List.of(object)));
             } else if (value != null && io.format() == Format.RAW) {
-                io.out().text(key + "\t");
-                io.out().bytes(value);
-                items.line(key, "");
+                out.text(key + "\t");
+                out.bytes(value);
+                out.line("");
             } else {
-                items.line(key, value == null ? key : key + "\t" + Output.printable(value));
+                out.line(value == null ? key : key + "\t" + Output.printable(value));
             }
+            last = key;
         }
     }
 
@@ -366,16 +369,13 @@ public sealed interface KeyCommand extends Action {
             while (true) {
                 io.pause(1);
                 Map<ByteString, ByteString> current = read(io);
-                Set<ByteString> deleted = new HashSet<>(known.keySet());
-                deleted.removeAll(current.keySet());
                 for (Map.Entry<ByteString, ByteString> each : current.entrySet()) {
-                    ByteString before = known.get(each.getKey());
-                    if (before == null || !before.equals(each.getValue())) {
+                    if (!each.getValue().equals(known.remove(each.getKey()))) {
                         report("put", each.getKey(), each.getValue(), io);
                     }
                 }
-                for (ByteString each : deleted) {
-                    report("del", each, ByteString.EMPTY, io);
+                for (ByteString deleted : known.keySet()) {
+                    report("del", deleted, ByteString.EMPTY, io);
                 }
                 known = current;
             }
@@ -389,12 +389,7 @@ public sealed interface KeyCommand extends Action {
                         .get(name, Consistency.LINEARIZABLE)
                         .ifPresent(found -> values.put(name, found.value()));
             } else if (prefix != null) {
-                KeyPager pager =
-                        new KeyPager(
-                                ByteString.utf8(prefix),
-                                ByteString.EMPTY,
-                                false,
-                                Consistency.LINEARIZABLE);
+                KeyPager pager = new KeyPager(prefix, "", false, Consistency.LINEARIZABLE);
                 pager.forEach(
                         io.client(),
                         MAX_KEYS,
@@ -528,20 +523,16 @@ public sealed interface KeyCommand extends Action {
      * @param prefix only keys with this prefix; empty for all
      * @param after only keys after this one; empty for all
      */
-    record KeyPager(ByteString prefix, ByteString after, boolean keysOnly, Consistency read) {
-
-        /**
-         * Passes up to {@code limit} keys to the consumer, in order.
-         *
-         * @return whether there are more
-         */
+    record KeyPager(String prefix, String after, boolean keysOnly, Consistency read) {
+        /** Passes up to some keys to the consumer, in order. Returns whether there are more. */
         boolean forEach(RaftClient client, int limit, IoConsumer<Reply.Item> consumer)
                 throws IOException {
-            ByteString last = after;
+            ByteString start = ByteString.utf8(prefix);
+            ByteString last = ByteString.utf8(after);
             int left = limit;
             while (true) {
                 int pageSize = Math.min(left, Limits.MAX_SCAN_ITEMS);
-                Reply.Scanned page = client.scan(prefix, last, pageSize, keysOnly, read);
+                Reply.Scanned page = client.scan(start, last, pageSize, keysOnly, read);
                 for (Reply.Item item : page.items()) {
                     consumer.accept(item);
                 }

@@ -10,7 +10,6 @@ import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Json;
 import io.neurocache.neuroctl.command.Output;
-import io.neurocache.raft.ByteString;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -268,11 +267,8 @@ public final class EventsCommand implements Action {
     }
 
     private static void print(JsonNode event, long millis, String text, Io io) throws IOException {
-        io.out()
-                .line(
-                        io.format().isObject()
-                                ? event.toString()
-                                : time(millis) + "  " + Output.printable(ByteString.utf8(text)));
+        String line = time(millis) + "  " + Output.printable(text);
+        io.out().line(io.format().isObject() ? event.toString() : line);
     }
 
     private static String time(long millis) {

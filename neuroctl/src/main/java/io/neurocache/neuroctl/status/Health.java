@@ -25,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The state of the cluster, as reported by each member.
@@ -50,13 +51,17 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
             Optional<NodeStatus> status,
             EdgeMetrics edge,
             String error) {
+        private static Node down(String name, String address, boolean votes, String error) {
+            return new Node(name, address, votes, Optional.empty(), EdgeMetrics.NONE, error);
+        }
+
         List<String> row(long commit, EdgeMetrics earlier) {
             if (status.isEmpty()) {
                 return List.of(name, address, "unreachable: " + error);
             }
             NodeStatus s = status.get();
             return List.of(
-                    name(s),
+                    reportedName(),
                     address,
                     s.role(),
                     String.valueOf(Math.max(0, commit - s.applied())),
@@ -94,55 +99,38 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
             return hasRole(NodeStatus.LOST_DISK) || hasRole(NodeStatus.REPAIRING);
         }
 
-        private static String name(NodeStatus status) {
-            return "n" + status.node();
+        /** Returns the name of the node that responds at the address, if one does. */
+        private String reportedName() {
+            return status.map(reported -> "n" + reported.node()).orElse(name);
         }
 
         /** Returns the node as {@code --json} prints it. */
-        Record json(EdgeMetrics earlier) {
-            record Down(String addr, String node, String error) {}
-            record Up(
-                    String addr,
-                    String node,
-                    String role,
-                    long term,
-                    long leader,
-                    long commit,
-                    long applied,
-                    long last,
-                    long snapshot,
-                    long keys,
-                    long sessions,
-                    long uptimeS,
-                    String version,
-                    int clusterVersion,
-                    int maxClusterVersion,
-                    double hitRatio,
-                    double requestsPerS,
-                    double slabUsed) {}
+        Map<String, ?> json(EdgeMetrics earlier) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("addr", address);
+            json.put("node", reportedName());
             if (status.isEmpty()) {
-                return new Down(address, name, error);
+                json.put("error", error);
+                return json;
             }
             NodeStatus s = status.get();
-            return new Up(
-                    address,
-                    name(s),
-                    s.role(),
-                    s.term(),
-                    s.leader(),
-                    s.commit(),
-                    s.applied(),
-                    s.last(),
-                    s.snapshot(),
-                    s.keys(),
-                    s.sessions(),
-                    s.uptimeSeconds(),
-                    s.version(),
-                    s.clusterVersion(),
-                    s.maxClusterVersion(),
-                    edge.hitRatio(),
-                    edge.requestsSince(earlier),
-                    edge.usedRatio());
+            json.put("role", s.role());
+            json.put("term", s.term());
+            json.put("leader", s.leader());
+            json.put("commit", s.commit());
+            json.put("applied", s.applied());
+            json.put("last", s.last());
+            json.put("snapshot", s.snapshot());
+            json.put("keys", s.keys());
+            json.put("sessions", s.sessions());
+            json.put("uptime_s", s.uptimeSeconds());
+            json.put("version", s.version());
+            json.put("cluster_version", s.clusterVersion());
+            json.put("max_cluster_version", s.maxClusterVersion());
+            json.put("hit_ratio", edge.hitRatio());
+            json.put("requests_per_s", edge.requestsSince(earlier));
+            json.put("slab_used", edge.usedRatio());
+            return json;
         }
     }
 
@@ -202,22 +190,17 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
     static List<Node> markReplaced(List<Node> members) {
         List<Node> result = new ArrayList<>();
         for (Node node : members) {
-            String found = node.status().map(status -> Node.name(status)).orElse(node.name());
+            String found = node.reportedName();
             boolean isReplaced =
                     !found.equals(node.name())
                             && members.stream()
                                     .anyMatch(other ->
                                             other.name().equals(found)
                                                     && other.address().equals(node.address()));
+            String error = found + " has its address";
             result.add(
                     isReplaced
-                            ? new Node(
-                                    node.name(),
-                                    node.address(),
-                                    node.votes(),
-                                    Optional.empty(),
-                                    EdgeMetrics.NONE,
-                                    found + " has its address")
+                            ? Node.down(node.name(), node.address(), node.votes(), error)
                             : node);
         }
         return result;
@@ -272,7 +255,7 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
 
     private static Node query(Endpoint endpoint, Io io) throws IOException {
         Node node = query("-", endpoint.toString(), true, "", io);
-        String name = node.status().map(status -> Node.name(status)).orElse(node.name());
+        String name = node.reportedName();
         return new Node(name, node.address(), true, node.status(), node.edge(), node.error());
     }
 
@@ -283,19 +266,15 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
 
     private static Node query(String name, String address, boolean votes, String edge, Io io)
             throws IOException {
-        ClientConfig config =
-                new ClientConfig(
-                        List.of(Endpoint.parse(address)),
-                        io.config().timeout(),
-                        io.config().security(),
-                        io.config().relay());
+        ClientConfig all = io.config();
+        List<Endpoint> one = List.of(Endpoint.parse(address));
+        ClientConfig config = new ClientConfig(one, all.timeout(), all.security(), all.relay());
         try (RaftClient client = new RaftClient(config)) {
             NodeStatus status = client.status();
             EdgeMetrics metrics = EdgeMetrics.fetch(edge, io);
             return new Node(name, address, votes, Optional.of(status), metrics, "");
         } catch (RaftClientException e) {
-            return new Node(
-                    name, address, votes, Optional.empty(), EdgeMetrics.NONE, e.getMessage());
+            return Node.down(name, address, votes, e.getMessage());
         }
     }
 
@@ -308,31 +287,26 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
                 .orElse(EdgeMetrics.NONE);
     }
 
+    private Stream<NodeStatus> statuses() {
+        return nodes.stream().flatMap(node -> node.status().stream());
+    }
+
     long reachable() {
-        return nodes.stream().filter(node -> node.status().isPresent()).count();
+        return statuses().count();
     }
 
     /** Returns the highest of a version that the nodes report; 1 if none responds. */
     int highest(ToIntFunction<NodeStatus> version) {
-        return nodes.stream()
-                .flatMap(node -> node.status().stream())
-                .mapToInt(version)
-                .max()
-                .orElse(1);
+        return statuses().mapToInt(version).max().orElse(1);
     }
 
     long commit() {
-        return nodes.stream()
-                .flatMap(node -> node.status().stream())
-                .mapToLong(NodeStatus::commit)
-                .max()
-                .orElse(0);
+        return statuses().mapToLong(NodeStatus::commit).max().orElse(0);
     }
 
     Optional<NodeStatus> leader() {
         // A deposed leader may not know it yet: the highest term wins.
-        return nodes.stream()
-                .flatMap(node -> node.status().stream())
+        return statuses()
                 .filter(status -> status.role().equals("leader"))
                 .max(Comparator.comparingLong(NodeStatus::term));
     }
@@ -419,8 +393,7 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
     /** Describes each cluster by its nodes and its term. */
     private List<String> clusters() {
         Map<Long, Long> terms = new LinkedHashMap<>();
-        nodes.stream()
-                .flatMap(node -> node.status().stream())
+        statuses()
                 .filter(status -> status.clusterId() != 0)
                 .forEach(status -> terms.merge(status.clusterId(), status.term(), Math::max));
         List<String> clusters = new ArrayList<>();

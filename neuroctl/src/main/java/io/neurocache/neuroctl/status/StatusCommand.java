@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -42,7 +41,7 @@ public final class StatusCommand implements Action {
     boolean isWatching;
 
     private record Report(
-            List<Record> nodes,
+            List<?> nodes,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> zones,
             List<EdgeMetrics.Problem> problems,
             boolean healthy,
@@ -72,7 +71,7 @@ public final class StatusCommand implements Action {
 
     private static void print(Health health, Health earlier, Io io) throws IOException {
         if (io.format().isObject()) {
-            List<Record> nodes =
+            List<?> nodes =
                     health.nodes().stream()
                             .map(node -> node.json(earlier.edgeOf(node.address())))
                             .toList();
@@ -110,19 +109,7 @@ public final class StatusCommand implements Action {
         }
         String line;
         try {
-            List<AdminReply.Site> sites =
-                    new EdgeOption()
-                            .client(io)
-                            .json("/admin/sites", AdminReply.Sites.class)
-                            .sites();
-            line =
-                    sites.stream()
-                                    .limit(MAX_SITES)
-                                    .map(AdminReply.Site::host)
-                                    .collect(Collectors.joining(", "))
-                            + (sites.size() > MAX_SITES
-                                    ? " and " + (sites.size() - MAX_SITES) + " more"
-                                    : "");
+            line = siteNames(new EdgeOption().client(io).sites());
         } catch (IOException e) {
             // The health of the nodes matters more.
             line = "unknown (" + e.getMessage() + ")";
@@ -130,5 +117,11 @@ public final class StatusCommand implements Action {
         if (!line.isEmpty()) {
             io.out().line("Sites: " + line);
         }
+    }
+
+    private static String siteNames(List<AdminReply.Site> sites) {
+        List<String> shown = sites.stream().limit(MAX_SITES).map(AdminReply.Site::host).toList();
+        int more = sites.size() - shown.size();
+        return String.join(", ", shown) + (more > 0 ? " and " + more + " more" : "");
     }
 }
