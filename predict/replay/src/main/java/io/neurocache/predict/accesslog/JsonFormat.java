@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** One JSON object per line. Of an array, the first value counts. */
@@ -11,7 +13,7 @@ final class JsonFormat implements LogFormat {
     private static final JsonFactory JSON = new JsonFactory();
     private static final int MAX_DEPTH = 3;
 
-    private final LogValues found = new LogValues();
+    private final Map<String, String> found = new HashMap<>();
 
     @Override
     public @Nullable LogEntry parse(String line) {
@@ -26,7 +28,7 @@ final class JsonFormat implements LogFormat {
             return null;
         }
         // A server's other messages, which Caddy writes to the same log, have no status.
-        return found.get(LogField.STATUS).isEmpty()
+        return LogField.STATUS.in(found).isEmpty()
                 ? new LogEntry(LogEntry.Kind.OTHER_METHOD, -1, "", "", -1, -1, false, "")
                 : LogEntry.of(found);
     }
@@ -58,7 +60,7 @@ final class JsonFormat implements LogFormat {
 
     private void set(String name, JsonParser parser) throws IOException {
         if (parser.currentToken() != JsonToken.VALUE_NULL) {
-            found.set(LogValues.slot(name), parser.getText());
+            found.put(name, parser.getText());
         }
     }
 }

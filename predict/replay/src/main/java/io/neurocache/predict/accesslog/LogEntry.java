@@ -3,6 +3,7 @@ package io.neurocache.predict.accesslog;
 import io.neurocache.base.Crawlers;
 import java.time.DateTimeException;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -61,67 +62,71 @@ public record LogEntry(
         }
     }
 
+    public LogEntry withReferrer(String page) {
+        return new LogEntry(kind, time, client, key, bytes, micros, isCrawler, page);
+    }
+
     /** Interprets the values of a line; returns null if they are invalid. */
-    static @Nullable LogEntry of(LogValues values) {
+    static @Nullable LogEntry of(Map<String, String> values) {
         try {
-            int status = Integer.parseInt(values.get(LogField.STATUS));
-            long bytes = number(values.get(LogField.BYTES));
+            int status = Integer.parseInt(LogField.STATUS.in(values));
+            long bytes = number(LogField.BYTES.in(values));
             if (status < 0 || (status > 0 && status < 100) || status > 999 || bytes < UNKNOWN) {
                 return null;
             }
-            String[] request = values.get(LogField.REQUEST).split(" ", 3);
-            String method = request.length > 1 ? request[0] : values.get(LogField.METHOD);
-            String url = request.length > 1 ? request[1] : values.get(LogField.URL);
+            String[] request = LogField.REQUEST.in(values).split(" ", 3);
+            String method = request.length > 1 ? request[0] : LogField.METHOD.in(values);
+            String url = request.length > 1 ? request[1] : LogField.URL.in(values);
             return new LogEntry(
                     url.isEmpty() || !method.equals("GET")
                             ? Kind.OTHER_METHOD
                             : kind(status, values),
                     time(values),
-                    values.get(LogField.CLIENT),
+                    LogField.CLIENT.in(values),
                     url.isEmpty() ? "" : key(url, values),
                     status == 304 ? UNKNOWN : bytes,
                     micros(values),
-                    Crawlers.matches(values.get(LogField.USER_AGENT)),
-                    referrer(values.get(LogField.REFERRER)));
+                    Crawlers.matches(LogField.USER_AGENT.in(values)),
+                    referrer(LogField.REFERRER.in(values)));
         } catch (NumberFormatException | DateTimeException e) {
             return null;
         }
     }
 
-    private static Kind kind(int status, LogValues values) {
+    private static Kind kind(int status, Map<String, String> values) {
         if (status != 200 && status != 206 && status != 304) {
             return Kind.OTHER_STATUS;
         }
         return isPrivate(values) ? Kind.PRIVATE : Kind.CACHEABLE;
     }
 
-    private static boolean isPrivate(LogValues values) {
-        String user = values.get(LogField.USER);
-        String control = values.get(LogField.CACHE_CONTROL).toLowerCase(Locale.ROOT);
+    private static boolean isPrivate(Map<String, String> values) {
+        String user = LogField.USER.in(values);
+        String control = LogField.CACHE_CONTROL.in(values).toLowerCase(Locale.ROOT);
         // "- -" is not a user: some formats have another field before the address.
         boolean hasUser = !user.isEmpty() && !user.startsWith("-");
         return hasUser
-                || !values.get(LogField.SET_COOKIE).isEmpty()
+                || !LogField.SET_COOKIE.in(values).isEmpty()
                 || control.contains("private")
                 || control.contains("no-store")
-                || NOT_CACHED.contains(values.get(LogField.OUTCOME).toLowerCase(Locale.ROOT));
+                || NOT_CACHED.contains(LogField.OUTCOME.in(values).toLowerCase(Locale.ROOT));
     }
 
-    private static long time(LogValues values) {
-        String time = values.get(LogField.TIME);
-        String date = values.get(LogField.DATE);
+    private static long time(Map<String, String> values) {
+        String time = LogField.TIME.in(values);
+        String date = LogField.DATE.in(values);
         boolean isClock = !date.isEmpty() && time.indexOf(':') == 2;
         return time.isEmpty() ? UNKNOWN : Timestamps.seconds(isClock ? date + ' ' + time : time);
     }
 
-    private static String key(String url, LogValues values) {
+    private static String key(String url, Map<String, String> values) {
         int scheme = url.indexOf("://");
         if (scheme > 0 && url.charAt(0) != '/') {
             return url.substring(scheme + 3);
         }
-        String query = url.indexOf('?') < 0 ? values.get(LogField.QUERY) : "";
+        String query = url.indexOf('?') < 0 ? LogField.QUERY.in(values) : "";
         String separator = query.isEmpty() || query.startsWith("?") ? "" : "?";
-        return hostName(values.get(LogField.HOST)) + url + separator + query;
+        return hostName(LogField.HOST.in(values)) + url + separator + query;
     }
 
     private static String referrer(String url) {
@@ -136,17 +141,17 @@ public record LogEntry(
                 .toLowerCase(Locale.ROOT);
     }
 
-    private static long micros(LogValues values) {
-        if (values.get(LogField.OUTCOME).toLowerCase(Locale.ROOT).contains("hit")) {
+    private static long micros(Map<String, String> values) {
+        if (LogField.OUTCOME.in(values).toLowerCase(Locale.ROOT).contains("hit")) {
             return UNKNOWN;
         }
-        String millis = values.get(LogField.MILLIS);
+        String millis = LogField.MILLIS.in(values);
         // time-taken has milliseconds in IIS, and seconds with decimals in CloudFront.
         double micros =
                 Math.max(
-                        micros(values.get(LogField.MICROS), 1),
+                        micros(LogField.MICROS.in(values), 1),
                         Math.max(
-                                micros(values.get(LogField.SECONDS), 1e6),
+                                micros(LogField.SECONDS.in(values), 1e6),
                                 micros(millis, millis.indexOf('.') < 0 ? 1e3 : 1e6)));
         return (long) micros;
     }

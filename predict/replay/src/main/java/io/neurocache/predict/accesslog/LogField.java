@@ -1,6 +1,8 @@
 package io.neurocache.predict.accesslog;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What access logs say about a response, with the names that servers use for it: fields of JSON and
@@ -77,5 +79,23 @@ enum LogField {
 
     LogField(String... names) {
         this.names = List.of(names);
+    }
+
+    /**
+     * Returns its value among those of a line; empty if it is absent. Servers write "-" for that.
+     */
+    String in(Map<String, String> values) {
+        for (String name : names) {
+            String value = values.getOrDefault(name, "");
+            if (!value.isEmpty() && !value.equals("-")) {
+                return value;
+            }
+        }
+        return "";
+    }
+
+    /** Returns whether a format with values of these names has it. */
+    boolean isAmong(List<String> logged) {
+        return !Collections.disjoint(names, logged);
     }
 }

@@ -1,8 +1,10 @@
 package io.neurocache.predict.accesslog;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +23,12 @@ final class TextFormat implements LogFormat {
     private static final Pattern CONTINUATION = Pattern.compile("'\\s+'");
 
     private final String start;
-    private final List<Value> values = new ArrayList<>();
-    private final LogValues found = new LogValues();
+    private final List<String> names = new ArrayList<>();
 
-    /** A value, and the text that ends it; empty at the end of the format. */
-    private record Value(int slot, String end) {}
+    /** For each value, the text that ends it; empty at the end of the format. */
+    private final List<String> ends = new ArrayList<>();
+
+    private final Map<String, String> found = new HashMap<>();
 
     TextFormat(String notation) {
         String format =
@@ -37,49 +40,36 @@ final class TextFormat implements LogFormat {
                         // Apache and varnishncsa write the time in brackets.
                         .replace("%t", "[%t]");
         Matcher matcher = VALUE.matcher(format);
-        String before = null;
-        int slot = LogValues.UNKNOWN;
         int end = 0;
         while (matcher.find()) {
-            String between = format.substring(end, matcher.start());
-            if (before == null) {
-                before = between;
-                slot = slot(matcher);
-            } else if (!between.isEmpty()) {
-                values.add(new Value(slot, between));
-                slot = slot(matcher);
+            // If nothing separates two values, as in %U%q, both are read as the first.
+            if (names.isEmpty() || matcher.start() > end) {
+                ends.add(format.substring(end, matcher.start()));
+                names.add(name(matcher));
             }
-            // Else nothing separates two values, as in %U%q, and both are read as the first.
             end = matcher.end();
         }
-        start = before == null ? "" : before;
-        values.add(new Value(slot, format.substring(end)));
-        require(
-                "URL",
-                "$request (nginx) or \"%r\" (Apache, Varnish)",
-                LogField.REQUEST,
-                LogField.URL);
-        require("status", "$status (nginx) or %s (Apache, Varnish)", LogField.STATUS);
+        ends.add(format.substring(end));
+        start = ends.removeFirst();
+        if (!LogField.REQUEST.isAmong(names) && !LogField.URL.isAmong(names)) {
+            throw missing("URL", "$request (nginx) or \"%r\" (Apache, Varnish)");
+        }
+        if (!LogField.STATUS.isAmong(names)) {
+            throw missing("status", "$status (nginx) or %s (Apache, Varnish)");
+        }
     }
 
-    private static int slot(Matcher value) {
+    private static String name(Matcher value) {
         if (value.group(1) != null) {
-            return LogValues.slot(value.group(1));
+            return value.group(1);
         }
         String name = value.group(2) == null ? "" : value.group(2).toLowerCase(Locale.ROOT);
         String letter = value.group(3);
-        return LogValues.slot('%' + (letter.equals("t") ? "" : name) + letter);
+        return '%' + (letter.equals("t") ? "" : name) + letter;
     }
 
-    private void require(String what, String remedy, LogField... fields) {
-        for (Value value : values) {
-            for (LogField field : fields) {
-                if (LogValues.isOf(field, value.slot())) {
-                    return;
-                }
-            }
-        }
-        throw new IllegalArgumentException("the log format has no " + what + ": add " + remedy);
+    private static IllegalArgumentException missing(String what, String remedy) {
+        return new IllegalArgumentException("the log format has no " + what + ": add " + remedy);
     }
 
     @Override
@@ -89,14 +79,13 @@ final class TextFormat implements LogFormat {
         }
         found.clear();
         int at = start.length();
-        for (int i = 0; i < values.size(); i++) {
-            Value value = values.get(i);
-            int end = end(line, at, value.end());
+        for (int i = 0; i < names.size(); i++) {
+            int end = end(line, at, ends.get(i));
             if (end < 0) {
                 return null;
             }
-            found.set(value.slot(), line.substring(at, end));
-            at = end + value.end().length();
+            found.put(names.get(i), line.substring(at, end));
+            at = end + ends.get(i).length();
         }
         readCombined(line, at);
         return LogEntry.of(found);
@@ -107,8 +96,8 @@ final class TextFormat implements LogFormat {
         int between = line.startsWith(" \"", at) ? end(line, at + 2, "\" \"") : -1;
         int end = between < 0 ? -1 : end(line, between + 3, "\"");
         if (end >= 0) {
-            found.set(LogValues.slot("%{referer}i"), line.substring(at + 2, between));
-            found.set(LogValues.slot("%{user-agent}i"), line.substring(between + 3, end));
+            found.put("%{referer}i", line.substring(at + 2, between));
+            found.put("%{user-agent}i", line.substring(between + 3, end));
         }
     }
 

@@ -1,5 +1,8 @@
 package io.neurocache.predict.accesslog;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,24 +12,17 @@ import org.jspecify.annotations.Nullable;
 final class W3cFormat implements LogFormat {
     static final String FIELDS = "#Fields:";
 
-    private final LogValues found = new LogValues();
-    private int[] slots = {};
+    private final Map<String, String> found = new HashMap<>();
+    private List<String> names = List.of();
 
     @Override
     public void readComment(String line) {
         if (!line.startsWith(FIELDS)) {
             return;
         }
-        String[] names = line.substring(FIELDS.length()).strip().split("\\s+", -1);
-        slots = new int[names.length];
-        boolean hasUrl = false;
-        boolean hasStatus = false;
-        for (int i = 0; i < names.length; i++) {
-            slots[i] = LogValues.slot(names[i]);
-            hasUrl |= LogValues.isOf(LogField.URL, slots[i]);
-            hasStatus |= LogValues.isOf(LogField.STATUS, slots[i]);
-        }
-        if (!hasUrl || !hasStatus) {
+        names = List.of(line.substring(FIELDS.length()).strip().split("\\s+", -1));
+        boolean hasUrl = LogField.URL.isAmong(names);
+        if (!hasUrl || !LogField.STATUS.isAmong(names)) {
             throw new IllegalArgumentException(
                     "the log has no "
                             + (hasUrl ? "status: add sc-status" : "URLs: add cs-uri-stem")
@@ -36,14 +32,14 @@ final class W3cFormat implements LogFormat {
 
     @Override
     public @Nullable LogEntry parse(String line) {
-        if (slots.length == 0) {
+        if (names.isEmpty()) {
             return null;
         }
         found.clear();
         // CloudFront separates fields by tabs, IIS by spaces.
         char separator = line.indexOf('\t') < 0 ? ' ' : '\t';
         int at = 0;
-        for (int field = 0; field < slots.length; field++) {
+        for (int field = 0; field < names.size(); field++) {
             boolean quoted = at < line.length() && line.charAt(at) == '"';
             int end =
                     quoted
@@ -52,10 +48,10 @@ final class W3cFormat implements LogFormat {
             if (end <= 0) {
                 end = line.length();
             }
-            if (at > line.length() || (end == line.length() && field < slots.length - 1)) {
+            if (at > line.length() || (end == line.length() && field < names.size() - 1)) {
                 return null;
             }
-            found.set(slots[field], line.substring(at, end));
+            found.put(names.get(field), line.substring(at, end));
             at = end + 1;
         }
         return LogEntry.of(found);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * Reports which cache is best for a trace: in a few sentences, with a table of all sizes and what
@@ -107,8 +108,8 @@ final class Answer {
         List<String> shares = new ArrayList<>();
         for (ReplayRow row : rows) {
             if (row.capacity() == best.capacity()) {
-                String of = shares.isEmpty() ? ' ' + options.goal().unit() : "";
-                String would = shares.isEmpty() ? " would have " + options.goal().verb() : "";
+                String of = shares.isEmpty() ? ' ' + options.goal.unit : "";
+                String would = shares.isEmpty() ? " would have " + options.goal.verb : "";
                 shares.add(format("%s%s %.1f %%%s", row.policy().label(), would, percent(row), of));
             }
         }
@@ -164,20 +165,19 @@ final class Answer {
             line.add(capacity == best.capacity() && hasChoice() ? "<- best" : "");
             lines.add(line);
         }
-        TableWriter.write(ReplayOutput.TABLE, header, lines, out);
+        ReplayOutput.TABLE.write(header, lines, out);
     }
 
     private List<String> notes() {
         List<String> notes = new ArrayList<>();
         notes.add(misses());
         if (options.lifetime().budget() > 0) {
+            long missed = Math.round((1 - best.objectHit()) * trace.allRequests());
             notes.add(
                     format(
                             "Origins got %,d requests. %,d were prefetches, and each that was used"
                                     + " replaced a miss; compare with --prefetch-budget 0.",
-                            best.originRequests(),
-                            best.originRequests()
-                                    - Math.round((1 - best.objectHit()) * trace.allRequests())));
+                            best.originRequests(), best.originRequests() - missed));
         }
         notes.add(warmUp());
         if (trace.sampling() < 1) {
@@ -193,7 +193,7 @@ final class Answer {
                             + " (nginx), %b (Apache,\n"
                             + "Varnish) or sc-bytes (IIS) to it, and you get sizes and costs.");
         }
-        if (options.goal() != Goal.MONEY && !Double.isNaN(best.monthlyCost())) {
+        if (options.goal != Goal.MONEY && !Double.isNaN(best.monthlyCost())) {
             notes.add(
                     "No policy considers prices here. If you pay for traffic, try --objective"
                             + " money.");
@@ -220,17 +220,15 @@ final class Answer {
 
     private String misses() {
         List<String> causes = new ArrayList<>();
-        best.misses()
-                .forEach((miss, share) -> {
-                    if (share > 0) {
-                        causes.add(
-                                format(
-                                        "%.1f %%%s %s",
-                                        100 * share,
-                                        causes.isEmpty() ? " of the requests were" : "",
-                                        miss.description()));
-                    }
-                });
+        for (Map.Entry<Miss, Double> miss : best.misses().entrySet()) {
+            if (miss.getValue() > 0) {
+                String of = causes.isEmpty() ? " of the requests were" : "";
+                causes.add(
+                        format(
+                                "%.1f %%%s %s",
+                                100 * miss.getValue(), of, miss.getKey().description));
+            }
+        }
         return "Misses of " + best.policy().label() + ": " + String.join(", ", causes) + '.';
     }
 

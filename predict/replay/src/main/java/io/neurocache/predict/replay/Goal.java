@@ -4,7 +4,7 @@ import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.trace.Trace;
 
 /** What a cache should save, with the names of the daemon's {@code --objective}. */
-public enum Goal {
+enum Goal {
     /** Requests to origins. */
     HITS(Objective.HITS, "served", "of the requests"),
     /** Traffic from origins. */
@@ -17,29 +17,18 @@ public enum Goal {
     /** Brings prices into the range of a policy, like the daemon. */
     private static final double PRICE_SCALE = 1e6 / 64;
 
-    private final Objective objective;
-    private final String verb;
-    private final String unit;
+    final Objective objective;
+
+    /** What a cache does with a share of the {@link #unit}. */
+    final String verb;
+
+    /** What shares refer to, for people. */
+    final String unit;
 
     Goal(Objective objective, String verb, String unit) {
         this.objective = objective;
         this.verb = verb;
         this.unit = unit;
-    }
-
-    /** Returns the objective of the policies. */
-    Objective objective() {
-        return objective;
-    }
-
-    /** Returns what a cache does with a share of the {@link #unit}. */
-    String verb() {
-        return verb;
-    }
-
-    /** Returns what shares refer to, for people. */
-    String unit() {
-        return unit;
     }
 
     /** Returns what a miss costs, see {@link io.neurocache.predict.eviction.Policy#admit}. */

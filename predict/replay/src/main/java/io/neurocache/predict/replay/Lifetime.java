@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
  * @param seconds for which a response is fresh; infinite if nothing expires
  * @param budget extra requests to keep objects warm, as a share of those without
  */
-public record Lifetime(double seconds, double budget) {
+record Lifetime(double seconds, double budget) {
     /** Nothing expires. */
-    public static final Lifetime FOREVER = new Lifetime(Double.POSITIVE_INFINITY, 0);
+    static final Lifetime FOREVER = new Lifetime(Double.POSITIVE_INFINITY, 0);
 
     private static final Pattern DURATION = Pattern.compile("([1-9][0-9]{0,8})([smhd])");
     private static final Pattern PERCENT = Pattern.compile("0|[0-9]{1,4}(\\.[0-9]+)?%");

@@ -10,15 +10,11 @@ enum Miss {
     NOT_ADMITTED("not admitted"),
     TOO_LARGE("too large");
 
-    private final String description;
+    /** What such requests were, for people. */
+    final String description;
 
     Miss(String description) {
         this.description = description;
-    }
-
-    /** Returns what such requests were, for people. */
-    String description() {
-        return description;
     }
 
     /** Returns the name of its column in a report. */

@@ -8,9 +8,9 @@ package io.neurocache.predict.replay;
  * @param gb a gigabyte from origins
  * @param millionRequests a million requests to origins
  */
-public record Prices(double cache, double gb, double millionRequests) {
+record Prices(double cache, double gb, double millionRequests) {
     /** What clouds charge in US dollars: memory, traffic, and requests to object storage. */
-    public static final Prices DEFAULT = new Prices(3, 0.09, 0.40);
+    static final Prices DEFAULT = new Prices(3, 0.09, 0.40);
 
     private static final double FREE_GIB = 1;
 
@@ -19,7 +19,7 @@ public record Prices(double cache, double gb, double millionRequests) {
      *
      * @throws IllegalArgumentException if the text has another form
      */
-    public static Prices parse(String text) {
+    static Prices parse(String text) {
         Prices prices = DEFAULT;
         for (String part : text.isEmpty() ? new String[0] : text.split(",", -1)) {
             int equals = part.indexOf('=');

@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A policy that can be replayed: one of a node, or a reference. */
-public enum ReplayPolicy {
+enum ReplayPolicy {
     LRU,
     S3FIFO,
     GDSF,

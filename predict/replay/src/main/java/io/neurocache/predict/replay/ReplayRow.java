@@ -4,13 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The result of one policy with one size on one trace.
  *
- * @param trace name of the trace
- * @param policy label of the policy
  * @param sized whether sizes are bytes, not objects
  * @param fraction cache size as a share of the footprint
  * @param capacity cache size in bytes, or in objects if the trace has no sizes
@@ -37,19 +36,13 @@ record ReplayRow(
         double nanosPerRequest) {
     /** The column names of {@link #cells}. */
     static final List<String> HEADER =
-            Stream.of(
-                            Stream.of(
-                                    "trace",
-                                    "policy",
-                                    "fraction",
-                                    "capacity",
-                                    "object_hit",
-                                    "byte_hit"),
-                            Stream.of("saved", "monthly_cost"),
-                            Stream.of(Miss.values()).map(Miss::column),
-                            Stream.of("origin_requests", "ns_per_request"))
-                    .flatMap(part -> part)
-                    .toList();
+            List.of(
+                    ("trace,policy,fraction,capacity,object_hit,byte_hit,saved,monthly_cost,"
+                                    + Stream.of(Miss.values())
+                                            .map(Miss::column)
+                                            .collect(Collectors.joining(","))
+                                    + ",origin_requests,ns_per_request")
+                            .split(","));
 
     /** Returns the result as text, for programs. */
     List<String> cells() {

@@ -19,7 +19,6 @@ import io.neurocache.predict.warm.Response.Source;
 import io.neurocache.predict.warm.WarmedCache;
 import io.neurocache.predict.warm.Warmer;
 import io.neurocache.slab.SlabConfig;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A size that a node can have gets a node's slab and limits. Other sizes, and shares of the
  * footprint, get a cache that wastes no space, as in the literature. Confined to one thread.
  */
-final class SiteReplay implements WarmedCache, Closeable {
+final class SiteReplay implements WarmedCache {
     /** Larger slabs are not simulated slot by slot, which would take gigabytes. */
     private static final long MAX_SLAB_BYTES = 1L << 30;
 
@@ -49,6 +48,8 @@ final class SiteReplay implements WarmedCache, Closeable {
 
     private final Trace trace;
     private final ReplayOptions options;
+    private final Lifetime lifetime;
+    private final Prices prices;
     private final ReplayPolicy policy;
     private final CacheSize size;
     private final long capacity;
@@ -90,6 +91,8 @@ final class SiteReplay implements WarmedCache, Closeable {
         this.agent = agent;
         this.trace = trace;
         this.options = options;
+        this.lifetime = options.lifetime();
+        this.prices = options.prices();
         this.policy = policy;
         this.size = size;
         this.capacity = size.capacity(trace);
@@ -102,35 +105,21 @@ final class SiteReplay implements WarmedCache, Closeable {
         this.absence = new Miss[trace.keys()];
         this.expires = new double[trace.keys()];
         Arrays.fill(absence, Miss.FIRST);
-        this.warmer = new Warmer(this, histories, agent, options.lifetime().budget());
-        this.cache =
-                isBySize
-                        ? new BeladySizeSimulation(trace, sampled(), options.seed())
-                        : simulation();
+        this.warmer = new Warmer(this, histories, agent, lifetime.budget());
+        this.cache = simulation(isBySize);
     }
 
     /** Replays a trace and returns the result. */
     static ReplayRow run(Trace trace, ReplayOptions options, ReplayPolicy policy, CacheSize size)
             throws IOException {
-        boolean needsAgent = policy == ReplayPolicy.PPO || warms(options, policy);
-        ReplayRow row;
-        try (OnnxAgent models = needsAgent ? load(options.model()) : null;
-                SiteReplay replay =
-                        new SiteReplay(
-                                trace,
-                                options,
-                                policy,
-                                size,
-                                models == null ? new RateAgent() : models,
-                                false)) {
-            row = replay.run();
-        }
-        if (policy != ReplayPolicy.BELADY || !trace.sized()) {
-            return row;
-        }
-        try (SiteReplay replay =
-                new SiteReplay(trace, options, policy, size, new RateAgent(), true)) {
-            ReplayRow bySize = replay.run();
+        boolean needsAgent = policy == ReplayPolicy.PPO || warms(options.lifetime(), policy);
+        try (OnnxAgent models = needsAgent ? load(options.model) : null) {
+            Agent agent = models == null ? new RateAgent() : models;
+            ReplayRow row = new SiteReplay(trace, options, policy, size, agent, false).run();
+            if (policy != ReplayPolicy.BELADY || !trace.sized()) {
+                return row;
+            }
+            ReplayRow bySize = new SiteReplay(trace, options, policy, size, agent, true).run();
             return bySize.saved() > row.saved() ? bySize : row;
         }
     }
@@ -149,13 +138,12 @@ final class SiteReplay implements WarmedCache, Closeable {
     }
 
     /** Belady's rules know the requests by their positions, so they cannot take others. */
-    private static boolean warms(ReplayOptions options, ReplayPolicy policy) {
-        return options.lifetime().budget() > 0 && policy != ReplayPolicy.BELADY;
+    private static boolean warms(Lifetime lifetime, ReplayPolicy policy) {
+        return lifetime.budget() > 0 && policy != ReplayPolicy.BELADY;
     }
 
-    private Simulation simulation() throws IOException {
-        PolicyConfig config =
-                new PolicyConfig(sampled(), options.goal().objective(), options.seed());
+    private Simulation simulation(boolean isBySize) throws IOException {
+        PolicyConfig config = new PolicyConfig(sampled(), options.goal.objective, options.seed);
         return switch (policy) {
             case LRU, S3FIFO, GDSF, LEARNED, UNGUARDED ->
                     cache(PolicyKind.valueOf(policy.name()).create(config));
@@ -166,12 +154,15 @@ final class SiteReplay implements WarmedCache, Closeable {
             }
             case RATE -> cache(new RatePolicy(config, () -> now));
             case CAFFEINE -> new CaffeineSimulation(trace, sampled());
-            case BELADY -> new BeladySimulation(trace, sampled());
+            case BELADY ->
+                    isBySize
+                            ? new Belady.BySize(trace, sampled(), options.seed)
+                            : new Belady.ByTime(trace, sampled());
         };
     }
 
     private Simulation cache(Policy eviction) throws IOException {
-        IntToDoubleFunction cost = key -> options.goal().missCost(trace, key, options.prices());
+        IntToDoubleFunction cost = key -> options.goal.missCost(trace, key, prices);
         if (!isNode) {
             return new PolicySimulation(trace, eviction, sampled(), cost);
         }
@@ -189,8 +180,15 @@ final class SiteReplay implements WarmedCache, Closeable {
         return Math.max(1, (long) (capacity * trace.sampling()));
     }
 
-    private ReplayRow run() {
-        long start = System.nanoTime();
+    private ReplayRow run() throws IOException {
+        try (cache) {
+            long start = System.nanoTime();
+            serveAll();
+            return row(System.nanoTime() - start);
+        }
+    }
+
+    private void serveAll() {
         boolean hasReferrers =
                 IntStream.range(0, trace.requests())
                         .anyMatch(i -> trace.referrer(i) != Trace.NO_KEY);
@@ -199,12 +197,9 @@ final class SiteReplay implements WarmedCache, Closeable {
             double time = Math.max(now, (double) trace.second(i));
 
             Miss miss;
-            if (warms(options, policy)) {
-                miss =
-                        serveWarmed(
-                                key,
-                                request(i, !hasReferrers || trace.referrer(i) != Trace.NO_KEY),
-                                time);
+            if (warms(lifetime, policy)) {
+                boolean hasReferrer = !hasReferrers || trace.referrer(i) != Trace.NO_KEY;
+                miss = serveWarmed(key, request(i, hasReferrer), time);
             } else {
                 now = time;
                 miss = serve(key);
@@ -221,7 +216,6 @@ final class SiteReplay implements WarmedCache, Closeable {
                 missedMillis += trace.millis(key);
             }
         }
-        return row(System.nanoTime() - start);
     }
 
     private Request request(int i, boolean hasReferrer) {
@@ -265,14 +259,14 @@ final class SiteReplay implements WarmedCache, Closeable {
                 missedBytes += trace.size(key);
                 serve(key);
             }
-            expires[key] = now + options.lifetime().seconds();
+            expires[key] = now + lifetime.seconds();
             warmer.fetched(name, response(key, Source.ORIGIN), now);
         }
     }
 
     private Response response(int key, Source source) {
         return cache.holds(key)
-                ? new Response(source, expires[key] - now, options.lifetime().seconds(), 0)
+                ? new Response(source, expires[key] - now, lifetime.seconds(), 0)
                 : new Response(source, 0, 0, 0);
     }
 
@@ -290,7 +284,7 @@ final class SiteReplay implements WarmedCache, Closeable {
         } else {
             absence[key] = cache.holds(key) ? Miss.EVICTED : Miss.NOT_ADMITTED;
         }
-        expires[key] = now + options.lifetime().seconds();
+        expires[key] = now + lifetime.seconds();
         return miss;
     }
 
@@ -314,11 +308,6 @@ final class SiteReplay implements WarmedCache, Closeable {
         return Objects.requireNonNull(keys.get(name), name);
     }
 
-    @Override
-    public void close() throws IOException {
-        cache.close();
-    }
-
     private ReplayRow row(long nanos) {
         // Of a sample, only the misses count: whether it has a popular key changes its hits a lot.
         double allRequests = (double) trace.allRequests();
@@ -332,18 +321,13 @@ final class SiteReplay implements WarmedCache, Closeable {
         }
         double fetches = missed + prefetches / trace.sampling();
         double fetchedBytes = missedBytes / trace.sampling();
-        Prices prices = options.prices();
+
         double charge = prices.fetches(fetches, fetchedBytes);
         double saved =
-                switch (options.goal()) {
+                switch (options.goal) {
                     case HITS -> share(missed, allRequests);
                     case BYTES -> share(fetchedBytes, allBytes);
-                    case TIME ->
-                            share(
-                                    missedMillis,
-                                    IntStream.range(0, trace.requests())
-                                            .mapToDouble(i -> trace.millis(trace.key(i)))
-                                            .sum());
+                    case TIME -> share(missedMillis, trace.total(trace::millis));
                     case MONEY -> share(charge, prices.fetches(allRequests, allBytes));
                 };
         return new ReplayRow(

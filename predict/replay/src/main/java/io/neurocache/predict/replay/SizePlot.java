@@ -40,8 +40,7 @@ final class SizePlot {
 
     private static final int COLORS = 6;
 
-    private final StringBuilder text = new StringBuilder();
-    private final Formatter svg = new Formatter(text, Locale.ROOT);
+    private final Formatter svg = new Formatter(Locale.ROOT);
     private final ToDoubleFunction<ReplayRow> value;
     private final String unit;
 
@@ -51,7 +50,7 @@ final class SizePlot {
         unit =
                 showsCost
                         ? "cost of cache and origins in a month"
-                        : "% " + goal.unit() + ' ' + goal.verb();
+                        : "% " + goal.unit + ' ' + goal.verb;
     }
 
     static String svg(List<ReplayRow> rows, Goal goal) {
@@ -76,8 +75,7 @@ final class SizePlot {
             svg.format("</g>%n");
             top += HEIGHT;
         }
-        svg.flush();
-        return text.append("</svg>\n").toString();
+        return svg + "</svg>\n";
     }
 
     /** The results of one trace. */

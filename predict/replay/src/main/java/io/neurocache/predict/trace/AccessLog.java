@@ -4,7 +4,6 @@ import io.neurocache.predict.accesslog.LogEntry;
 import io.neurocache.predict.accesslog.LogFormat;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 
 /**
  * Reads the access log of a web server or cache.
@@ -88,14 +87,7 @@ final class AccessLog {
         } else if (entry.kind() == LogEntry.Kind.CACHEABLE) {
             trace.isMixed |= entry.time() < trace.latest - MAX_DELAY_SECONDS;
             trace.latest = Math.max(trace.latest, entry.time());
-            trace.add(
-                    entry.time() == LogEntry.UNKNOWN ? Trace.NO_TIME : entry.time(),
-                    entry.client().getBytes(StandardCharsets.ISO_8859_1),
-                    entry.key().getBytes(StandardCharsets.ISO_8859_1),
-                    entry.bytes(),
-                    entry.micros());
-            trace.describe(
-                    entry.isCrawler(), referrer(entry).getBytes(StandardCharsets.ISO_8859_1));
+            trace.add(entry.withReferrer(referrer(entry)));
         } else {
             trace.skipped.merge(entry.kind(), 1L, Long::sum);
         }

@@ -1,7 +1,5 @@
 package io.neurocache.predict.trace;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.neurocache.predict.accesslog.LogEntry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,14 +68,15 @@ final class CsvTrace {
             String size = field(header, "size");
             int decimals = time.indexOf('.') > 0 ? time.indexOf('.') : time.length();
             trace.add(
-                    time.isEmpty() ? Trace.NO_TIME : number(time, decimals, "time"),
-                    field(header, "client").getBytes(ISO_8859_1),
-                    field(header, "key").getBytes(ISO_8859_1),
-                    size.isEmpty() ? TraceBuilder.NO_SIZE : number(size, size.length(), "size"),
-                    LogEntry.UNKNOWN);
-            trace.describe(
-                    field(header, "crawler").equals("1"),
-                    field(header, "referrer").getBytes(ISO_8859_1));
+                    new LogEntry(
+                            LogEntry.Kind.CACHEABLE,
+                            time.isEmpty() ? LogEntry.UNKNOWN : number(time, decimals, "time"),
+                            field(header, "client"),
+                            field(header, "key"),
+                            size.isEmpty() ? LogEntry.UNKNOWN : number(size, size.length(), "size"),
+                            LogEntry.UNKNOWN,
+                            field(header, "crawler").equals("1"),
+                            field(header, "referrer")));
         }
     }
 

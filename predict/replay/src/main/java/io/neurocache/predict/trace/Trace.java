@@ -1,6 +1,9 @@
 package io.neurocache.predict.trace;
 
 import io.neurocache.predict.accesslog.LogEntry;
+import java.util.Arrays;
+import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
  * A sequence of requests, stored by column: time, client, key and referrer.
@@ -24,27 +27,21 @@ public final class Trace {
     /** Lower times are ticks of the source: 1985, in seconds since the epoch. */
     private static final long EARLIEST_CLOCK = 473_385_600L;
 
-    private final String name;
     private final TraceBuilder columns;
     private final long footprint;
 
     /** Takes over the builder's arrays, which must not change afterwards. */
     Trace(TraceBuilder columns) {
-        this.name = columns.name;
+
         this.columns = columns;
-        long sum = 0;
-        for (int key = 0; key < keys(); key++) {
-            sum += size(key);
-        }
-        this.footprint = sum << columns.halvings;
+        this.footprint = Arrays.stream(columns.sizes).sum() << columns.halvings;
     }
 
     /** Returns the name used in reports: the file name without extensions. */
     public String name() {
-        return name;
+        return columns.name;
     }
 
-    /** Returns the number of requests. */
     public int requests() {
         return columns.requests;
     }
@@ -106,14 +103,13 @@ public final class Trace {
 
     /** Returns the bytes of all responses in the source, if all were complete. */
     public double allBytes() {
-        double sum = 0;
-        for (int request = 0; request < columns.requests; request++) {
-            sum += size(key(request));
-        }
-        return sum
-                + columns.removedBytes
-                        * columns.removedRequests
-                        / Math.max(1, columns.removedSized);
+        double removed = columns.removedBytes * columns.removedRequests;
+        return total(this::size) + removed / Math.max(1, columns.removedSized);
+    }
+
+    /** Returns the sum, over all requests in the sample, of a number for their keys. */
+    public double total(IntToDoubleFunction ofKey) {
+        return IntStream.range(0, requests()).map(this::key).mapToDouble(ofKey).sum();
     }
 
     /** Returns whether the source has response times. */
@@ -147,7 +143,6 @@ public final class Trace {
         return footprint;
     }
 
-    /** Returns the text of a key. */
     public String keyName(int key) {
         return columns.keys.name(key);
     }

@@ -1,5 +1,7 @@
 package io.neurocache.predict.trace;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.neurocache.base.Check;
 import io.neurocache.predict.accesslog.LogEntry;
 import java.util.Arrays;
@@ -15,8 +17,6 @@ import java.util.Map;
  * MRC construction with SHARDS", FAST 2015).
  */
 public final class TraceBuilder {
-    /** The size of an object if a request does not include it. */
-    public static final long NO_SIZE = -1;
 
     private static final int NO_LIMIT = Integer.MAX_VALUE;
     private static final int REMOVED = Trace.NO_KEY;
@@ -71,9 +71,6 @@ public final class TraceBuilder {
     /** Whether requests are far from the order of their times, as in rotated logs. */
     boolean isMixed;
 
-    /** Whether the request that was added last is in the sample. */
-    private boolean isLastKept;
-
     private int maxRequests = NO_LIMIT;
     private int maxNameBytes = NO_LIMIT;
 
@@ -88,71 +85,56 @@ public final class TraceBuilder {
         return this;
     }
 
-    /**
-     * Describes the request that was added last.
-     *
-     * @param referrer the key of the page that caused it; ignored unless it was requested before
-     */
-    void describe(boolean isCrawler, byte[] referrer) {
-        if (isLastKept) {
-            source[requests - 1] = keys.find(referrer) << 1 | (isCrawler ? 1 : 0);
-        }
-    }
-
-    /**
-     * Adds a request.
-     *
-     * @param atTime in seconds, or {@link Trace#NO_TIME}
-     * @param byClient the client; empty if unknown
-     * @param forKey the requested key
-     * @param bytes size of the object, or {@link #NO_SIZE}
-     * @param took in microseconds, or {@link LogEntry#UNKNOWN}
-     */
-    public void add(long atTime, byte[] byClient, byte[] forKey, long bytes, long took) {
-        isLastKept = halvings == 0 || isSampled(StringTable.hash(forKey));
-        if (!isLastKept) {
-            removedRequests++;
-            removedBytes += Math.max(0, bytes);
-            removedSized += bytes == NO_SIZE ? 0 : 1;
+    /** Adds a request. Its referrer is ignored unless that was requested before. */
+    public void add(LogEntry entry) {
+        long bytes = entry.bytes();
+        Check.argument(bytes >= LogEntry.UNKNOWN && bytes < Long.MAX_VALUE, "invalid size", bytes);
+        if (halvings > 0 && !isSampled(StringTable.hash(entry.key().getBytes(ISO_8859_1)))) {
+            countRemoved(bytes);
             return;
         }
-        int clientNumber =
-                byClient.length == 0 || halvings > 0 ? Trace.NO_CLIENT : clients.number(byClient);
-        int number = keys.number(forKey);
-        append(atTime, clientNumber, number, bytes);
-        if (took != LogEntry.UNKNOWN) {
+        int number = keys.number(entry.key().getBytes(ISO_8859_1));
+        grow(number);
+        time[requests] = entry.time() == LogEntry.UNKNOWN ? Trace.NO_TIME : entry.time();
+        client[requests] =
+                entry.client().isEmpty() || halvings > 0
+                        ? Trace.NO_CLIENT
+                        : clients.number(entry.client().getBytes(ISO_8859_1));
+        source[requests] =
+                keys.find(entry.referrer().getBytes(ISO_8859_1)) << 1 | (entry.isCrawler() ? 1 : 0);
+        key[requests++] = number;
+        sizes[number] = Math.max(sizes[number], bytes + 1);
+        sized |= bytes != LogEntry.UNKNOWN;
+        if (entry.micros() != LogEntry.UNKNOWN) {
             if (number >= timed.length) {
                 micros = Arrays.copyOf(micros, sizes.length);
                 timed = Arrays.copyOf(timed, sizes.length);
             }
-            micros[number] += took;
+            micros[number] += entry.micros();
             timed[number]++;
         }
         if (requests >= maxRequests || keys.bytes() + clients.bytes() >= maxNameBytes) {
             halve();
-            isLastKept = isSampled(StringTable.hash(forKey));
         }
     }
 
-    /** Adds a request by the numbers of its client and key. */
-    private void append(long atTime, int byClient, int forKey, long bytes) {
-        Check.argument(bytes >= NO_SIZE && bytes < Long.MAX_VALUE, "invalid size", bytes);
+    private void countRemoved(long bytes) {
+        removedRequests++;
+        removedSized += bytes == LogEntry.UNKNOWN ? 0 : 1;
+        removedBytes += Math.max(0, bytes);
+    }
+
+    /** Makes space for another request, and for a key. */
+    private void grow(int number) {
         if (requests == key.length) {
             time = Arrays.copyOf(time, requests * 2);
             client = Arrays.copyOf(client, requests * 2);
             key = Arrays.copyOf(key, requests * 2);
             source = Arrays.copyOf(source, requests * 2);
         }
-        if (forKey >= sizes.length) {
-            sizes = Arrays.copyOf(sizes, Math.max(forKey + 1, sizes.length * 2));
+        if (number == sizes.length) {
+            sizes = Arrays.copyOf(sizes, number * 2);
         }
-        time[requests] = atTime;
-        client[requests] = byClient;
-        key[requests] = forKey;
-        source[requests] = Trace.NO_KEY << 1;
-        requests++;
-        sizes[forKey] = Math.max(sizes[forKey], bytes + 1);
-        sized |= bytes != NO_SIZE;
     }
 
     /** Returns the trace. The builder cannot be used afterwards. */
@@ -164,15 +146,15 @@ public final class TraceBuilder {
         if (timed.length > 0) {
             averageTimes();
         }
-        long known = 0;
-        double sum = 0;
-        for (long size : sizes) {
-            known += size > 0 ? 1 : 0;
-            sum += size > 0 ? size - 1 : 0;
-        }
         // An object whose body was never logged, because all responses were 304, gets the mean
         // size.
-        long unknown = known == 0 ? 1 : Math.max(1, Math.round(sum / known));
+        double mean =
+                Arrays.stream(sizes)
+                        .filter(size -> size > 0)
+                        .mapToDouble(size -> size - 1.0)
+                        .average()
+                        .orElse(1);
+        long unknown = Math.max(1, Math.round(mean));
         for (int each = 0; each < sizes.length; each++) {
             sizes[each] = sizes[each] == 0 ? unknown : Math.max(1, sizes[each] - 1);
         }
@@ -191,7 +173,7 @@ public final class TraceBuilder {
 
     /** Uses other bits of the hash than the tables of the policies. */
     private boolean isSampled(long hash) {
-        return halvings == 0 || ((hash * SPREAD) >>> (Long.SIZE - halvings)) == 0;
+        return (hash * SPREAD) >>> (Long.SIZE - halvings) == 0;
     }
 
     /**
@@ -211,10 +193,7 @@ public final class TraceBuilder {
         for (int i = 0; i < requests; i++) {
             int number = numbers[key[i]];
             if (number == REMOVED) {
-                long size = sizes[key[i]];
-                removedRequests++;
-                removedSized += size > 0 ? 1 : 0;
-                removedBytes += Math.max(0, size - 1);
+                countRemoved(sizes[key[i]] - 1);
             } else {
                 time[kept] = time[i];
                 client[kept] = Trace.NO_CLIENT;
@@ -251,20 +230,13 @@ public final class TraceBuilder {
             order[i] = Math.min(time[i] - first, Integer.MAX_VALUE) << Integer.SIZE | i;
         }
         Arrays.sort(order);
-        long[] oldTime = time;
-        int[] oldClient = client;
-        int[] oldKey = key;
-        int[] oldSource = source;
-        source = new int[requests];
-        time = new long[requests];
-        client = new int[requests];
-        key = new int[requests];
-        for (int i = 0; i < requests; i++) {
-            int from = (int) order[i];
-            time[i] = oldTime[from];
-            client[i] = oldClient[from];
-            key[i] = oldKey[from];
-            source[i] = oldSource[from];
-        }
+        time = Arrays.stream(order).map(each -> time[(int) each]).toArray();
+        client = inOrder(client, order);
+        key = inOrder(key, order);
+        source = inOrder(source, order);
+    }
+
+    private static int[] inOrder(int[] column, long[] order) {
+        return Arrays.stream(order).mapToInt(each -> column[(int) each]).toArray();
     }
 }

@@ -3,11 +3,17 @@ package io.neurocache.predict.trace;
 import io.neurocache.predict.accesslog.LogFormat;
 import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  *       skipped;
  *   <li>either of them compressed by gzip.
  * </ul>
- *
- * <p>Safe from any thread.
  */
 public final class TraceReader {
     /** Maximum length of the lines from which the format is detected. */
@@ -32,6 +36,8 @@ public final class TraceReader {
     private static final int MAX_LOG_REQUESTS = 1 << 21;
 
     private static final int MAX_LOG_NAME_BYTES = 1 << 25;
+
+    private static final Path STDIN = Path.of("-");
 
     private final @Nullable String notation;
     private final Consumer<String> progress;
@@ -76,10 +82,16 @@ public final class TraceReader {
 
     private void read(Path file, List<Trace> traces) throws IOException {
         String name = nameOf(file);
-        try (TraceFile source = TraceFile.open(file)) {
-            BufferedInputStream in = new BufferedInputStream(source.in(), 1 << 16);
+        if (Files.isDirectory(file) && !file.equals(STDIN)) {
+            throw new IOException(file + " is a directory; name the files in it");
+        }
+        try (SeekableByteChannel channel = file.equals(STDIN) ? null : Files.newByteChannel(file);
+                BufferedInputStream in =
+                        unzipped(
+                                file,
+                                channel == null ? System.in : Channels.newInputStream(channel))) {
             List<String> head = head(in);
-            if (notation == null && isCsv(head)) {
+            if (notation == null && !head.isEmpty() && CsvTrace.recognizes(head.getFirst())) {
                 TraceBuilder trace = new TraceBuilder(baseName(name));
                 new CsvTrace(name, in).readInto(trace);
                 traces.add(trace.build());
@@ -91,10 +103,39 @@ public final class TraceReader {
                 }
                 LogFormat format = notation == null ? format(name, head) : LogFormat.of(notation);
                 new AccessLog(name, in, format, log)
-                        .read(() -> progress.accept("reading " + name + source.progress()));
+                        .read(() -> progress.accept("reading " + name + percentRead(channel)));
             }
         } catch (ZipException e) {
             throw new IOException(file + " is damaged: " + e.getMessage(), e);
+        }
+    }
+
+    /** Unpacks gzip, also of several parts; what is not compressed stays as it is. */
+    private static BufferedInputStream unzipped(Path file, InputStream stream) throws IOException {
+        BufferedInputStream in = new BufferedInputStream(stream, 1 << 16);
+        in.mark(3);
+        int magic = in.read() << 16 | in.read() << 8 | in.read();
+        in.reset();
+        return switch (magic) {
+            case 0x1F8B08 -> new BufferedInputStream(new GZIPInputStream(in, 1 << 16), 1 << 16);
+            case 0x28B52F, 0xFD377A, 0x425A68 ->
+                    throw new IOException(
+                            file
+                                    + " is compressed with zstd, xz or bzip2: unpack it, or pipe"
+                                    + " its content to -");
+            default -> in;
+        };
+    }
+
+    /** Returns the share that has been read, in percent, as text; empty if it is unknown. */
+    private static String percentRead(@Nullable SeekableByteChannel channel) {
+        try {
+            return channel == null || channel.size() == 0
+                    ? ""
+                    : " " + channel.position() * 100 / channel.size() + " %";
+        } catch (IOException e) {
+            // The next read reports it.
+            return "";
         }
     }
 
@@ -105,12 +146,8 @@ public final class TraceReader {
         return text + (log.badLines == 0 ? "" : ", " + log.badLines + " invalid");
     }
 
-    private static boolean isCsv(List<String> head) {
-        return !head.isEmpty() && CsvTrace.recognizes(head.getFirst());
-    }
-
     private static LogFormat format(String fileName, List<String> head) throws TraceException {
-        String first = head.isEmpty() ? "" : head.getFirst();
+        String first = head.getFirst();
         return LogFormat.recognize(head)
                 .orElseThrow(() ->
                         new TraceException(
@@ -123,11 +160,9 @@ public final class TraceReader {
     }
 
     private static String nameOf(Path file) {
-        Path fileName = file.getFileName();
-        if (TraceFile.isStdin(file)) {
-            return "stdin";
-        }
-        return fileName == null ? file.toString() : fileName.toString();
+        return file.equals(STDIN)
+                ? "stdin"
+                : Objects.requireNonNullElse(file.getFileName(), file).toString();
     }
 
     /** Returns a file's name without directory and extensions. */

@@ -1,5 +1,6 @@
 package io.neurocache.predict.replay;
 
+import io.neurocache.predict.accesslog.LogEntry;
 import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
@@ -46,7 +47,7 @@ final class AdversarialLoad {
                     }
                 }
             }
-            SyntheticRequests.add(made, universe.keyName(key), TraceBuilder.NO_SIZE);
+            SyntheticRequests.add(made, universe.keyName(key), LogEntry.UNKNOWN);
             hits += victim.request(key) ? 1 : 0;
             referenceHits += reference.request(key) ? 1 : 0;
         }
@@ -61,7 +62,7 @@ final class AdversarialLoad {
     private static Trace universe(int keys) {
         TraceBuilder all = new TraceBuilder("universe");
         for (int key = 0; key < keys; key++) {
-            SyntheticRequests.add(all, "key" + key, TraceBuilder.NO_SIZE);
+            SyntheticRequests.add(all, "key" + key, LogEntry.UNKNOWN);
         }
         return all.build();
     }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -38,26 +39,16 @@ class AnswerTest {
     private String answer(Path log, Goal goal, String sizes, String prices, Optional<Path> plot) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        ReplayOptions options =
-                new ReplayOptions(
-                        List.of(log),
-                        Optional.empty(),
-                        sizes.isEmpty() ? List.of() : List.of(CacheSize.parse(sizes)),
-                        ReplayPolicy.parse("lru,gdsf"),
-                        goal,
-                        Lifetime.FOREVER,
-                        ReplayOptions.RATE,
-                        Prices.parse(prices),
-                        1,
-                        ReplayOutput.TABLE,
-                        plot);
+        List<String> options =
+                new ArrayList<>(List.of(log.toString(), "--policies=lru,gdsf", "--model=rate"));
+        options.addAll(List.of("--objective=" + goal, "--sizes", sizes, "--price", prices));
+        plot.ifPresent(svg -> options.add("--plot=" + svg));
         assertEquals(
-                Replay.OK,
-                Replay.run(
+                ReplayMain.OK,
+                ReplayMain.run(
                         options,
                         new PrintStream(out, true, UTF_8),
-                        new PrintStream(err, true, UTF_8),
-                        _ -> {}),
+                        new PrintStream(err, true, UTF_8)),
                 err.toString(UTF_8));
         return out.toString(UTF_8);
     }

@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -85,12 +86,11 @@ class ReplayTest {
     void thePlotHasALineForEachPolicy() throws IOException {
         Path plot = dir.resolve("sizes.svg");
         assertEquals(
-                Replay.OK,
-                Replay.run(
+                ReplayMain.OK,
+                ReplayMain.run(
                         options("lru,gdsf,belady", ReplayOutput.TABLE, Optional.of(plot)),
                         new PrintStream(new ByteArrayOutputStream()),
-                        new PrintStream(err),
-                        _ -> {}));
+                        new PrintStream(err)));
         String svg = Files.readString(plot);
         assertEquals(3, svg.split("<polyline", -1).length - 1);
         assertTrue(svg.endsWith("</svg>\n"));
@@ -101,12 +101,11 @@ class ReplayTest {
         Files.delete(file);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         assertEquals(
-                Replay.FAILED,
-                Replay.run(
+                ReplayMain.FAILED,
+                ReplayMain.run(
                         options("lru", ReplayOutput.CSV, Optional.empty()),
                         new PrintStream(out),
-                        new PrintStream(err),
-                        _ -> {}));
+                        new PrintStream(err)));
         assertEquals(0, out.size());
         assertTrue(err.toString(StandardCharsets.UTF_8).contains(file.toString()));
     }
@@ -150,28 +149,25 @@ class ReplayTest {
     private String run(String policies, ReplayOutput output) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         assertEquals(
-                Replay.OK,
-                Replay.run(
+                ReplayMain.OK,
+                ReplayMain.run(
                         options(policies, output, Optional.empty()),
                         new PrintStream(out),
-                        new PrintStream(err),
-                        _ -> {}),
+                        new PrintStream(err)),
                 err.toString(StandardCharsets.UTF_8));
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    private ReplayOptions options(String policies, ReplayOutput output, Optional<Path> plot) {
-        return new ReplayOptions(
-                List.of(file),
-                Optional.empty(),
-                List.of(CacheSize.parse("5%"), CacheSize.parse("20%")),
-                ReplayPolicy.parse(policies),
-                Goal.HITS,
-                Lifetime.FOREVER,
-                ReplayOptions.RATE,
-                Prices.DEFAULT,
-                1,
-                output,
-                plot);
+    private List<String> options(String policies, ReplayOutput output, Optional<Path> plot) {
+        List<String> args =
+                new ArrayList<>(
+                        List.of(
+                                file.toString(),
+                                "--sizes=5%,20%",
+                                "--model=rate",
+                                "--policies=" + policies,
+                                "--output=" + output));
+        plot.ifPresent(svg -> args.add("--plot=" + svg));
+        return args;
     }
 }

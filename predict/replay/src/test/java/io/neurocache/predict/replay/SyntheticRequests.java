@@ -1,7 +1,5 @@
 package io.neurocache.predict.replay;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.neurocache.predict.accesslog.LogEntry;
 import io.neurocache.predict.trace.Trace;
 import io.neurocache.predict.trace.TraceBuilder;
@@ -165,11 +163,12 @@ final class SyntheticRequests {
     }
 
     private void add(String name, long number) {
-        add(trace, name + number, TraceBuilder.NO_SIZE);
+        add(trace, name + number, LogEntry.UNKNOWN);
     }
 
     /** Adds a request without time and client. */
     static void add(TraceBuilder to, String key, long bytes) {
-        to.add(Trace.NO_TIME, new byte[0], key.getBytes(UTF_8), bytes, LogEntry.UNKNOWN);
+        long unknown = LogEntry.UNKNOWN;
+        to.add(new LogEntry(LogEntry.Kind.CACHEABLE, unknown, "", key, bytes, unknown, false, ""));
     }
 }

@@ -76,7 +76,7 @@ class LogFilesTest {
         int all = 200_000;
         for (int i = 0; i < all; i++) {
             String key = "/" + (i % 2 == 0 ? 0 : i % 20_000);
-            builder.add(i, new byte[] {1}, key.getBytes(UTF_8), 100, 5_000);
+            builder.add(new LogEntry(LogEntry.Kind.CACHEABLE, i, "c", key, 100, 5_000, false, ""));
         }
         Trace trace = builder.build();
         assertEquals(all, trace.allRequests());
@@ -115,7 +115,16 @@ class LogFilesTest {
     void aSampleLeavesOutSmallCaches() {
         TraceBuilder builder = new TraceBuilder("x").limit(1_000, 1 << 20);
         for (int i = 0; i < 20_000; i++) {
-            builder.add(i, new byte[0], ("/" + i).getBytes(UTF_8), 1 << 20, LogEntry.UNKNOWN);
+            builder.add(
+                    new LogEntry(
+                            LogEntry.Kind.CACHEABLE,
+                            i,
+                            "",
+                            "/" + i,
+                            1 << 20,
+                            LogEntry.UNKNOWN,
+                            false,
+                            ""));
         }
         Trace trace = builder.build();
         assertEquals(1 / 32.0, trace.sampling());

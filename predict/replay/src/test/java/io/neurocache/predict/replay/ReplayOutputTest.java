@@ -8,14 +8,14 @@ import java.io.PrintStream;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class TableWriterTest {
+class ReplayOutputTest {
     private static final List<String> HEADER = List.of("trace", "top_1");
     private static final List<List<String>> ROWS =
             List.of(List.of("a, \"b\"", "0.25"), List.of("c", "10"));
 
     private static String written(ReplayOutput form) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        TableWriter.write(form, HEADER, ROWS, new PrintStream(out, true, UTF_8));
+        form.write(HEADER, ROWS, new PrintStream(out, true, UTF_8));
         return out.toString(UTF_8);
     }
 
