@@ -18,6 +18,7 @@ import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.WriteResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Clock;
 import java.util.SplittableRandom;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
@@ -63,7 +64,8 @@ public class ScalingBenchmark extends Measured {
                                             CacheObjective.HITS,
                                             bytes,
                                             shards,
-                                            PolicyKind.LEARNED::create),
+                                            PolicyKind.LEARNED::create,
+                                            Clock.systemUTC()),
                             this,
                             new EdgeCounters());
             ScalingBenchmark filler = new ScalingBenchmark();

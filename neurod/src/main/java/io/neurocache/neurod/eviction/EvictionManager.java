@@ -6,16 +6,18 @@ import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.eviction.GuardStats;
-import io.neurocache.predict.eviction.LearningPolicy;
 import io.neurocache.predict.eviction.Policy;
+import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.ValueTables;
 import io.neurocache.predict.model.ValueTablesFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +38,7 @@ public final class EvictionManager {
     private final Path file;
 
     private long savedNanos = System.nanoTime();
-    private volatile @Nullable PolicyEviction running;
+    private volatile Optional<PolicyEviction> running = Optional.empty();
 
     /**
      * Creates a manager for a slab of this size.
@@ -54,20 +56,16 @@ public final class EvictionManager {
         Optional<ValueTables> saved = eviction == Eviction.PPO ? load() : Optional.empty();
         int shards =
                 PolicyEviction.shardsFor(Runtime.getRuntime().availableProcessors(), slabBytes);
+        Function<PolicyConfig, Policy> policies =
+                config -> {
+                    Policy policy = eviction.kind().create(config);
+                    policy.learned().ifPresent(learned -> saved.ifPresent(learned::restore));
+                    return policy;
+                };
+        Clock clock = Clock.system(ZoneId.systemDefault());
         PolicyEviction adapter =
-                new PolicyEviction(
-                        words,
-                        objective,
-                        slabBytes,
-                        shards,
-                        config -> {
-                            Policy policy = eviction.kind().create(config);
-                            if (policy instanceof LearningPolicy learning) {
-                                saved.ifPresent(learning::restore);
-                            }
-                            return policy;
-                        });
-        running = adapter;
+                new PolicyEviction(words, objective, slabBytes, shards, policies, clock);
+        running = Optional.of(adapter);
         return adapter;
     }
 
@@ -101,8 +99,7 @@ public final class EvictionManager {
     /** Saves the learned state. A failure is only logged, as the policy can learn again. */
     public void save() {
         savedNanos = System.nanoTime();
-        PolicyEviction policy = running;
-        Optional<ValueTables> tables = policy == null ? Optional.empty() : policy.tables();
+        Optional<ValueTables> tables = running.flatMap(PolicyEviction::tables);
         if (tables.isPresent()) {
             try {
                 ValueTablesFile.write(file, tables.get());
@@ -114,19 +111,15 @@ public final class EvictionManager {
 
     /** Returns a new advisor for the policy, if that is open and takes an agent's advice. */
     public Optional<EvictionAdvisor> advisor() {
-        return Optional.ofNullable(running)
-                .flatMap(PolicyEviction::corrections)
-                .map(EvictionAdvisor::new);
+        return running.flatMap(PolicyEviction::advisor);
     }
 
-    /** Returns the name of the policy. */
     public String label() {
         return eviction.label();
     }
 
     /** Returns the comparison with the fixed policies, if the policy is guarded by them. */
     public Optional<GuardStats> guardStats() {
-        PolicyEviction policy = running;
-        return policy == null ? Optional.empty() : policy.guardStats();
+        return running.flatMap(PolicyEviction::guardStats);
     }
 }

@@ -5,17 +5,15 @@ import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.edge.insight.ReadBuffer;
 import io.neurocache.neurod.config.CacheObjective;
+import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.eviction.GroupWeights;
 import io.neurocache.predict.eviction.GuardStats;
-import io.neurocache.predict.eviction.LearningPolicy;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
-import io.neurocache.predict.eviction.Reviewable;
 import io.neurocache.predict.eviction.SlabPolicy;
 import io.neurocache.predict.eviction.ValueTables;
 import io.neurocache.slab.OffHeapTable;
 import java.time.Clock;
-import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
@@ -70,23 +68,9 @@ public final class PolicyEviction implements EvictionPolicy {
      * Creates the shards of a slab.
      *
      * @param policies creates an empty policy for each of them
+     * @param clock for the busy hours of origins
      */
     public PolicyEviction(
-            ObjectWords words,
-            CacheObjective objective,
-            long slabBytes,
-            int shardCount,
-            Function<PolicyConfig, Policy> policies) {
-        this(
-                words,
-                objective,
-                slabBytes,
-                shardCount,
-                policies,
-                Clock.system(ZoneId.systemDefault()));
-    }
-
-    PolicyEviction(
             ObjectWords words,
             CacheObjective objective,
             long slabBytes,
@@ -133,12 +117,10 @@ public final class PolicyEviction implements EvictionPolicy {
     public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
         float missCost = objective.missCost(fetchNanos, cost.priceOfMillionFetches(bytes));
         Shard shard = shardOfKey(keyHash);
-        return shard.locked(() ->
-                shard.inSlab.admit(
-                        keyHash,
-                        inShard(bytes),
-                        missCost,
-                        shard.originWeights.group(cost.busyHours())));
+        return shard.locked(() -> {
+            int group = shard.originWeights.group(cost.busyHours());
+            return shard.inSlab.admit(keyHash, inShard(bytes), missCost, group);
+        });
     }
 
     @Override
@@ -198,16 +180,15 @@ public final class PolicyEviction implements EvictionPolicy {
      * learn or its state is not worth saving.
      */
     Optional<ValueTables> tables() {
-        return shards[0].policy instanceof LearningPolicy learning
-                ? shards[0].locked(learning::tables)
-                : Optional.empty();
+        return shards[0].policy.learned().flatMap(learned -> shards[0].locked(learned::tables));
     }
 
-    /** Returns what an agent corrects, in the first shard; empty for a fixed policy. */
-    Optional<Reviewable> corrections() {
-        return shards[0].policy instanceof LearningPolicy learning
-                ? Optional.of(new LockedCorrections(shards[0], learning.corrections()))
-                : Optional.empty();
+    /** Returns a new advisor for the first shard; empty for a fixed policy. */
+    Optional<EvictionAdvisor> advisor() {
+        return shards[0]
+                .policy
+                .learned()
+                .map(learned -> new EvictionAdvisor(learned, shards[0]::run));
     }
 
     /** All but its buffer of hits is guarded by its lock. */
@@ -311,23 +292,6 @@ public final class PolicyEviction implements EvictionPolicy {
                 releaseNumber(number);
             }
             return NONE;
-        }
-    }
-
-    private record LockedCorrections(Shard shard, Reviewable corrections) implements Reviewable {
-        @Override
-        public boolean needsReview() {
-            return shard.locked(corrections::needsReview);
-        }
-
-        @Override
-        public Review review(int max) {
-            return shard.locked(() -> corrections.review(max));
-        }
-
-        @Override
-        public void correct(long hash, float hitsPerEvictionAge) {
-            shard.run(() -> corrections.correct(hash, hitsPerEvictionAge));
         }
     }
 }

@@ -59,7 +59,7 @@ class EvictionManagerTest {
         EvictionManager second = manager(Eviction.PPO);
         EvictionPolicy policy = second.open(new MapWords());
         second.save();
-        assertArrayEquals(learned.weights(), saved().weights());
+        assertArrayEquals(learned.numbers(), saved().numbers());
         load(policy, 10);
         second.save();
         assertEquals(3_010, saved().requests());

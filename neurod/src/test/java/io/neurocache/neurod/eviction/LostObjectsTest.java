@@ -6,6 +6,7 @@ import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
+import java.time.Clock;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -32,7 +33,12 @@ class LostObjectsTest implements ObjectWords {
     void aPolicyNamesAllOtherObjects(Eviction eviction, int shards) {
         EvictionPolicy policy =
                 new PolicyEviction(
-                        this, CacheObjective.HITS, 8 << 20, shards, eviction.kind()::create);
+                        this,
+                        CacheObjective.HITS,
+                        8 << 20,
+                        shards,
+                        eviction.kind()::create,
+                        Clock.systemUTC());
         for (int id = 1; id <= 100; id++) {
             policy.added(id, id, 1000);
         }

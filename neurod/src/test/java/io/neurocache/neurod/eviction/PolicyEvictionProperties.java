@@ -7,6 +7,7 @@ import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.predict.eviction.PolicyKind;
+import java.time.Clock;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +22,13 @@ import org.junit.jupiter.api.Test;
 /** Tests every policy behind its lock, with ids like those of a slab: sparse and reused. */
 class PolicyEvictionProperties {
     private static PolicyEviction eviction(PolicyKind kind, long bytes, int shards) {
-        return new PolicyEviction(new MapWords(), CacheObjective.HITS, bytes, shards, kind::create);
+        return new PolicyEviction(
+                new MapWords(),
+                CacheObjective.HITS,
+                bytes,
+                shards,
+                kind::create,
+                Clock.systemUTC());
     }
 
     @Property(tries = 200)

@@ -10,6 +10,7 @@ import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyKind;
 import java.lang.reflect.Proxy;
+import java.time.Clock;
 import java.util.BitSet;
 import java.util.SplittableRandom;
 import java.util.concurrent.Semaphore;
@@ -50,7 +51,8 @@ class ShardsTest {
                             return created.getAndIncrement() == 0
                                     ? stuck(lru, entered, leave)
                                     : lru;
-                        });
+                        },
+                        Clock.systemUTC());
         // The hashes 0 and 1 are in different shards.
         policy.added(1, 0, OBJECT_BYTES);
         Thread stuck = Thread.ofPlatform().daemon().start(() -> admit(policy, 0));
@@ -100,7 +102,12 @@ class ShardsTest {
         long bytes = slabBytes / part;
         EvictionPolicy policy =
                 new PolicyEviction(
-                        new MapWords(), CacheObjective.HITS, slabBytes, 16, kind::create);
+                        new MapWords(),
+                        CacheObjective.HITS,
+                        slabBytes,
+                        16,
+                        kind::create,
+                        Clock.systemUTC());
         for (int id = 1; id <= 200; id++) {
             long hash = Hashes.mix(id);
             long size = id == 100 ? bytes : OBJECT_BYTES;
@@ -118,7 +125,8 @@ class ShardsTest {
                         CacheObjective.HITS,
                         5_000L * OBJECT_BYTES,
                         shards,
-                        kind::create);
+                        kind::create,
+                        Clock.systemUTC());
         SplittableRandom random = new SplittableRandom(1);
         BitSet cached = new BitSet();
         int hits = 0;

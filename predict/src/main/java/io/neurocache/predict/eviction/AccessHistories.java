@@ -57,13 +57,9 @@ final class AccessHistories {
 
     private final OffHeapTable nodes = new OffHeapTable(NODE_BYTES);
 
-    /** Costs of misses, by node. Takes no memory if no cost is known. */
+    // By node: the cost of its last miss, its group, and what an agent has said.
     private final OffHeapTable costs = new OffHeapTable(1);
-
-    /** Groups, by node. Takes no memory if no object has one. */
     private final OffHeapTable groups = new OffHeapTable(1);
-
-    /** What an agent has said, by node. Takes no memory without one. */
     private final OffHeapTable advice = new OffHeapTable(1);
 
     /** Mean of log2 of the costs, for objects without one. */
@@ -75,21 +71,26 @@ final class AccessHistories {
     void begin(int node, int now) {
         nodes.putInt(node, LAST, now);
         nodes.putLong(node, WORD, NEW);
-        copyCost((byte) 0, node);
-        setGroup(node, GroupWeights.NONE);
-        setAdvice(node, 0);
+        set(costs, node, 0);
+        set(groups, node, GroupWeights.NONE);
+        set(advice, node, 0);
     }
 
-    /** Copies a node's history to another node. */
     void copy(int node, int to) {
         nodes.putInt(to, LAST, last(node));
         nodes.putLong(to, WORD, word(node));
-        copyCost(costs.getByte(node, 0), to);
-        setGroup(to, group(node));
-        setAdvice(to, advice.getByte(node, 0));
+        set(costs, to, costs.getByte(node, 0));
+        set(groups, to, group(node));
+        set(advice, to, advice.getByte(node, 0));
     }
 
-    /** Records a request. */
+    /** Writes only changes, so that a table that nobody uses takes no memory. */
+    private static void set(OffHeapTable table, int node, int value) {
+        if ((byte) value != table.getByte(node, 0)) {
+            table.putByte(node, 0, (byte) value);
+        }
+    }
+
     void request(int node, int now, float perEvictionAge) {
         long word = word(node);
         int count = count(word);
@@ -109,10 +110,8 @@ final class AccessHistories {
             life += age;
         }
         nodes.putInt(node, LAST, now);
-        nodes.putLong(
-                node,
-                WORD,
-                packed(Math.min(MAX_COUNT, count + 1), gap, gaps, shortRate, longRate, life));
+        count = Math.min(MAX_COUNT, count + 1);
+        nodes.putLong(node, WORD, packed(count, gap, gaps, shortRate, longRate, life));
     }
 
     /** Returns the group of an object, see {@link GroupWeights}. */
@@ -120,11 +119,8 @@ final class AccessHistories {
         return groups.getByte(node, 0) & 0xFF;
     }
 
-    /** Changes the group of an object. */
     void setGroup(int node, int group) {
-        if (group != group(node)) {
-            groups.putByte(node, 0, (byte) group);
-        }
+        set(groups, node, group);
     }
 
     /** Returns the bin of an object's {@linkplain Corrections correction}, below 16; 0 for none. */
@@ -133,7 +129,7 @@ final class AccessHistories {
     }
 
     void setCorrection(int node, int bin) {
-        setAdvice(node, judged(node) << 4 | bin);
+        set(advice, node, judged(node) << 4 | bin);
     }
 
     /** Returns the step of an object's age at which it was last judged, below 16; 0 for none. */
@@ -142,16 +138,9 @@ final class AccessHistories {
     }
 
     void setJudged(int node, int step) {
-        setAdvice(node, step << 4 | correction(node));
+        set(advice, node, step << 4 | correction(node));
     }
 
-    private void setAdvice(int node, int value) {
-        if ((byte) value != advice.getByte(node, 0)) {
-            advice.putByte(node, 0, (byte) value);
-        }
-    }
-
-    /** Records the cost of a miss. */
     void setCost(int node, float cost) {
         int log = Math.round(FastLog.log2(Math.max(Float.MIN_NORMAL, cost)) * COST_SCALE);
         int bounded = Math.clamp(log, Byte.MIN_VALUE, Byte.MAX_VALUE - 1);
@@ -167,12 +156,6 @@ final class AccessHistories {
     float costLog(int node) {
         byte stored = costs.getByte(node, 0);
         return stored == 0 ? meanCostLog : (stored < 0 ? stored : stored - 1) / COST_SCALE;
-    }
-
-    private void copyCost(byte stored, int to) {
-        if (averagedCosts > 0) {
-            costs.putByte(to, 0, stored);
-        }
     }
 
     /** Returns the cost of an object's last miss, or the mean cost if it has none. */

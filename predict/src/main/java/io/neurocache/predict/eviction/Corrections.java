@@ -1,5 +1,7 @@
 package io.neurocache.predict.eviction;
 
+import java.util.List;
+
 /**
  * Collects objects near eviction for an agent, and turns its estimates into corrections.
  *
@@ -12,7 +14,7 @@ package io.neurocache.predict.eviction;
  * <p>A correction stays with the object, also outside the cache. It is renewed after a request and
  * whenever the object's age has doubled.
  */
-final class Corrections implements Reviewable {
+final class Corrections {
     /** More objects displace those that have waited longest. */
     private static final int MAX_QUEUED = 256;
 
@@ -85,24 +87,20 @@ final class Corrections implements Reviewable {
         }
     }
 
-    @Override
-    public boolean needsReview() {
+    boolean needsReview() {
         return queued > 0;
     }
 
-    @Override
-    public Review review(int max) {
-        long[] hashes = new long[Math.min(max, queued)];
-        for (int i = 0; i < hashes.length; i++) {
+    /** Moves the hashes of at most some of the waiting objects to a list, the latest first. */
+    void review(int max, List<Long> hashes) {
+        for (int i = 0; i < max && queued > 0; i++, queued--) {
             end = Math.floorMod(end - 1, MAX_QUEUED);
-            hashes[i] = queue[end];
+            hashes.add(queue[end]);
         }
-        queued -= hashes.length;
-        return new Review(hashes, trainer.evictionAge(), trainer.now());
     }
 
-    @Override
-    public void correct(long hash, float hitsPerEvictionAge) {
+    /** Moves an object's value toward an agent's estimate. Ignores unknown objects. */
+    void correct(long hash, float hitsPerEvictionAge) {
         int node = objects.find(hash);
         if (node == ObjectTable.NONE || !Float.isFinite(hitsPerEvictionAge)) {
             return;

@@ -1,11 +1,12 @@
 package io.neurocache.predict.eviction;
 
-import io.neurocache.predict.eviction.Reviewable.Review;
 import io.neurocache.predict.forecast.Agent;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * Lets an agent judge the objects that a policy is about to evict or reject. The policy counts time
@@ -27,7 +28,8 @@ public final class EvictionAdvisor {
     /** In a tiny cache, the files of one page view must not displace everything else. */
     private static final float MIN_HORIZON_REQUESTS = 1_000;
 
-    private final Reviewable policy;
+    private final LearnedPolicy policy;
+    private final Consumer<Runnable> lock;
     private double lastTime = Double.NaN;
     private long lastRequests;
 
@@ -35,49 +37,57 @@ public final class EvictionAdvisor {
     private double recentRequests;
     private double recentSeconds;
 
-    public EvictionAdvisor(Reviewable policy) {
+    // Of the last batch, both in requests.
+    private float evictionAge;
+    private double horizon;
+
+    /** Creates an advisor that uses a policy only in tasks that it passes to the policy's lock. */
+    public EvictionAdvisor(LearnedPolicy policy, Consumer<Runnable> lock) {
         this.policy = policy;
+        this.lock = lock;
     }
 
     /** Judges a batch if one is due. To be called some times a second while there are requests. */
     public void advise(Histories histories, Agent agent, double now) {
-        if (now - lastTime < MIN_PAUSE_SECONDS || !policy.needsReview()) {
+        if (now - lastTime < MIN_PAUSE_SECONDS) {
             return;
         }
-        // The first time only starts to measure the pace.
-        boolean isFirst = Double.isNaN(lastTime);
-        Review review =
-                policy.review(
-                        isFirst
-                                ? 0
-                                : (int) Math.min(MAX_BATCH, (now - lastTime) * OBJECTS_PER_SECOND));
-        double horizon = Math.max(MIN_HORIZON_REQUESTS, HORIZON * review.evictionAge());
-        if (!isFirst) {
-            long requests = review.requests() - lastRequests;
-            double decay = Math.exp(-requests / horizon);
-            recentRequests = recentRequests * decay + requests;
-            recentSeconds = recentSeconds * decay + now - lastTime;
-        }
-        lastTime = now;
-        lastRequests = review.requests();
-
-        List<History> batch = new ArrayList<>();
-        long[] hashes = new long[review.hashes().length];
-        for (long hash : review.hashes()) {
-            History history = histories.find(hash);
-            if (history != null && history.visitCount() > 0) {
-                hashes[batch.size()] = hash;
-                batch.add(history);
-            }
-        }
-        if (batch.isEmpty() || recentRequests < 1 || recentSeconds <= 0) {
+        List<Long> hashes = new ArrayList<>();
+        lock.accept(() -> takeBatch(hashes, now));
+        hashes.removeIf(
+                hash -> !(histories.find(hash) instanceof History known && known.visitCount() > 0));
+        if (hashes.isEmpty() || recentRequests < 1 || recentSeconds <= 0) {
             return;
         }
+        List<History> batch =
+                hashes.stream().map(hash -> Objects.requireNonNull(histories.find(hash))).toList();
         double secondsPerRequest = recentSeconds / recentRequests;
         float[] worth = agent.keepWorth(batch, now, horizon * secondsPerRequest);
         for (int i = 0; i < worth.length; i++) {
-            policy.correct(
-                    hashes[i], (float) (worth[i] * review.evictionAge() * secondsPerRequest));
+            long hash = hashes.get(i);
+            float hits = (float) (worth[i] * evictionAge * secondsPerRequest);
+            lock.accept(() -> policy.corrections().correct(hash, hits));
         }
+    }
+
+    private void takeBatch(List<Long> hashes, double now) {
+        if (!policy.corrections().needsReview()) {
+            return;
+        }
+        evictionAge = policy.trainer().evictionAge();
+        horizon = Math.max(MIN_HORIZON_REQUESTS, HORIZON * evictionAge);
+        // The first time only starts to measure the pace.
+        if (!Double.isNaN(lastTime)) {
+            long requests = policy.trainer().now() - lastRequests;
+            double decay = Math.exp(-requests / horizon);
+            recentRequests = recentRequests * decay + requests;
+            recentSeconds = recentSeconds * decay + now - lastTime;
+            policy.corrections()
+                    .review(
+                            (int) Math.min(MAX_BATCH, (now - lastTime) * OBJECTS_PER_SECOND),
+                            hashes);
+        }
+        lastTime = now;
+        lastRequests = policy.trainer().now();
     }
 }

@@ -27,11 +27,6 @@ final class GdsfPolicy implements Policy {
     private double inflation;
 
     @Override
-    public boolean admit(long hash, long bytes) {
-        return true;
-    }
-
-    @Override
     public void added(int id, long hash, long bytes) {
         objects.putLong(id, BYTES, bytes);
         count(id, 1);
@@ -74,11 +69,6 @@ final class GdsfPolicy implements Policy {
     @Override
     public int victim() {
         return size == 0 ? NONE : at(0);
-    }
-
-    @Override
-    public void setCapacity(long bytes) {
-        // The order does not depend on the capacity.
     }
 
     private boolean isCached(int id) {

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * more than a request. All keys are sampled until the shadow LRU holds 2,048 objects, then half of
  * them, and so on. Each shadow takes 0.1 MB, that of the value model 6 MB.
  */
-final class GuardedPolicy implements LearningPolicy {
+final class GuardedPolicy implements Policy {
     private final PolicyConfig config;
     private final LearnedPolicy learned;
     private final Guard guard;
     private final ShadowCache s3fifo;
-    private long setCapacity;
+    private long capacity;
     private int sampledBits;
 
     /** Chooses victims while the value model does not, which then runs in a shadow cache. */
@@ -30,9 +30,9 @@ final class GuardedPolicy implements LearningPolicy {
     GuardedPolicy(PolicyConfig config) {
         this.config = config;
         guard = new Guard(config.objective());
-        setCapacity = config.capacity();
+        capacity = config.capacity();
         learned = new LearnedPolicy(config);
-        s3fifo = new ShadowCache(new S3FifoPolicy(setCapacity), setCapacity);
+        s3fifo = new ShadowCache(new S3FifoPolicy(capacity), capacity);
     }
 
     @Override
@@ -45,7 +45,7 @@ final class GuardedPolicy implements LearningPolicy {
             learned.observe(hash, bytes, cost, group);
             // Shadows first: a mirror repeats what its shadow has done.
             compare(hash, bytes, cost, group, false);
-            admitted = takeoverPolicy.admit(hash, bytes);
+            admitted = takeoverPolicy.admit(hash, bytes, cost, group);
         }
         decide();
         return admitted;
@@ -107,10 +107,10 @@ final class GuardedPolicy implements LearningPolicy {
 
     @Override
     public void setCapacity(long bytes) {
-        if (bytes == setCapacity) {
+        if (bytes == capacity) {
             return;
         }
-        setCapacity = bytes;
+        capacity = bytes;
         learned.setCapacity(bytes);
         if (takeoverPolicy != null) {
             takeoverPolicy.setCapacity(bytes);
@@ -120,22 +120,12 @@ final class GuardedPolicy implements LearningPolicy {
 
     @Override
     public Optional<GuardStats> guardStats() {
-        return Optional.of(guard.stats(learned.trainer().modelResets()));
+        return Optional.of(guard.stats(learned.trainer().model().resets()));
     }
 
     @Override
-    public Optional<ValueTables> tables() {
-        return learned.tables();
-    }
-
-    @Override
-    public Reviewable corrections() {
-        return learned.corrections();
-    }
-
-    @Override
-    public void restore(ValueTables tables) {
-        learned.restore(tables);
+    public Optional<LearnedPolicy> learned() {
+        return Optional.of(learned);
     }
 
     /** Returns the least recently requested of the eligible objects that lead their class. */
@@ -201,35 +191,31 @@ final class GuardedPolicy implements LearningPolicy {
         takeoverPolicy =
                 switch (to) {
                     case LEARNED -> null;
-                    case S3FIFO -> newS3FifoTakeover();
+                    case S3FIFO ->
+                            sampledBits == 0
+                                    ? new ShadowMirror(s3fifo, learned.objects())
+                                    : new S3FifoPolicy(capacity);
                     case LRU -> new LruPolicy();
                 };
         if (to == Expert.LEARNED) {
             learnedShadow = null;
         } else if (learnedShadow == null) {
-            long share = Math.max(1, setCapacity >> sampledBits);
-            LearnedPolicy shadow =
-                    new LearnedPolicy(
-                            new PolicyConfig(
-                                    share, config.objective(), config.seed(), config.weights()));
-            shadow.trainer().learnFrom(learned.trainer());
+            long share = Math.max(1, capacity >> sampledBits);
+            PolicyConfig small =
+                    new PolicyConfig(share, config.objective(), config.seed(), config.weights());
+            LearnedPolicy shadow = new LearnedPolicy(small);
+            shadow.trainer().model().copy(learned.trainer().model());
             learnedShadow = new ShadowCache(shadow, share);
         }
-    }
-
-    private TakeoverPolicy newS3FifoTakeover() {
-        return sampledBits == 0
-                ? new ShadowMirror(s3fifo, learned.objects())
-                : new S3FifoPolicy(setCapacity);
     }
 
     /** Adapts the shadow caches to the sample and capacity of the shadow LRU. */
     private void resample() {
         sampledBits = learned.trainer().shadow().sampledBits();
         long mask = (1L << sampledBits) - 1;
-        s3fifo.thin(mask, setCapacity >> sampledBits);
+        s3fifo.thin(mask, capacity >> sampledBits);
         if (learnedShadow != null) {
-            learnedShadow.thin(mask, setCapacity >> sampledBits);
+            learnedShadow.thin(mask, capacity >> sampledBits);
         }
         if (takeoverPolicy instanceof ShadowMirror && sampledBits > 0) {
             switchTo(Expert.S3FIFO);
@@ -262,7 +248,7 @@ final class GuardedPolicy implements LearningPolicy {
         }
 
         @Override
-        public boolean admit(long hash, long bytes) {
+        public boolean admit(long hash, long bytes, float cost, int group) {
             return shadow.holds(hash);
         }
 
@@ -294,11 +280,6 @@ final class GuardedPolicy implements LearningPolicy {
                 }
             }
             return NONE;
-        }
-
-        @Override
-        public void setCapacity(long bytes) {
-            // The shadow gets the new capacity itself.
         }
 
         @Override

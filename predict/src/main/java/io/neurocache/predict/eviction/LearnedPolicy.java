@@ -27,22 +27,20 @@ import java.util.SplittableRandom;
  * for the model. A hit costs two list moves and its share of learning, a miss in a full cache about
  * 30 valuations.
  */
-final class LearnedPolicy implements LearningPolicy {
+public final class LearnedPolicy implements Policy {
     private final ObjectTable objects;
     private final ValueModelTrainer trainer;
     private final VictimSearch search;
     private final Corrections corrections;
-    private long setCapacity;
+    private long capacity;
 
     LearnedPolicy(PolicyConfig config) {
-        setCapacity = config.capacity();
+        capacity = config.capacity();
         SplittableRandom random = new SplittableRandom(config.seed());
-        objects = new ObjectTable(Features.CLASSES, random);
+        objects = new ObjectTable(random);
         trainer = new ValueModelTrainer(config, objects, random);
         corrections = new Corrections(objects, trainer);
-        search =
-                new VictimSearch(
-                        Features.CLASSES, config.objective(), objects, trainer, corrections);
+        search = new VictimSearch(config.objective(), objects, trainer, corrections);
     }
 
     @Override
@@ -53,7 +51,7 @@ final class LearnedPolicy implements LearningPolicy {
         corrections.missed(node, value);
         // After the capacity has shrunk, the cache may exceed it by many objects. The object
         // competes for its own bytes only: planning to evict the whole excess would take long.
-        long missing = Math.min(bytes, objects.cachedBytes() + bytes - setCapacity);
+        long missing = Math.min(bytes, objects.cachedBytes() + bytes - capacity);
         return search.plan(missing, value, bytes);
     }
 
@@ -103,35 +101,37 @@ final class LearnedPolicy implements LearningPolicy {
         trainer.missed(requestOutside(hash, bytes), cost, group);
     }
 
-    /** Returns the known objects. */
     ObjectTable objects() {
         return objects;
     }
 
-    /** Returns the trainer of the value model. */
     ValueModelTrainer trainer() {
         return trainer;
     }
 
     @Override
     public void setCapacity(long bytes) {
-        setCapacity = bytes;
-        trainer.capacity(bytes);
+        capacity = bytes;
+        trainer.shadow().capacity(bytes, trainer.now());
     }
 
     @Override
+    public Optional<LearnedPolicy> learned() {
+        return Optional.of(this);
+    }
+
+    /** Returns a copy of what it has learned, 36 KB; empty if its weights are out of bounds. */
     public Optional<ValueTables> tables() {
         return trainer.tables();
     }
 
-    @Override
-    public Reviewable corrections() {
-        return corrections;
-    }
-
-    @Override
+    /** Continues to learn from saved tables. The histories of its objects stay. */
     public void restore(ValueTables tables) {
         trainer.restore(tables);
+    }
+
+    Corrections corrections() {
+        return corrections;
     }
 
     private int uncache(int node) {

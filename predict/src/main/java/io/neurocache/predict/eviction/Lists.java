@@ -65,11 +65,6 @@ final class Lists {
         return nodes.getInt(node, NEWER) - 1;
     }
 
-    /** Returns the next older node of the same list, or NONE. */
-    int older(int node) {
-        return nodes.getInt(node, OLDER) - 1;
-    }
-
     int count(int list) {
         return count[list];
     }
@@ -85,7 +80,6 @@ final class Lists {
         linkNewest(list, node);
     }
 
-    /** Removes a node from its list. */
     void remove(int node) {
         Check.invariant(contains(node), "not in a list: node", node);
         unlink(node);
@@ -109,12 +103,14 @@ final class Lists {
             newer(last, node);
         }
         newest[list] = node;
-        enter(list, node);
+        listOf(node, list);
+        count[list]++;
+        bytes[list] += bytesOf(node);
     }
 
     private void unlink(int node) {
         int list = listOf(node);
-        int before = older(node);
+        int before = nodes.getInt(node, OLDER) - 1;
         int after = newer(node);
         if (before == NONE) {
             oldest[list] = after;
@@ -129,12 +125,6 @@ final class Lists {
         count[list]--;
         bytes[list] -= bytesOf(node);
         listOf(node, NONE);
-    }
-
-    private void enter(int list, int node) {
-        listOf(node, list);
-        count[list]++;
-        bytes[list] += bytesOf(node);
     }
 
     private void listOf(int node, int list) {

@@ -7,11 +7,6 @@ final class LruPolicy implements TakeoverPolicy {
     private final Lists order = new Lists(1);
 
     @Override
-    public boolean admit(long hash, long bytes) {
-        return true;
-    }
-
-    @Override
     public void added(int id, long hash, long bytes) {
         order.add(ALL, id, bytes);
     }
@@ -53,10 +48,5 @@ final class LruPolicy implements TakeoverPolicy {
     @Override
     public boolean sparesUnknown(long unknownBytes) {
         return false;
-    }
-
-    @Override
-    public void setCapacity(long bytes) {
-        // The order does not depend on the capacity.
     }
 }

@@ -18,19 +18,21 @@ final class ObjectTable {
 
     private static final int MIN_GHOSTS = 65_536;
 
+    /** The list of ghosts, after those of the classes. */
+    private static final int GHOSTS = Features.CLASSES;
+
     /** Attempts to find a random object before a fallback is used. */
     private static final int ATTEMPTS = 24;
 
     private final SplittableRandom random;
-    private final Lists lists;
-    private final int ghosts;
+    private final Lists lists = new Lists(Features.CLASSES + 1);
     private final HashIndex index = new HashIndex();
     private final AccessHistories accessHistories = new AccessHistories();
 
     /** Classes that may have cached objects. */
-    private final int[] active;
+    private final int[] active = new int[Features.CLASSES];
 
-    private final boolean[] isActive;
+    private final boolean[] isActive = new boolean[Features.CLASSES];
     private int activeCount;
 
     /** The largest id ever used, + 1. */
@@ -40,12 +42,8 @@ final class ObjectTable {
     private long cachedBytes;
     private int nextLimited;
 
-    ObjectTable(int classes, SplittableRandom random) {
+    ObjectTable(SplittableRandom random) {
         this.random = random;
-        lists = new Lists(classes + 1);
-        ghosts = classes;
-        active = new int[classes];
-        isActive = new boolean[classes];
     }
 
     /** Returns the node of an object by its hash, or NONE. */
@@ -91,14 +89,14 @@ final class ObjectTable {
     int enter(long hash, long bytes) {
         int node = takeGhost();
         index.put(hash, node);
-        lists.add(ghosts, node, bytes);
+        lists.add(GHOSTS, node, bytes);
         return node;
     }
 
     /** Makes a ghost the newest one, and updates its size. */
     void refresh(int ghost, long bytes) {
         lists.remove(ghost);
-        lists.add(ghosts, ghost, bytes);
+        lists.add(GHOSTS, ghost, bytes);
     }
 
     /** Turns a ghost into a cached object of a class. */
@@ -124,7 +122,7 @@ final class ObjectTable {
     /** Turns a cached object into the newest ghost and returns its node. */
     int uncache(int node) {
         int ghost = takeGhost();
-        lists.add(ghosts, ghost, lists.bytesOf(node));
+        lists.add(GHOSTS, ghost, lists.bytesOf(node));
         accessHistories.copy(node, ghost);
         index.move(node, ghost);
         lists.remove(node);
@@ -136,8 +134,8 @@ final class ObjectTable {
     /** Returns a free node, after dropping the oldest ghosts if there are too many. */
     private int takeGhost() {
         int limit = (int) Math.min(MAX_GHOSTS, Math.max(MIN_GHOSTS, 2L * cached));
-        while (lists.count(ghosts) >= limit) {
-            int oldest = lists.oldest(ghosts);
+        while (lists.count(GHOSTS) >= limit) {
+            int oldest = lists.oldest(GHOSTS);
             lists.remove(oldest);
             index.remove(oldest);
             index.free(oldest);
@@ -206,7 +204,7 @@ final class ObjectTable {
     int randomGhost() {
         for (int i = 0; i < ATTEMPTS / 3 && index.allocated() > 0; i++) {
             int node = randomBelow(index.allocated());
-            if (lists.listOf(node) == ghosts) {
+            if (lists.listOf(node) == GHOSTS) {
                 return node;
             }
         }

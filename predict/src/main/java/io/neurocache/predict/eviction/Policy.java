@@ -25,33 +25,20 @@ public interface Policy {
     /**
      * Returns whether a requested, uncached object is worth more than the objects it would
      * displace. Must be called once for each such request, even if the response cannot be stored:
-     * policies learn from it.
+     * policies learn from it. Only learned policies use the cost and the group.
      *
      * @param hash a well-mixed hash of its key
      * @param bytes its size in the cache, at most the capacity
-     */
-    boolean admit(long hash, long bytes);
-
-    /**
-     * The same for a miss whose cost is known, such as the time that a visitor waited, and for an
-     * object that belongs to a group. Only learned policies use that, and the cost only for {@link
-     * Objective#COST}.
-     *
-     * @param cost in any unit, as long as it is always the same; from 2^-16 to 2^15, others count
-     *     as the nearest of these
+     * @param cost of the miss, for {@link Objective#COST}, such as the time that a visitor waited.
+     *     In any unit, as long as it is always the same; from 2^-16 to 2^15, others count as the
+     *     nearest of these
      * @param group whose weight applies from now on, see {@link GroupWeights}
      */
     default boolean admit(long hash, long bytes, float cost, int group) {
-        return admit(hash, bytes);
+        return true;
     }
 
-    /**
-     * Called after an object has entered the cache.
-     *
-     * @param id its id, not in use by another object
-     * @param hash a well-mixed hash of its key
-     * @param bytes its size in the cache
-     */
+    /** Called after an object has entered the cache, with an id that no other object has. */
     void added(int id, long hash, long bytes);
 
     /** Called when a cached object is requested. Unknown ids are ignored. */
@@ -73,7 +60,12 @@ public interface Policy {
      *
      * @param bytes above 0, in the unit of {@link PolicyConfig#capacity}
      */
-    void setCapacity(long bytes);
+    default void setCapacity(long bytes) {}
+
+    /** Returns the part of the policy that learns, if it has one. */
+    default Optional<LearnedPolicy> learned() {
+        return Optional.empty();
+    }
 
     /** Returns the statistics of the policy's guard; only learned policies have one. */
     default Optional<GuardStats> guardStats() {

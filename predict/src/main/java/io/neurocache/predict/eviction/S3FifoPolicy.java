@@ -26,16 +26,11 @@ final class S3FifoPolicy implements TakeoverPolicy {
     private final OffHeapTable hashes = new OffHeapTable(Long.BYTES);
 
     S3FifoPolicy(long capacity) {
-        splitCapacity(capacity);
-    }
-
-    private void splitCapacity(long capacity) {
-        smallBytes = Math.max(1, capacity / 10);
-        mainBytes = Math.max(1, capacity - smallBytes);
+        setCapacity(capacity);
     }
 
     @Override
-    public boolean admit(long hash, long bytes) {
+    public boolean admit(long hash, long bytes, float cost, int group) {
         int ghost = ghosts.find(hash);
         if (ghost == Ghosts.NONE) {
             return bytes <= smallBytes;
@@ -126,7 +121,8 @@ final class S3FifoPolicy implements TakeoverPolicy {
 
     @Override
     public void setCapacity(long bytes) {
-        splitCapacity(bytes);
+        smallBytes = Math.max(1, bytes / 10);
+        mainBytes = Math.max(1, bytes - smallBytes);
         ghosts.shrink(mainBytes);
     }
 

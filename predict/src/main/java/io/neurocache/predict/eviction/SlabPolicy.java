@@ -22,7 +22,7 @@ public final class SlabPolicy {
         policy.setCapacity(capacity.objectBytes());
     }
 
-    /** See {@link Policy#admit(long, long, float, int)}. */
+    /** See {@link Policy#admit}. */
     public boolean admit(long hash, long bytes, float cost, int group) {
         if (capacity.admitted(bytes)) {
             policy.setCapacity(capacity.objectBytes());

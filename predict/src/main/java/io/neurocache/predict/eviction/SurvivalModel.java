@@ -75,15 +75,16 @@ final class SurvivalModel {
 
     /** Returns what it has learned, or empty if its weights are out of bounds. */
     Optional<ValueTables> tables(long requests) {
-        return ValueTables.areValid(weights, squares)
-                ? Optional.of(new ValueTables(weights, squares, requests))
+        float[] numbers = Arrays.copyOf(weights, 2 * LENGTH);
+        System.arraycopy(squares, 0, numbers, LENGTH, LENGTH);
+        return ValueTables.areValid(numbers)
+                ? Optional.of(new ValueTables(numbers, requests))
                 : Optional.empty();
     }
 
-    /** Replaces what it has learned with saved tables. */
     void restore(ValueTables tables) {
-        System.arraycopy(tables.weights(), 0, weights, 0, LENGTH);
-        System.arraycopy(tables.squares(), 0, squares, 0, LENGTH);
+        System.arraycopy(tables.numbers(), 0, weights, 0, LENGTH);
+        System.arraycopy(tables.numbers(), LENGTH, squares, 0, LENGTH);
     }
 
     /** Returns how often the weights were NaN or out of bounds and had to be reset. */

@@ -62,38 +62,24 @@ final class ValueModelTrainer {
         weights = config.weights();
     }
 
-    /** Changes the capacity of the cache. */
-    void capacity(long bytes) {
-        evictionAge.capacity(bytes, now);
-    }
-
     /** Returns the shadow LRU, which also knows whether the last request was a hit there. */
     EvictionAge shadow() {
         return evictionAge;
     }
 
-    /** Copies what another trainer has learned. */
-    void learnFrom(ValueModelTrainer other) {
-        model.copy(other.model);
+    SurvivalModel model() {
+        return model;
     }
 
-    /** Returns what it has learned, or empty if the model's weights are out of bounds. */
     Optional<ValueTables> tables() {
         return model.tables(requestsBefore + now);
     }
 
-    /** Replaces what it has learned with saved tables. */
     void restore(ValueTables tables) {
         model.restore(tables);
         requestsBefore = tables.requests();
     }
 
-    /** Returns how often the model's weights were invalid and had to be reset. */
-    long modelResets() {
-        return model.resets();
-    }
-
-    /** Returns the number of the last request. */
     long now() {
         return now;
     }

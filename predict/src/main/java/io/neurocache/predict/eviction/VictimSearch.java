@@ -35,15 +35,13 @@ final class VictimSearch {
     private final Corrections corrections;
     private final VictimHeap victimHeap = new VictimHeap();
 
-    private final int[] leftovers = new int[MAX_LEFTOVERS];
-    private final float[] leftoverValue = new float[MAX_LEFTOVERS];
-    private int leftoverCount;
-    private final long[] leftoverTime = new long[MAX_LEFTOVERS];
+    /** The lowest objects that the last search has spared. They are added in ascending order. */
+    private final VictimHeap leftovers = new VictimHeap();
 
     // By class: its oldest object when last considered, that object's value, and the time.
-    private final int[] tail;
-    private final float[] tailValue;
-    private final long[] tailTime;
+    private final int[] tail = new int[Features.CLASSES];
+    private final float[] tailValue = new float[Features.CLASSES];
+    private final long[] tailTime = new long[Features.CLASSES];
 
     /** The lowest class values, in ascending order. */
     private final float[] worst = new float[WORST_CLASSES];
@@ -62,7 +60,6 @@ final class VictimSearch {
     private final OffHeapTable leaving = new OffHeapTable(1);
 
     VictimSearch(
-            int classes,
             Objective objective,
             ObjectTable objects,
             ValueModelTrainer trainer,
@@ -71,9 +68,7 @@ final class VictimSearch {
         this.objective = objective;
         this.objects = objects;
         this.trainer = trainer;
-        tail = new int[classes];
-        tailValue = new float[classes];
-        tailTime = new long[classes];
+
         Arrays.fill(tail, NONE);
     }
 
@@ -101,19 +96,15 @@ final class VictimSearch {
         float lowest = victimHeap.lowestValue();
         corrections.searched(lowest);
         boolean agreed = takeLowest(bytes, value, incomingBytes);
-        end(agreed);
-        rejections = 0;
-        rejectedBelow = agreed ? Float.NEGATIVE_INFINITY : lowest;
-        rejectedTime = trainer.now();
-        return agreed;
-    }
-
-    private void end(boolean agreed) {
         keepLeftovers();
         for (int i = 0; i < plannedTo; i++) {
             isLeaving(planned[i], false);
         }
         plannedTo = agreed ? plannedTo : 0;
+        rejections = 0;
+        rejectedBelow = agreed ? Float.NEGATIVE_INFINITY : lowest;
+        rejectedTime = trainer.now();
+        return agreed;
     }
 
     /**
@@ -150,9 +141,9 @@ final class VictimSearch {
         double lost = 0;
         long missing = bytes;
         while (missing > 0) {
-            if (victimHeap.size() == 0) {
+            if (victimHeap.size == 0) {
                 gatherMore();
-                if (victimHeap.size() == 0) {
+                if (victimHeap.size == 0) {
                     return true;
                 }
             }
@@ -175,7 +166,7 @@ final class VictimSearch {
     }
 
     private void gather() {
-        victimHeap.clear();
+        victimHeap.size = 0;
         if (objects.cached() <= RANDOM_OBJECTS + MAX_LEFTOVERS) {
             gatherAll();
             return;
@@ -195,7 +186,7 @@ final class VictimSearch {
                 consider(node);
             }
         }
-        if (victimHeap.size() == 0) {
+        if (victimHeap.size == 0) {
             gatherAll();
         }
     }
@@ -211,14 +202,15 @@ final class VictimSearch {
     }
 
     private void gatherLeftovers() {
-        for (int i = 0; i < leftoverCount; i++) {
-            if (!objects.isCached(leftovers[i])) {
+        for (int i = 0; i < leftovers.size; i++) {
+            int node = leftovers.nodes[i];
+            if (!objects.isCached(node)) {
                 continue;
             }
-            if (holds(leftovers[i], leftoverTime[i])) {
-                victimHeap.add(leftovers[i], leftoverValue[i], leftoverTime[i]);
+            if (holds(node, leftovers.times[i])) {
+                victimHeap.add(node, leftovers.values[i], leftovers.times[i]);
             } else {
-                consider(leftovers[i]);
+                consider(node);
             }
         }
     }
@@ -270,15 +262,14 @@ final class VictimSearch {
     }
 
     private void keepLeftovers() {
-        leftoverCount = 0;
-        while (leftoverCount < MAX_LEFTOVERS && victimHeap.size() > 0) {
+        leftovers.size = 0;
+        int previous = NONE;
+        while (leftovers.size < MAX_LEFTOVERS && victimHeap.size > 0) {
             int node = victimHeap.lowest();
-            if (!isLeaving(node) && (leftoverCount == 0 || leftovers[leftoverCount - 1] != node)) {
+            if (!isLeaving(node) && node != previous) {
                 corrections.nearEviction(node);
-                leftovers[leftoverCount] = node;
-                leftoverValue[leftoverCount] = victimHeap.lowestValue();
-                leftoverTime[leftoverCount] = victimHeap.lowestTime();
-                leftoverCount++;
+                leftovers.add(node, victimHeap.lowestValue(), victimHeap.times[0]);
+                previous = node;
             }
             victimHeap.removeLowest();
         }
@@ -326,14 +317,6 @@ final class VictimSearch {
         private long[] times = new long[128];
         private int size;
 
-        int size() {
-            return size;
-        }
-
-        void clear() {
-            size = 0;
-        }
-
         void add(int node, float value, long time) {
             if (size == nodes.length) {
                 nodes = Arrays.copyOf(nodes, size * 2);
@@ -342,9 +325,7 @@ final class VictimSearch {
             }
             int at = size++;
             while (at > 0 && values[(at - 1) / 2] > value) {
-                nodes[at] = nodes[(at - 1) / 2];
-                values[at] = values[(at - 1) / 2];
-                times[at] = times[(at - 1) / 2];
+                move((at - 1) / 2, at);
                 at = (at - 1) / 2;
             }
             nodes[at] = node;
@@ -360,15 +341,8 @@ final class VictimSearch {
             return values[0];
         }
 
-        /** Returns when the lowest value was computed. */
-        long lowestTime() {
-            return times[0];
-        }
-
         void removeLowest() {
-            int node = nodes[--size];
-            float value = values[size];
-            long time = times[size];
+            float value = values[--size];
             int at = 0;
             while (at * 2 + 1 < size) {
                 int child = at * 2 + 1;
@@ -378,14 +352,16 @@ final class VictimSearch {
                 if (values[child] >= value) {
                     break;
                 }
-                nodes[at] = nodes[child];
-                values[at] = values[child];
-                times[at] = times[child];
+                move(child, at);
                 at = child;
             }
-            nodes[at] = node;
-            values[at] = value;
-            times[at] = time;
+            move(size, at);
+        }
+
+        private void move(int from, int to) {
+            nodes[to] = nodes[from];
+            values[to] = values[from];
+            times[to] = times[from];
         }
     }
 }

@@ -4,7 +4,6 @@ import io.neurocache.base.Check;
 import io.neurocache.predict.eviction.ValueTables;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
 
 /**
  * Keeps a value model's tables in a {@link ModelFile} of 36 KB: the weights, then the sums of
@@ -21,9 +20,7 @@ public final class ValueTablesFile {
 
     /** Writes a file atomically. */
     public static void write(Path file, ValueTables tables) throws IOException {
-        float[] numbers = Arrays.copyOf(tables.weights(), 2 * ValueTables.LENGTH);
-        System.arraycopy(tables.squares(), 0, numbers, ValueTables.LENGTH, ValueTables.LENGTH);
-        new ModelFile(START + tables.requests() + "}", numbers).write(file);
+        new ModelFile(START + tables.requests() + "}", tables.numbers()).write(file);
     }
 
     /**
@@ -35,13 +32,11 @@ public final class ValueTablesFile {
     public static ValueTables read(Path file) throws IOException {
         ModelFile model = ModelFile.read(file);
         String text = model.metadata();
-        float[] numbers = model.weights();
+
         try {
             Check.argument(text.startsWith(START) && text.endsWith("}"), "unsupported layout");
             return new ValueTables(
-                    Arrays.copyOfRange(numbers, 0, numbers.length / 2),
-                    Arrays.copyOfRange(numbers, numbers.length / 2, numbers.length),
-                    Long.parseLong(text, START.length(), text.length() - 1, 10));
+                    model.weights(), Long.parseLong(text, START.length(), text.length() - 1, 10));
         } catch (IllegalArgumentException e) {
             throw new ModelException("invalid value tables: " + e.getMessage(), e);
         }

@@ -84,7 +84,9 @@ class LearnedPolicyTest {
         }
         int id = cache.idOf(7);
         policy.removed(id);
-        assertTrue(policy.admit(hash(7), 1), "requested often before it was purged");
+        assertTrue(
+                policy.admit(hash(7), 1, 1, GroupWeights.NONE),
+                "requested often before it was purged");
     }
 
     @Test
@@ -96,7 +98,7 @@ class LearnedPolicyTest {
         }
         policy.setCapacity(CAPACITY / 2);
         int requests = 1;
-        while (!policy.admit(hash(500_000), 1)) {
+        while (!policy.admit(hash(500_000), 1, 1, GroupWeights.NONE)) {
             requests++;
         }
         assertTrue(requests <= 3, "admitted after " + requests + " requests");
@@ -106,7 +108,7 @@ class LearnedPolicyTest {
     void allPlannedVictimsAreEvictedForALargeObject() {
         Policy policy = policy(Objective.BYTES);
         for (int id = 0; id < CAPACITY; id++) {
-            policy.admit(hash(id), 1);
+            policy.admit(hash(id), 1, 1, GroupWeights.NONE);
             policy.added(id, hash(id), 1);
         }
         Set<Integer> gone = new HashSet<>();
@@ -149,7 +151,7 @@ class LearnedPolicyTest {
     void sizesAddUpAfterResponsesAreReplacedByLargerOnes() {
         LearnedPolicy policy = new LearnedPolicy(new PolicyConfig(1_000, Objective.HITS, 1));
         for (int id = 0; id < 100; id++) {
-            policy.admit(hash(7), 1 + id);
+            policy.admit(hash(7), 1 + id, 1, GroupWeights.NONE);
             policy.added(id, hash(7), 1 + id);
             policy.removed(id - 1);
             assertEquals(1 + id, policy.objects().cachedBytes());

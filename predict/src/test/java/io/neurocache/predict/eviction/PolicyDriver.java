@@ -50,7 +50,8 @@ final class PolicyDriver {
         }
         int bytes = bytes(key);
         boolean unrequested = wild && random.nextInt(10) == 0;
-        if (bytes > room || !(unrequested || policy.admit(hash(key), bytes))) {
+        if (bytes > room
+                || !(unrequested || policy.admit(hash(key), bytes, 1, GroupWeights.NONE))) {
             log.add(-key);
             return;
         }

@@ -22,13 +22,12 @@ class ValueTablesFileTest {
 
     private static ValueTables tables() {
         SplittableRandom random = new SplittableRandom(1);
-        float[] weights = new float[ValueTables.LENGTH];
-        float[] squares = new float[ValueTables.LENGTH];
-        for (int i = 0; i < weights.length; i++) {
-            weights[i] = random.nextFloat() * 8 - 4;
-            squares[i] = 1 + random.nextFloat() * 100;
+        float[] numbers = new float[2 * ValueTables.LENGTH];
+        for (int i = 0; i < ValueTables.LENGTH; i++) {
+            numbers[i] = random.nextFloat() * 8 - 4;
+            numbers[ValueTables.LENGTH + i] = 1 + random.nextFloat() * 100;
         }
-        return new ValueTables(weights, squares, 123_456_789_012L);
+        return new ValueTables(numbers, 123_456_789_012L);
     }
 
     @Test
@@ -37,8 +36,7 @@ class ValueTablesFileTest {
         Files.writeString(file, "an older file");
         ValueTablesFile.write(file, tables());
         ValueTables read = ValueTablesFile.read(file);
-        assertArrayEquals(tables().weights(), read.weights());
-        assertArrayEquals(tables().squares(), read.squares());
+        assertArrayEquals(tables().numbers(), read.numbers());
         assertEquals(tables().requests(), read.requests());
         assertFalse(Files.exists(folder.resolve("values.tmp")), "renamed");
         assertTrue(Files.size(file) < 40_000, "size " + Files.size(file));

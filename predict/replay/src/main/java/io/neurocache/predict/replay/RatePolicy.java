@@ -57,11 +57,6 @@ final class RatePolicy implements Policy {
     }
 
     @Override
-    public boolean admit(long hash, long bytes) {
-        return admit(hash, bytes, 1, 0);
-    }
-
-    @Override
     public boolean admit(long hash, long bytes, float cost, int group) {
         Entry entry = entry(hash);
         entry.weight = objective == Objective.BYTES ? 1 : (double) cost / bytes;

@@ -1,7 +1,6 @@
 package io.neurocache.predict.replay;
 
 import io.neurocache.predict.eviction.EvictionAdvisor;
-import io.neurocache.predict.eviction.LearningPolicy;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
@@ -148,9 +147,9 @@ final class SiteReplay implements WarmedCache {
             case LRU, S3FIFO, GDSF, LEARNED, UNGUARDED ->
                     cache(PolicyKind.valueOf(policy.name()).create(config));
             case PPO -> {
-                LearningPolicy learned = (LearningPolicy) PolicyKind.LEARNED.create(config);
-                advisor = new EvictionAdvisor(learned.corrections());
-                yield cache(learned);
+                Policy guarded = PolicyKind.LEARNED.create(config);
+                advisor = new EvictionAdvisor(guarded.learned().orElseThrow(), Runnable::run);
+                yield cache(guarded);
             }
             case RATE -> cache(new RatePolicy(config, () -> now));
             case CAFFEINE -> new CaffeineSimulation(trace, sampled());

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.predict.eviction.LearningPolicy;
 import io.neurocache.predict.eviction.Objective;
+import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.predict.eviction.ValueTables;
@@ -24,12 +24,12 @@ class WarmRestartTest {
 
     @TempDir Path folder = Path.of("");
 
-    private static LearningPolicy policy() {
+    private static Policy policy() {
         PolicyConfig config = new PolicyConfig(CAPACITY, Objective.HITS, 1);
-        return (LearningPolicy) PolicyKind.LEARNED.create(config);
+        return PolicyKind.LEARNED.create(config);
     }
 
-    private static BitSet hits(LearningPolicy policy, Trace trace) {
+    private static BitSet hits(Policy policy, Trace trace) {
         Simulation cache = new PolicySimulation(trace, policy, CAPACITY, _ -> 1);
         BitSet hits = new BitSet();
         for (int i = 0; i < trace.requests(); i++) {
@@ -39,9 +39,9 @@ class WarmRestartTest {
     }
 
     private static ValueTables learned(SyntheticLoad load) {
-        LearningPolicy policy = policy();
+        Policy policy = policy();
         hits(policy, load.trace(100_000, 1));
-        return policy.tables().orElseThrow();
+        return policy.learned().orElseThrow().tables().orElseThrow();
     }
 
     @Test
@@ -49,15 +49,17 @@ class WarmRestartTest {
         ValueTables tables = learned(SyntheticLoad.DRIFT);
         Path file = folder.resolve("values");
         ValueTablesFile.write(file, tables);
-        LearningPolicy before = policy();
-        before.restore(tables);
-        LearningPolicy after = policy();
-        after.restore(ValueTablesFile.read(file));
+        Policy before = policy();
+        before.learned().orElseThrow().restore(tables);
+        Policy after = policy();
+        after.learned().orElseThrow().restore(ValueTablesFile.read(file));
         Trace trace = SyntheticLoad.BROKEN_PROMISES.trace(REQUESTS, 2);
         BitSet hits = hits(after, trace);
         assertEquals(hits(before, trace), hits);
         assertNotEquals(hits(policy(), trace), hits, "the tables have an effect");
-        assertEquals(100_000 + REQUESTS, after.tables().orElseThrow().requests());
+        assertEquals(
+                100_000 + REQUESTS,
+                after.learned().orElseThrow().tables().orElseThrow().requests());
     }
 
     @Test
@@ -65,8 +67,8 @@ class WarmRestartTest {
         // The keys are new, but of the same two kinds. Measured: 19,070 hits of 20,000 after
         // 18,274.
         Trace trace = SyntheticLoad.DECOYS.trace(REQUESTS, 2);
-        LearningPolicy warm = policy();
-        warm.restore(learned(SyntheticLoad.DECOYS));
+        Policy warm = policy();
+        warm.learned().orElseThrow().restore(learned(SyntheticLoad.DECOYS));
         int gained = hits(warm, trace).cardinality() - hits(policy(), trace).cardinality();
         assertTrue(gained >= 600, "gained " + gained);
     }
