@@ -3,6 +3,7 @@ package io.neurocache.bench;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.net.ProtocolException;
 
@@ -43,7 +44,7 @@ final class EtcdProtocol implements KvProtocol {
     private final byte[] getHeaders = headers("/etcdserverpb.KV/Range");
 
     /** Whether a message has arrived on each open stream, by slot. */
-    private final boolean[] hasMessage = new boolean[Session.MAX_OPEN];
+    private final boolean[] hasMessage = new boolean[MAX_OPEN];
 
     private long sendWindow = FIRST_WINDOW;
 
@@ -76,22 +77,14 @@ final class EtcdProtocol implements KvProtocol {
     }
 
     private void request(ByteBuf out, long number, byte[] headers, int message) {
-        int stream = stream(number);
-        hasMessage[slot(number)] = false;
+        int stream = Math.toIntExact(2 * number + 1);
+        hasMessage[KvProtocol.slot(number)] = false;
         head(out, headers.length, HEADERS, END_HEADERS, stream);
         out.writeBytes(headers);
         int length = MESSAGE_HEAD_BYTES + message;
         head(out, length, DATA, END_STREAM, stream);
         out.writeByte(0).writeInt(message);
         sendWindow -= length;
-    }
-
-    private static int stream(long number) {
-        return Math.toIntExact(2 * number + 1);
-    }
-
-    private static int slot(long number) {
-        return (int) (number & Session.MAX_OPEN - 1);
     }
 
     private static void head(ByteBuf out, int length, int type, int flags, int stream) {
@@ -119,9 +112,7 @@ final class EtcdProtocol implements KvProtocol {
         literal(block.writeByte(AUTHORITY), "localhost");
         literal(literal(block.writeByte(0), "content-type"), "application/grpc");
         literal(literal(block.writeByte(0), "te"), "trailers");
-        byte[] bytes = new byte[block.readableBytes()];
-        block.readBytes(bytes);
-        return bytes;
+        return ByteBufUtil.getBytes(block);
     }
 
     private static ByteBuf literal(ByteBuf block, String text) {
@@ -139,43 +130,33 @@ final class EtcdProtocol implements KvProtocol {
             int type = in.getByte(at + 3);
             int flags = in.getByte(at + 4);
             int stream = in.getInt(at + 5) & Integer.MAX_VALUE;
-            in.skipBytes(HEAD_BYTES);
-            frame(in.readSlice(length), type, flags, stream, out, listener);
-        }
-    }
-
-    private void frame(
-            ByteBuf payload,
-            int type,
-            int flags,
-            int stream,
-            ByteBuf out,
-            ResponseListener listener)
-            throws ProtocolException {
-        long number = (stream - 1L) / 2;
-        switch (type) {
-            case DATA -> hasMessage[slot(number)] |= payload.isReadable();
-            case HEADERS -> {
-                if ((flags & END_STREAM) != 0) {
-                    listener.completed(number, hasMessage[slot(number)]);
+            ByteBuf payload = in.skipBytes(HEAD_BYTES).readSlice(length);
+            long number = (stream - 1L) / 2;
+            switch (type) {
+                case DATA -> hasMessage[KvProtocol.slot(number)] |= payload.isReadable();
+                case HEADERS -> {
+                    if ((flags & END_STREAM) != 0) {
+                        listener.completed(number, hasMessage[KvProtocol.slot(number)]);
+                    }
                 }
-            }
-            case RESET -> listener.completed(number, false);
-            case SETTINGS -> {
-                if ((flags & ACK) == 0) {
-                    head(out, 0, SETTINGS, ACK, 0);
+                case RESET -> listener.completed(number, false);
+                case SETTINGS -> {
+                    if ((flags & ACK) == 0) {
+                        head(out, 0, SETTINGS, ACK, 0);
+                    }
                 }
-            }
-            case PING -> {
-                if ((flags & ACK) == 0) {
-                    head(out, payload.readableBytes(), PING, ACK, 0);
-                    out.writeBytes(payload);
+                case PING -> {
+                    if ((flags & ACK) == 0) {
+                        head(out, payload.readableBytes(), PING, ACK, 0);
+                        out.writeBytes(payload);
+                    }
                 }
-            }
-            case WINDOW_UPDATE -> sendWindow += stream == 0 ? payload.readInt() : 0;
-            case GO_AWAY -> throw new ProtocolException("etcd closed the connection with GOAWAY");
-            default -> {
-                // Ignore all other frames.
+                case WINDOW_UPDATE -> sendWindow += stream == 0 ? payload.readInt() : 0;
+                case GO_AWAY ->
+                        throw new ProtocolException("etcd closed the connection with GOAWAY");
+                default -> {
+                    // Ignore all other frames.
+                }
             }
         }
     }

@@ -32,7 +32,7 @@ final class JsonProtocol implements KvProtocol {
     private static int begin(ByteBuf out, long number) {
         int at = out.writerIndex();
         out.writeInt(0).writeBytes(ID);
-        Decimal.write(out, number);
+        KvProtocol.writeDecimal(out, number);
         return at;
     }
 

@@ -9,11 +9,33 @@ import java.net.ProtocolException;
  * <p>Requests are numbered from 0 on each connection. Confined to the event loop.
  */
 interface KvProtocol {
-    /** Receives the outcomes of requests. */
-    @FunctionalInterface
+    /** Maximum number of requests in flight on a connection; a power of two. */
+    int MAX_OPEN = 1 << 12;
+
+    /** Receives the outcome of each request when its response has arrived. */
     interface ResponseListener {
-        /** Called when the response to a request has arrived. */
         void completed(long number, boolean isOk);
+    }
+
+    static KvProtocol of(Plan.Target target) {
+        return switch (target) {
+            case NEURO -> new JsonProtocol();
+            case REDIS -> new RespProtocol();
+            case ETCD -> new EtcdProtocol();
+        };
+    }
+
+    /** Returns the place of a request among those in flight. */
+    static int slot(long number) {
+        return (int) number & (MAX_OPEN - 1);
+    }
+
+    /** Writes a number that is not negative, without allocating. */
+    static void writeDecimal(ByteBuf out, long number) {
+        if (number >= 10) {
+            writeDecimal(out, number / 10);
+        }
+        out.writeByte((int) ('0' + number % 10));
     }
 
     /** Writes the connection preface, if the protocol has one. */
@@ -24,7 +46,6 @@ interface KvProtocol {
         return true;
     }
 
-    /** Writes a put. */
     void put(ByteBuf out, long number, byte[] key, byte[] value);
 
     /** Writes a linearizable get. */

@@ -3,32 +3,40 @@ package io.neurocache.bench;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.neurocache.base.Check;
 import io.neurocache.base.Histogram;
 import java.io.IOException;
+import java.net.ProtocolException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
 
 /**
  * Runs one benchmark: connects, warms up, measures, and prints one line of results.
  *
- * <p>Requires Linux for epoll and /proc. All state except the plan is confined to the event loop
- * until it ends.
+ * <p>Requires Linux for epoll and /proc. Keys and sessions are confined to the event loop.
  */
 public final class LoadGenerator {
     private static final long SEED = 20_261_127;
@@ -36,6 +44,8 @@ public final class LoadGenerator {
     private static final long TICK_MICROS = 200;
     private static final int MAX_WARMUP_SECONDS = 60;
     private static final long GRACE_SECONDS = 20;
+    private static final int OUT_BYTES = 16 << 10;
+    private static final String KEY_PREFIX = "key-";
 
     /** Quantiles are accurate to 1 %. */
     private static final int STEP_BITS = 7;
@@ -43,100 +53,66 @@ public final class LoadGenerator {
     private final Plan plan;
     private final byte[] value;
     private final byte[] key;
-    private final int keyDigitsFrom;
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final List<Session> sessions = new ArrayList<>();
-    private final EventLoopGroup group =
+    private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
-    private final EventLoop loop = group.next();
-    private Histogram times = new Histogram(STEP_BITS);
-    private final AtomicLong completed = new AtomicLong();
-    private long errors;
+    private final Histogram times = new Histogram(STEP_BITS);
+    private final AtomicLong errors = new AtomicLong();
     private volatile boolean isFinished;
     private volatile @Nullable String failure;
 
     private LoadGenerator(Plan plan) {
         this.plan = plan;
-        this.value = "v".repeat(plan.valueBytes()).getBytes(US_ASCII);
-        this.keyDigitsFrom = "key-".length();
-        this.key = ("key-" + "0".repeat(Integer.toString(plan.keys()).length())).getBytes(US_ASCII);
+        this.value = "v".repeat(plan.valueBytes).getBytes(US_ASCII);
+        this.key = (KEY_PREFIX + plan.keys).getBytes(US_ASCII);
     }
 
-    /** Runs the benchmark described by the arguments; see {@code Plan.USAGE}. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        Plan plan;
+        Plan plan = new Plan();
+        CommandLine line = new CommandLine(plan).setCaseInsensitiveEnumValuesAllowed(true);
         try {
-            plan = Plan.of(arguments);
-        } catch (IllegalArgumentException e) {
-            System.err.println(e.getMessage() + "\n" + Plan.USAGE);
+            line.parseArgs(arguments);
+            plan.check();
+        } catch (ParameterException | IllegalArgumentException e) {
+            System.err.print(e.getMessage() + "\n" + line.getUsageMessage());
             System.exit(2);
-            return;
         }
-        String error = new LoadGenerator(plan).run();
-        if (error != null) {
-            System.err.println("error: " + error);
+        LoadGenerator generator = new LoadGenerator(plan);
+        generator.run();
+        if (generator.failure != null) {
+            System.err.println("error: " + generator.failure);
             System.exit(1);
         }
     }
 
-    private @Nullable String run() throws IOException, InterruptedException {
+    private void run() throws IOException, InterruptedException {
         try {
-            ProcessUsage unconnected = ProcessUsage.of(plan.pids());
-            connect(plan.silent(), IdleConnection::new);
-            ProcessUsage connected = ProcessUsage.of(plan.pids());
-            connect(plan.connections(), this::session);
+            long unconnectedKib = anonymousKib();
+            connect(plan.silent, _ -> new IdleConnection());
+            double silentKib = (double) (anonymousKib() - unconnectedKib) / plan.silent;
+            connect(plan.connections, Session::new);
             loop.execute(this::begin);
-            warmUp();
-            ProcessUsage before = ProcessUsage.of(plan.pids());
-            ProcessUsage ownBefore = ownUsage();
-            long start = System.nanoTime();
-            loop.submit(this::startCounting).syncUninterruptibly();
-            TimeUnit.SECONDS.sleep(plan.seconds());
-            Histogram measured = loop.submit(this::stopCounting).syncUninterruptibly().getNow();
-            double seconds = (System.nanoTime() - start) / 1e9;
-            ProcessUsage after = ProcessUsage.of(plan.pids());
-            report(
-                    measured,
-                    seconds,
-                    after.cpuMicros() - before.cpuMicros(),
-                    ownUsage().cpuMicros() - ownBefore.cpuMicros());
-            if (plan.silent() > 0) {
-                System.out.printf(
-                        Locale.ROOT,
-                        " kib_a_silent=%.2f",
-                        (double) (connected.rssAnonKib() - unconnected.rssAnonKib())
-                                / plan.silent());
+            TimeUnit.SECONDS.sleep(plan.warmupSeconds);
+            for (int i = 0; i < MAX_WARMUP_SECONDS && times.count() < plan.warmupOps; i++) {
+                TimeUnit.SECONDS.sleep(1);
             }
-            System.out.printf(Locale.ROOT, " rss_anon_mib=%d%n", after.rssAnonKib() >> 10);
-            return failure;
+            measure();
+            if (plan.silent > 0) {
+                System.out.printf(Locale.ROOT, " kib_a_silent=%.2f", silentKib);
+            }
+            System.out.printf(Locale.ROOT, " rss_anon_mib=%d%n", anonymousKib() >> 10);
         } finally {
-            group.shutdownGracefully(0, GRACE_SECONDS, TimeUnit.SECONDS)
+            loop.shutdownGracefully(0, GRACE_SECONDS, TimeUnit.SECONDS)
                     .awaitUninterruptibly(GRACE_SECONDS, TimeUnit.SECONDS);
         }
     }
 
-    private void warmUp() throws InterruptedException {
-        TimeUnit.SECONDS.sleep(plan.warmupSeconds());
-        for (int i = 0; i < MAX_WARMUP_SECONDS && completed.get() < plan.warmupOps(); i++) {
-            TimeUnit.SECONDS.sleep(1);
-        }
-    }
-
-    private static ProcessUsage ownUsage() throws IOException {
-        return ProcessUsage.of(List.of(ProcessHandle.current().pid()));
-    }
-
-    private Session session() {
-        int open = plan.ratePerSecond() > 0 ? Session.MAX_OPEN / 2 : plan.inFlight();
-        Session session = new Session(plan.target().newProtocol(), this, open);
-        sessions.add(session);
-        return session;
-    }
-
-    private void connect(int count, Supplier<ChannelInboundHandlerAdapter> handlers) {
+    private void connect(int count, Function<Channel, ChannelHandler> handlers) {
+        URI server = URI.create("//" + plan.server);
         Bootstrap bootstrap =
                 new Bootstrap()
-                        .group(group)
+                        .group(loop)
                         .channel(EpollSocketChannel.class)
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_SECONDS * 1000)
@@ -144,11 +120,83 @@ public final class LoadGenerator {
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
-                                        channel.pipeline().addLast(handlers.get());
+                                        channel.pipeline().addLast(handlers.apply(channel));
                                     }
                                 });
         for (int i = 0; i < count; i++) {
-            bootstrap.connect(plan.server()).syncUninterruptibly();
+            bootstrap.connect(server.getHost(), server.getPort()).syncUninterruptibly();
+        }
+    }
+
+    private void begin() {
+        long now = System.nanoTime();
+        long gap = plan.ratePerSecond == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) / plan.ratePerSecond;
+        for (int i = 0; i < sessions.size(); i++) {
+            sessions.get(i).start(now + gap * i, gap * sessions.size());
+        }
+        if (gap > 0) {
+            Runnable tick = () -> sessions.forEach(Session::sendDue);
+            var _ = loop.scheduleAtFixedRate(tick, TICK_MICROS, TICK_MICROS, TimeUnit.MICROSECONDS);
+        }
+    }
+
+    private void measure() throws InterruptedException {
+        List<Long> self = List.of(ProcessHandle.current().pid());
+        double serverMicros = cpuMicros(plan.pids);
+        double ownMicros = cpuMicros(self);
+        long start = System.nanoTime();
+        Histogram before = times.copy();
+        errors.set(0);
+        TimeUnit.SECONDS.sleep(plan.seconds);
+        Histogram measured = times.since(before);
+        isFinished = true;
+        double seconds = (System.nanoTime() - start) / 1e9;
+        long count = Math.max(1, measured.count());
+        System.out.printf(
+                Locale.ROOT,
+                "ops_s=%.0f p50_ms=%.3f p99_ms=%.3f p999_ms=%.3f max_ms=%.1f errors=%d cpu_us=%.2f"
+                        + " own_us=%.2f",
+                measured.count() / seconds,
+                measured.quantileMillis(.5),
+                measured.quantileMillis(.99),
+                measured.quantileMillis(.999),
+                measured.quantileMillis(1),
+                errors.get(),
+                (cpuMicros(plan.pids) - serverMicros) / count,
+                (cpuMicros(self) - ownMicros) / count);
+    }
+
+    /** Returns the user and system time of some processes together. */
+    private static double cpuMicros(List<Long> pids) {
+        return pids.stream()
+                .map(pid -> ProcessHandle.of(pid).orElseThrow().info().totalCpuDuration())
+                .mapToDouble(time -> time.orElseThrow().toNanos() / 1e3)
+                .sum();
+    }
+
+    /** Returns the resident anonymous memory of all servers. */
+    private long anonymousKib() throws IOException {
+        long kib = 0;
+        for (long pid : plan.pids) {
+            String status = Files.readString(Path.of("/proc/" + pid + "/status"));
+            kib += Long.parseLong(status.replaceFirst("(?s).*RssAnon:\\s*(\\d+).*", "$1"));
+        }
+        return kib;
+    }
+
+    /** Returns the next random key. The array is reused by the next call. */
+    private byte[] nextKey() {
+        int number = random.nextInt(plan.keys);
+        for (int i = key.length - 1; i >= KEY_PREFIX.length(); i--) {
+            key[i] = (byte) ('0' + number % 10);
+            number /= 10;
+        }
+        return key;
+    }
+
+    private void fail(String reason) {
+        if (!isFinished && failure == null) {
+            failure = reason;
         }
     }
 
@@ -160,86 +208,96 @@ public final class LoadGenerator {
         }
     }
 
-    private void begin() {
-        long now = System.nanoTime();
-        long gap =
-                plan.ratePerSecond() == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) / plan.ratePerSecond();
-        for (int i = 0; i < sessions.size(); i++) {
-            sessions.get(i).start(now + gap * i, gap * sessions.size());
+    /**
+     * A connection that sends requests. A closed loop keeps a fixed number of them in flight. An
+     * open loop sends them at fixed times and measures latency from the scheduled time, which
+     * avoids coordinated omission.
+     */
+    private final class Session extends ByteToMessageDecoder {
+        private final Channel channel;
+        private final KvProtocol protocol = KvProtocol.of(plan.target);
+        private final int maxOpen = plan.ratePerSecond > 0 ? Plan.MAX_IN_FLIGHT : plan.inFlight;
+
+        /** Scheduled time of each request in flight, by slot; 0 if the slot is free. */
+        private final long[] due = new long[KvProtocol.MAX_OPEN];
+
+        private ByteBuf out;
+        private long next;
+        private int open;
+
+        // In an open loop: the scheduled time of the next request, and the time between two.
+        private long nextDue;
+        private long dueEvery;
+
+        Session(Channel channel) {
+            this.channel = channel;
+            out = channel.alloc().directBuffer(OUT_BYTES);
+            protocol.greet(out);
+            sessions.add(this);
         }
-        if (gap > 0) {
-            var _ =
-                    loop.scheduleAtFixedRate(
-                            () -> sessions.forEach(Session::tick),
-                            TICK_MICROS,
-                            TICK_MICROS,
-                            TimeUnit.MICROSECONDS);
+
+        /** Starts sending requests; in a closed loop if {@code everyNanos} is 0. */
+        void start(long firstDue, long everyNanos) {
+            nextDue = firstDue;
+            dueEvery = everyNanos;
+            sendDue();
         }
-    }
 
-    private void startCounting() {
-        times = new Histogram(STEP_BITS);
-        errors = 0;
-    }
-
-    private Histogram stopCounting() {
-        isFinished = true;
-        Histogram measured = times;
-        times = new Histogram(STEP_BITS);
-        return measured;
-    }
-
-    private void report(Histogram measured, double seconds, long cpuMicros, long ownMicros) {
-        long count = Math.max(1, measured.count());
-        System.out.printf(
-                Locale.ROOT,
-                "ops_s=%.0f p50_ms=%.3f p99_ms=%.3f p999_ms=%.3f max_ms=%.1f errors=%d cpu_us=%.2f"
-                        + " own_us=%.2f",
-                measured.count() / seconds,
-                measured.quantileMillis(.5),
-                measured.quantileMillis(.99),
-                measured.quantileMillis(.999),
-                measured.quantileMillis(1),
-                errors,
-                (double) cpuMicros / count,
-                (double) ownMicros / count);
-    }
-
-    Plan plan() {
-        return plan;
-    }
-
-    boolean isFinished() {
-        return isFinished;
-    }
-
-    /** Returns the next random key. The array is reused by the next call. */
-    byte[] nextKey() {
-        int number = random.nextInt(plan.keys());
-        for (int i = key.length - 1; i >= keyDigitsFrom; i--) {
-            key[i] = (byte) ('0' + number % 10);
-            number /= 10;
+        void sendDue() {
+            long now = System.nanoTime();
+            while (!isFinished
+                    && open < maxOpen
+                    && due[KvProtocol.slot(next)] == 0
+                    && protocol.canSend()
+                    && (dueEvery == 0 || nextDue - now <= 0)) {
+                due[KvProtocol.slot(next)] = dueEvery == 0 ? now : nextDue;
+                nextDue += dueEvery;
+                open++;
+                if (plan.op == Plan.Op.PUT) {
+                    protocol.put(out, next++, nextKey(), value);
+                } else {
+                    protocol.get(out, next++, nextKey());
+                }
+            }
+            if (out.isReadable()) {
+                ByteBuf full = out;
+                out = channel.alloc().directBuffer(OUT_BYTES);
+                var _ = channel.writeAndFlush(full);
+            }
         }
-        return key;
-    }
 
-    byte[] value() {
-        return value;
-    }
-
-    void completed(long nanos, boolean isOk) {
-        if (isOk) {
-            times.record(nanos);
-            // Only the event loop writes it.
-            completed.lazySet(completed.getPlain() + 1);
-        } else {
-            errors++;
+        @Override
+        protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> messages)
+                throws ProtocolException {
+            protocol.read(in, out, this::completed);
         }
-    }
 
-    void fail(String reason) {
-        if (!isFinished && failure == null) {
-            failure = reason;
+        private void completed(long number, boolean isOk) {
+            long start = due[KvProtocol.slot(number)];
+            Check.invariant(start != 0, "unexpected response", number);
+            due[KvProtocol.slot(number)] = 0;
+            open--;
+            if (isOk) {
+                times.record(System.nanoTime() - start);
+            } else {
+                errors.incrementAndGet();
+            }
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext ctx) {
+            discardSomeReadBytes();
+            sendDue();
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            fail("a connection was closed with " + open + " requests in flight");
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            fail(cause.toString());
         }
     }
 }

@@ -28,7 +28,7 @@ final class RespProtocol implements KvProtocol {
 
     private static void bulk(ByteBuf out, byte[] bytes) {
         out.writeByte('$');
-        Decimal.write(out, bytes.length);
+        KvProtocol.writeDecimal(out, bytes.length);
         out.writeByte('\r').writeByte('\n').writeBytes(bytes).writeByte('\r').writeByte('\n');
     }
 
