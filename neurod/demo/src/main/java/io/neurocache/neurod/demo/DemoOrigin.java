@@ -3,7 +3,6 @@ package io.neurocache.neurod.demo;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -52,7 +51,6 @@ public final class DemoOrigin implements AutoCloseable {
         return origin;
     }
 
-    /** Returns the port it listens on. */
     public int port() {
         return server.getAddress().getPort();
     }
@@ -74,7 +72,11 @@ public final class DemoOrigin implements AutoCloseable {
             String target = exchange.getRequestURI().toString();
             if (!exchange.getRequestURI().getPath().equals("/stats")) {
                 counts.add(target, demoResponse.status());
-                LOG.info("{} {} {}", method, shortened(target), demoResponse.status());
+                LOG.info(
+                        "{} {} {}",
+                        method,
+                        target.substring(0, Math.min(target.length(), MAX_LOGGED)),
+                        demoResponse.status());
                 // Stored with the response, so that it shows which origin response a client got.
                 exchange.getResponseHeaders()
                         .set("Demo-Request", Long.toString(requests.incrementAndGet()));
@@ -90,27 +92,21 @@ public final class DemoOrigin implements AutoCloseable {
                 .with("Allow", "GET, HEAD");
     }
 
-    private static String shortened(String target) {
-        return target.length() <= MAX_LOGGED ? target : target.substring(0, MAX_LOGGED);
-    }
-
     /** Starts an origin, prints its address on one line, and serves until the process is killed. */
     public static void main(String[] args) throws IOException {
-        PrintStream err = System.err;
-        int port;
-        try {
-            port = port(args);
-        } catch (IllegalArgumentException e) {
-            err.println("demo origin: " + e.getMessage() + "\n" + USAGE);
-            System.exit(2);
-            return;
-        }
         // Otherwise small responses on a reused connection wait for the client's delayed ACK.
         System.setProperty("sun.net.httpserver.nodelay", "true");
         try {
-            System.out.println("http://127.0.0.1:" + start(port).port());
+            System.out.println("http://127.0.0.1:" + start(port(args)).port());
+        } catch (IllegalArgumentException e) {
+            System.err.println("demo origin: " + e.getMessage() + "\n" + USAGE);
+            System.exit(2);
         } catch (BindException e) {
-            err.println("demo origin: cannot listen on 127.0.0.1:" + port + ": " + e.getMessage());
+            System.err.println(
+                    "demo origin: cannot listen on 127.0.0.1:"
+                            + port(args)
+                            + ": "
+                            + e.getMessage());
             System.exit(1);
         }
     }

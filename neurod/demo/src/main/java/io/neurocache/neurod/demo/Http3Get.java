@@ -5,7 +5,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -23,7 +22,6 @@ import io.netty.handler.codec.http3.Http3FrameToHttpObjectCodec;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
-import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
@@ -34,6 +32,7 @@ import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -103,11 +102,14 @@ public final class Http3Get {
                                     .remoteAddress(edge)
                                     .connect());
             open.push(connection);
-            CompletableFuture<Response> response = new CompletableFuture<>();
-            var _ =
-                    await(Http3.newRequestStream(connection, reader(response)))
-                            .writeAndFlush(request(uri));
-            return response.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            Receiver receiver = new Receiver();
+            Channel stream =
+                    await(
+                            Http3.newRequestStream(
+                                    connection, new Http3FrameToHttpObjectCodec(false)));
+            stream.pipeline().addLast(new HttpObjectAggregator(MAX_BODY_BYTES), receiver);
+            var _ = stream.writeAndFlush(request(uri));
+            return receiver.result.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw new IOException("HTTP/3 from " + edge + " failed: " + e.getCause(), e);
         } catch (TimeoutException e) {
@@ -121,44 +123,28 @@ public final class Http3Get {
         }
     }
 
-    private static ChannelHandler reader(CompletableFuture<Response> result) {
-        var receiver =
-                new SimpleChannelInboundHandler<FullHttpResponse>() {
-                    @Override
-                    protected void channelRead0(
-                            ChannelHandlerContext ctx, FullHttpResponse response) {
-                        StringBuilder head =
-                                new StringBuilder("HTTP/3 " + response.status().code() + "\n");
-                        response.headers()
-                                .forEach(field ->
-                                        head.append(
-                                                field.getKey() + ": " + field.getValue() + "\n"));
-                        result.complete(
-                                new Response(
-                                        head.toString(), ByteBufUtil.getBytes(response.content())));
-                    }
+    private static final class Receiver extends SimpleChannelInboundHandler<FullHttpResponse> {
+        final CompletableFuture<Response> result = new CompletableFuture<>();
 
-                    @Override
-                    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-                        result.completeExceptionally(cause);
-                    }
-
-                    @Override
-                    public void channelInactive(ChannelHandlerContext ctx) {
-                        result.completeExceptionally(
-                                new IOException("the stream was closed early"));
-                    }
-                };
-        return new ChannelInitializer<QuicStreamChannel>() {
-            @Override
-            protected void initChannel(QuicStreamChannel stream) {
-                stream.pipeline()
-                        .addLast(
-                                new Http3FrameToHttpObjectCodec(false),
-                                new HttpObjectAggregator(MAX_BODY_BYTES),
-                                receiver);
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, FullHttpResponse response) {
+            StringBuilder head = new StringBuilder("HTTP/3 " + response.status().code() + "\n");
+            for (Map.Entry<String, String> field : response.headers()) {
+                head.append(field.getKey() + ": " + field.getValue() + "\n");
             }
-        };
+            result.complete(
+                    new Response(head.toString(), ByteBufUtil.getBytes(response.content())));
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            result.completeExceptionally(cause);
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            result.completeExceptionally(new IOException("the stream was closed early"));
+        }
     }
 
     private static InetSocketAddress loopback(URI uri) throws IOException {

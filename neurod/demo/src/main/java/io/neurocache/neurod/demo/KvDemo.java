@@ -29,7 +29,6 @@ public final class KvDemo {
 
     private KvDemo() {}
 
-    /** Runs the program. */
     public static void main(String[] args) throws IOException {
         if (args.length == 4 && args[0].equals("write")) {
             Duration time = Duration.ofSeconds(Long.parseLong(args[3]));
@@ -70,10 +69,8 @@ public final class KvDemo {
                 last = now;
             }
         }
-        return written
-                + " writes acknowledged, the longest wait was "
-                + longest / 1_000_000
-                + " ms";
+        return "%s writes acknowledged, the longest wait was %s ms"
+                .formatted(written, longest / 1_000_000);
     }
 
     /** Reads all acknowledged keys, prints a summary, and returns the number of lost ones. */
@@ -91,12 +88,8 @@ public final class KvDemo {
                 }
             }
         }
-        System.out.println(
-                acknowledged.size()
-                        - lost
-                        + " of "
-                        + acknowledged.size()
-                        + " acknowledged writes found");
+        int all = acknowledged.size();
+        System.out.println((all - lost) + " of " + all + " acknowledged writes found");
         return lost;
     }
 }

@@ -33,7 +33,6 @@ public final class Visitors {
 
     private Visitors() {}
 
-    /** Runs the program. */
     public static void main(String[] args)
             throws IOException, InterruptedException, ExecutionException {
         if (args.length != 3 || !args[2].matches("\\d{1,4}")) {
