@@ -105,6 +105,7 @@ final class Node implements AutoCloseable {
     private final DataDirectory data;
     private final Models models = new Models();
     private final EvictionManager eviction;
+    private final PredictionService prediction;
     private final EdgeMembership membership;
     private final Shields shields;
     private final RingObserver requests;
@@ -186,7 +187,7 @@ final class Node implements AutoCloseable {
             awaitLease();
 
             open.add("models", models::close);
-            var prediction =
+            prediction =
                     new PredictionService(
                             settings.prefetchBudget(),
                             models,
@@ -328,10 +329,11 @@ final class Node implements AutoCloseable {
         }
     }
 
-    /** Reads the tokens and the models of the cluster. Does not block. */
+    /** Reads the tokens, the models and the prefetching switch of the cluster. Does not block. */
     void refreshShared() {
         tokens.refresh();
         raft.readValue(ModelNames.ACTIVE_KEY, found -> found.ifPresent(models::activate));
+        prediction.followCluster();
     }
 
     private void purged(long index, Purge purge, int found) {
@@ -471,6 +473,7 @@ final class Node implements AutoCloseable {
         clusterConfig.repeatReport();
         recordVersion();
         tokens.refresh();
+        prediction.followCluster();
         eviction.saveIfDue();
         shields.tick(membership.zones(), edge.routes());
         warmFromPeers();

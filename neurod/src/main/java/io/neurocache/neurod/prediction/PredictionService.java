@@ -17,8 +17,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -44,7 +42,7 @@ public final class PredictionService implements AutoCloseable {
     private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final int MAX_TASKS = 64;
-    private static final int CHECK_SECONDS = 5;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final PrefetchBudget configured;
@@ -55,9 +53,7 @@ public final class PredictionService implements AutoCloseable {
     private final PredictionListener listener;
     private final Queue<Consumer<EdgeWarmer>> tasks = new ArrayBlockingQueue<>(MAX_TASKS);
     private final Thread thread;
-    private final ScheduledExecutorService checks =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("predict-switch").factory());
+
     private volatile PrefetchBudget budget;
     private volatile List<OriginStats> stats = List.of();
     private volatile @Nullable EvictionAdvisor advisor;
@@ -140,38 +136,22 @@ public final class PredictionService implements AutoCloseable {
         advisor = eviction;
     }
 
-    private boolean submit(Consumer<EdgeWarmer> task) {
-        boolean isAccepted = requests.hasEvents() && tasks.offer(task);
-        if (isAccepted) {
-            requests.wake();
-        }
-        return isAccepted;
-    }
-
     /** Returns the forecast for a cache key; empty if there is none, or not within seconds. */
     public CompletableFuture<Optional<Forecast>> forecast(String key) {
         CompletableFuture<Optional<Forecast>> result = new CompletableFuture<>();
-        if (!submit(current -> result.complete(current.forecast(key)))) {
+        if (requests.hasEvents()
+                && tasks.offer(current -> result.complete(current.forecast(key)))) {
+            requests.wake();
+        } else {
             result.complete(Optional.empty());
         }
         return result.completeOnTimeout(Optional.empty(), TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** Starts to follow whether the cluster prefetches. */
+    /** Reads whether the cluster prefetches, and follows that. Does not block. */
     public void followCluster() {
-        var _ =
-                checks.scheduleWithFixedDelay(
-                        this::checkSwitch, 0, CHECK_SECONDS, TimeUnit.SECONDS);
-    }
-
-    /** Catches errors, because an exception would cancel the periodic check. */
-    private void checkSwitch() {
-        try {
-            cluster.readValue(
-                    ModelNames.PREFETCHING_KEY, known -> known.ifPresent(this::switchPrefetching));
-        } catch (RuntimeException e) {
-            LOG.error("cannot check whether the cluster prefetches", e);
-        }
+        cluster.readValue(
+                ModelNames.PREFETCHING_KEY, known -> known.ifPresent(this::switchPrefetching));
     }
 
     /** Returns the budget of a node for the state of the cluster's switch. */
@@ -195,12 +175,11 @@ public final class PredictionService implements AutoCloseable {
 
     @Override
     public void close() {
-        checks.shutdownNow();
+
         isClosed = true;
         requests.wake();
         try {
-            if (!checks.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                    || !thread.join(TIMEOUT)) {
+            if (!thread.join(TIMEOUT)) {
                 LOG.warn("prediction did not stop in time");
             }
         } catch (InterruptedException e) {
