@@ -32,7 +32,6 @@ import java.util.Map;
 final class AotTrainingRun {
     private AotTrainingRun() {}
 
-    /** Runs the workload. */
     public static void main(String[] args) throws IOException {
         ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Thread.ofPlatform().daemon().start(() -> accept(server));

@@ -79,7 +79,6 @@ final class Help {
                 + " COMMAND --help describes a command.\n";
     }
 
-    /** Returns the help of a command. */
     static String of(Class<? extends Action> type) {
         Command about = Commands.about(type);
         CommandSpec spec = CommandSpec.forAnnotatedObject(type);

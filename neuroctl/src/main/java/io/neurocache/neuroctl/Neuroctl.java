@@ -65,7 +65,6 @@ public final class Neuroctl {
         this.environment = environment;
     }
 
-    /** Runs the program and exits. */
     public static void main(String[] args) {
         // System.out would swallow the error that reports a closed pipe.
         OutputStream out = new FileOutputStream(FileDescriptor.out);

@@ -1,10 +1,10 @@
 package io.neurocache.neuroctl.access;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.Io;
-import io.neurocache.neuroctl.command.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +22,9 @@ public final class CertShowCommand implements Action {
         List<Value> values = new ArrayList<>();
         for (Reply.Member member : io.client().members()) {
             if (!member.edge().isEmpty()) {
-                Json.flatten(EdgeClient.of(member, io).metrics().at("/tls/certificate_left_s"))
-                        .forEach((host, left) -> values.add(new Value(member.id(), host, left)));
+                JsonNode left = EdgeClient.of(member, io).metrics().at("/tls/certificate_left_s");
+                left.forEachEntry((host, seconds) ->
+                        values.add(new Value(member.id(), host, seconds.asText())));
             }
         }
         io.list(

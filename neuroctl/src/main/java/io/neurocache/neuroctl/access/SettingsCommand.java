@@ -121,11 +121,8 @@ public sealed interface SettingsCommand extends Action {
             for (Settings.Key key : Settings.Key.values()) {
                 Settings.Value value = io.settings().value(key);
                 String text = key.show(value.text());
-                rows.add(
-                        List.of(
-                                key.text(),
-                                text.isEmpty() ? "-" : text,
-                                hasOrigin ? value.origin() : ""));
+                String origin = hasOrigin ? value.origin() : "";
+                rows.add(List.of(key.text(), text.isEmpty() ? "-" : text, origin));
                 fields.put(key.text(), text);
                 if (hasOrigin) {
                     fields.put(key.text() + "-origin", value.origin());

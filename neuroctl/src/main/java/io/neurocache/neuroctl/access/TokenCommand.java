@@ -78,11 +78,8 @@ public sealed interface TokenCommand extends Action {
             byte[] bytes = new byte[SECRET_BYTES];
             random.nextBytes(bytes);
             String authority = TokenList.authorityOf(authority(io));
-            String secret =
-                    PREFIX
-                            + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes)
-                            + "."
-                            + authority;
+            String base64 = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+            String secret = PREFIX + base64 + "." + authority;
             String id = HexFormat.of().toHexDigits(random.nextInt());
             String scopeName = scope.name().toLowerCase(Locale.ROOT);
             String hash = HexFormat.of().formatHex(Sha256.of(secret));
@@ -147,13 +144,7 @@ public sealed interface TokenCommand extends Action {
                     "tokens",
                     all(io).stream().map(Token::of).toList(),
                     List.of("ID", "SCOPE", "CA", "CREATED", "NAME"),
-                    token ->
-                            List.of(
-                                    token.id(),
-                                    token.scope(),
-                                    token.ca(),
-                                    token.created(),
-                                    token.name()));
+                    each -> List.of(each.id, each.scope, each.ca, each.created, each.name));
         }
     }
 
@@ -212,9 +203,8 @@ public sealed interface TokenCommand extends Action {
                 io.client().purge(EdgeRequest.Purge.Target.KEYS, List.of(TokenList.KEY), false);
         for (Reply.PendingNode pending : purge.pending()) {
             io.info(
-                    "n"
-                            + pending.node()
-                            + " has not replied: it uses the old tokens until it does");
+                    "n%s has not replied: it uses the old tokens until it does"
+                            .formatted(pending.node()));
         }
     }
 }

@@ -38,11 +38,8 @@ public sealed interface ReportCommand extends Action {
         @Override
         public void run(Io io) throws IOException {
             String as = io.format().isObject() ? "" : "&as=text"; // JSON is valid YAML.
-            io.out()
-                    .line(
-                            edge.client(io)
-                                    .text(EdgeClient.query("/admin/explain", "url", url) + as)
-                                    .strip());
+            String path = EdgeClient.query("/admin/explain", "url", url) + as;
+            io.out().line(edge.client(io).text(path).strip());
         }
     }
 

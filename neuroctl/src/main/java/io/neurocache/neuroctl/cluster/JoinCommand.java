@@ -49,13 +49,10 @@ public sealed interface JoinCommand extends Action {
             Map<String, ?> request = Map.of("uses", uses, "ttl", ttl, "address", address);
             String invitation =
                     post(edge.client(io), "/admin/invite", request).path("invitation").asText();
+            String hosts = uses + (uses == 1 ? " host" : " hosts");
             io.info(
-                    "run this on up to "
-                            + uses
-                            + (uses == 1 ? " host" : " hosts")
-                            + " within "
-                            + ttl
-                            + "; it gives full access to the cluster:");
+                    "run this on up to %s within %s; it gives full access to the cluster:"
+                            .formatted(hosts, ttl));
             io.data(Map.of("invitation", invitation), List.of("sudo neuroctl join " + invitation));
         }
     }

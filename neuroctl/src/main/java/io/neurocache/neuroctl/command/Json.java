@@ -2,8 +2,6 @@ package io.neurocache.neuroctl.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -12,9 +10,6 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -58,29 +53,6 @@ public final class Json {
     /** Returns the number at a path (RFC 6901), such as /cache/requests; NaN if it is missing. */
     public static double number(JsonNode json, String path) {
         return json.at(path).asDouble(Double.NaN);
-    }
-
-    /** Returns the values in a document that are not null, by their paths, such as nodes/0/id. */
-    public static Map<String, String> flatten(JsonNode json) throws IOException {
-        Map<String, String> values = new LinkedHashMap<>();
-        try (JsonParser parser = json.traverse()) {
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                String path = parser.getParsingContext().pathAsPointer().toString();
-                if (token.isScalarValue() && token != JsonToken.VALUE_NULL && !path.isEmpty()) {
-                    values.put(
-                            path.substring(1),
-                            token == JsonToken.VALUE_NUMBER_FLOAT
-                                    ? rounded(parser.getDecimalValue())
-                                    : parser.getText());
-                }
-            }
-        }
-        return values;
-    }
-
-    /** Returns a number without an exponent, and without the digits that a double invents. */
-    private static String rounded(BigDecimal number) {
-        return number.setScale(6, RoundingMode.HALF_UP).stripTrailingZeros().toPlainString();
     }
 
     /** Returns JSON without a line break. */

@@ -35,15 +35,9 @@ public final class Progress implements AutoCloseable {
         }
     }
 
-    /** Returns a stream that counts what is read from another one. */
+    /** Returns a stream that counts the arrays that are read from another one. */
     public InputStream of(InputStream in) {
         return new FilterInputStream(in) {
-            @Override
-            public int read() throws IOException {
-                int next = super.read();
-                add(next < 0 ? 0 : 1);
-                return next;
-            }
 
             @Override
             public int read(byte[] to, int offset, int length) throws IOException {

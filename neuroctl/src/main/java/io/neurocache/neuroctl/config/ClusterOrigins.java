@@ -37,8 +37,8 @@ record ClusterOrigins(EdgeClient edge, Io io) {
     /**
      * Lets the node add, change or remove a site in the current version, and activates the result.
      */
-    void edit(String query) throws IOException {
-        EdgeClient.Response response = edge.get(query);
+    void edit(String... parameters) throws IOException {
+        EdgeClient.Response response = edge.get(EdgeClient.query(PATH, parameters));
         requireValid(response);
         Version edited = version(response);
         showChanges(edited.text(), edited);
@@ -95,12 +95,8 @@ record ClusterOrigins(EdgeClient edge, Io io) {
         } else {
             io.info("version " + applied.version() + " is active");
             for (AdminReply.ConfigOutcome node : applied.nodes()) {
-                io.out()
-                        .line(
-                                "n"
-                                        + node.node()
-                                        + ": "
-                                        + (node.problem().isEmpty() ? "ok" : node.problem()));
+                String outcome = node.problem().isEmpty() ? "ok" : node.problem();
+                io.out().line("n" + node.node() + ": " + outcome);
             }
         }
         if (applied.nodes().stream().anyMatch(node -> !node.problem().isEmpty())) {

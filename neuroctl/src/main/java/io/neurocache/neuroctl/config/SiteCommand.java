@@ -39,16 +39,7 @@ public sealed interface SiteCommand extends Action {
         @Override
         public void run(Io io) throws IOException {
             EdgeClient node = edge.client(io);
-            new ClusterOrigins(node, io)
-                    .edit(
-                            EdgeClient.query(
-                                    ClusterOrigins.PATH,
-                                    "add",
-                                    name,
-                                    "origin",
-                                    origin,
-                                    "acme",
-                                    email));
+            new ClusterOrigins(node, io).edit("add", name, "origin", origin, "acme", email);
             for (AdminReply.Site site : node.sites()) {
                 if (site.host().equalsIgnoreCase(name)) {
                     io.info("certificate: " + site.certificate());
@@ -111,10 +102,7 @@ public sealed interface SiteCommand extends Action {
         public void run(Io io) throws IOException {
             String path = String.join(" ", paths);
             String set = String.join(" ", settings);
-            new ClusterOrigins(edge.client(io), io)
-                    .edit(
-                            EdgeClient.query(
-                                    ClusterOrigins.PATH, "site", name, "path", path, "set", set));
+            new ClusterOrigins(edge.client(io), io).edit("site", name, "path", path, "set", set);
         }
     }
 
@@ -132,8 +120,7 @@ public sealed interface SiteCommand extends Action {
         @Override
         public void run(Io io) throws IOException {
             io.confirm("no node would serve " + name);
-            new ClusterOrigins(edge.client(io), io)
-                    .edit(EdgeClient.query(ClusterOrigins.PATH, "remove", name));
+            new ClusterOrigins(edge.client(io), io).edit("remove", name);
         }
     }
 }

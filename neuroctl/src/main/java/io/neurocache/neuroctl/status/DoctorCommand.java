@@ -82,7 +82,12 @@ public final class DoctorCommand implements Action {
      * @param subject the node, such as n1
      * @param hint what to do about it; empty if it is fine
      */
-    private record Check(String subject, String check, Result result, String detail, String hint) {}
+    private record Check(String subject, String check, Result result, String detail, String hint) {
+        String text() {
+            String line = "%-5s %-8s %-14s %s%n".formatted(result.text(), subject, check, detail);
+            return result == Result.OK ? line : line + "      hint: " + hint + "\n";
+        }
+    }
 
     @Override
     public void run(Io io) throws IOException {
@@ -95,7 +100,7 @@ public final class DoctorCommand implements Action {
         for (Reply.Member member : members) {
             node(member, health, io);
         }
-        String report = report();
+        String report = checks.stream().map(Check::text).collect(Collectors.joining());
         io.data(Map.of("checks", checks), report.lines().toList());
         if (bundle != null) {
             new SupportBundle(members, hasProfiles, io).write(bundle, report);
@@ -103,23 +108,6 @@ public final class DoctorCommand implements Action {
         if (checks.stream().anyMatch(each -> each.result() == Result.FAIL)) {
             throw CommandException.silent(ExitCode.UNHEALTHY);
         }
-    }
-
-    private String report() {
-        StringBuilder text = new StringBuilder();
-        for (Check check : checks) {
-            text.append(
-                    "%-5s %-8s %-14s %s%n"
-                            .formatted(
-                                    check.result().text(),
-                                    check.subject(),
-                                    check.check(),
-                                    check.detail()));
-            if (check.result() != Result.OK) {
-                text.append("      hint: ").append(check.hint()).append('\n');
-            }
-        }
-        return text.toString();
     }
 
     private void add(String subject, String name, boolean isOk, String detail, String hint) {

@@ -137,10 +137,7 @@ public final class RingObserver implements CacheObserver {
 
     @Override
     public void forwardedForPeer(String key) {
-        Event event = claim(Kind.FORWARDED_FOR_PEER, key);
-        if (event != null) {
-            publish(event, false);
-        } else if (key.length() <= Request.MAX_KEY_CHARS) {
+        if (!add(Kind.FORWARDED_FOR_PEER, key) && key.length() <= Request.MAX_KEY_CHARS) {
             hasLostCount.set(true);
         }
     }
@@ -151,13 +148,12 @@ public final class RingObserver implements CacheObserver {
         if (route != null && !route.isCached()) {
             return;
         }
-        Event failure =
-                route != null && hasOriginFailed(response)
-                        ? claim(Kind.FAILED, response.key())
-                        : null;
-        if (route != null && failure != null) {
+        if (route != null && hasOriginFailed(response)) {
+Event failure = claim(Kind.FAILED, response.key());
+if (failure != null) {
             describe(failure, route, response.request().fields(), response.visitor());
             publish(failure, false);
+}
         }
         if (response.isObjectServed()) {
             served(response, route);
@@ -258,11 +254,13 @@ public final class RingObserver implements CacheObserver {
         }
     }
 
-    private void add(Kind kind, String key) {
+    /** Passes on an event that has only a key. Returns false if it is dropped. */
+    private boolean add(Kind kind, String key) {
         Event event = claim(kind, key);
         if (event != null) {
             publish(event, false);
         }
+        return event != null;
     }
 
     private @Nullable Event claim(Kind kind, String key) {

@@ -55,7 +55,7 @@ public final class EvictionAdvisor {
         List<Long> hashes = new ArrayList<>();
         lock.accept(() -> takeBatch(hashes, now));
         hashes.removeIf(
-                hash -> !(histories.find(hash) instanceof History known && known.visitCount() > 0));
+hash -> { History known = histories.find(hash); return known == null || known.visitCount() == 0; });
         if (hashes.isEmpty() || recentRequests < 1 || recentSeconds <= 0) {
             return;
         }

@@ -34,7 +34,6 @@ final class EvictionAge {
         this.capacity = capacity;
     }
 
-    /** Records a request. */
     void request(long hash, long bytes, long now) {
         if (!known) {
             requests = Math.max(INITIAL_AGE, (double) now);

@@ -34,7 +34,6 @@ final class Features {
                 : Math.clamp(FastLog.floor(2 * (log(age) - evictionAgeLog) + 22), 0, 31);
     }
 
-    /** Returns the bin of a request count. */
     static int count(int count) {
         if (count <= 4) {
             return Math.max(0, count - 1);

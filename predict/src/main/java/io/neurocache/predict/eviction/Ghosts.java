@@ -61,7 +61,6 @@ final class Ghosts {
         return node;
     }
 
-    /** Makes a ghost the newest. */
     void touch(int node) {
         order.move(ALL, node);
     }

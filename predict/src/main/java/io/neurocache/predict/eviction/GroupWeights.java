@@ -16,7 +16,6 @@ public final class GroupWeights {
     private final float[] weights = new float[MAX_GROUP + 1];
     private final float[] logs = new float[MAX_GROUP + 1];
 
-    /** Creates weights of 1. */
     public GroupWeights() {
         Arrays.fill(weights, 1);
     }
@@ -32,7 +31,6 @@ public final class GroupWeights {
         logs[group] = FastLog.log2(weight);
     }
 
-    /** Returns the weight of a group. */
     float of(int group) {
         return weights[group];
     }

@@ -78,7 +78,6 @@ final class Guard {
         leadFactor = objective == Objective.HITS ? 1 : WEIGHTED_LEAD_FACTOR;
     }
 
-    /** Returns the expert in charge. */
     Expert live() {
         return live;
     }

@@ -56,7 +56,6 @@ final class ObjectTable {
         return id >= 0 && id < ids && isCached(MAX_GHOSTS + id) ? MAX_GHOSTS + id : NONE;
     }
 
-    /** Returns the id of a cached object. */
     int idOf(int node) {
         return node - MAX_GHOSTS;
     }

@@ -44,7 +44,6 @@ public final class ShadowCache {
         return false;
     }
 
-    /** Returns whether an object is cached. */
     public boolean holds(long hash) {
         return index.find(hash) != HashIndex.NONE;
     }

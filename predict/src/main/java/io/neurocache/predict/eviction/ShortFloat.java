@@ -21,7 +21,6 @@ final class ShortFloat {
         return exponent << mantissaBits | (int) mantissa;
     }
 
-    /** Returns the number for a code. */
     static long decode(int code, int mantissaBits) {
         return (code & ((1L << mantissaBits) - 1)) << (code >>> mantissaBits);
     }

@@ -67,7 +67,6 @@ final class SurvivalModel {
         Arrays.fill(squares, 1);
     }
 
-    /** Copies what another model has learned. */
     void copy(SurvivalModel other) {
         System.arraycopy(other.weights, 0, weights, 0, weights.length);
         System.arraycopy(other.squares, 0, squares, 0, squares.length);

@@ -2,7 +2,7 @@ package io.neurocache.predict.forecast;
 
 /** The logarithmic bins of the time between two visits, from 10 seconds to 37 days. */
 public final class Gaps {
-    /** The number of bins. */
+
     public static final int BINS = 64;
 
     private static final double BINS_PER_LOG = 3.5 / Math.log(2);

@@ -125,7 +125,6 @@ public final class TrainerMain {
         this.progress = progress;
     }
 
-    /** Runs the program and exits with its exit code. */
     public static void main(String[] args) {
         System.exit(run(List.of(args), System.out, System.err, new ProgressLine(System.err)));
     }

@@ -1,5 +1,7 @@
 package io.neurocache.predict.gpt;
 
+import static io.neurocache.predict.gpt.Tokens.CONTEXT;
+
 import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.onnx.OrtModel;
 import io.neurocache.predict.onnx.OrtModel.Input;
@@ -49,18 +51,12 @@ public final class Networks implements AutoCloseable {
         for (int i = 0; i < last.length; i++) {
             last[i] = tokens.add(sequences.get(i));
         }
-        int count = tokens.rows() * Tokens.CONTEXT;
+        int count = tokens.rows() * CONTEXT;
         return gpt.run(
                 new Input(Graphs.GAPS, tokens.gaps(), count),
                 new Input(Graphs.POSITIONS, tokens.positions(), count),
                 new Input(Graphs.FACTS, tokens.facts(), count, Tokens.FACTS),
-                new Input(
-                        Graphs.MASK,
-                        tokens.mask(),
-                        tokens.rows(),
-                        1,
-                        Tokens.CONTEXT,
-                        Tokens.CONTEXT),
+                new Input(Graphs.MASK, tokens.mask(), tokens.rows(), 1, CONTEXT, CONTEXT),
                 new Input(Graphs.LAST, last, last.length));
     }
 

@@ -26,13 +26,13 @@ public final class Tokens {
     private static final float FACT_RANGE = 3;
 
     private final long[] visits;
-    private final int[] positions;
+    private final float[] positions;
     private int size;
 
     /** Creates an empty input with space for some rows. */
     public Tokens(int maxRows) {
         visits = new long[maxRows * CONTEXT];
-        positions = new int[maxRows * CONTEXT];
+        positions = new float[maxRows * CONTEXT];
     }
 
     /**
@@ -69,11 +69,7 @@ public final class Tokens {
 
     /** Returns each token's position among those of its object: [tokens]. */
     public float[] positions() {
-        float[] numbers = new float[rows() * CONTEXT];
-        for (int token = 0; token < size; token++) {
-            numbers[token] = positions[token];
-        }
-        return numbers;
+        return Arrays.copyOf(positions, rows() * CONTEXT);
     }
 
     /** Returns the facts: [tokens, facts]. */
@@ -93,7 +89,7 @@ public final class Tokens {
         Arrays.fill(mask, HIDDEN);
         for (int token = 0; token < rows() * CONTEXT; token++) {
             int self = token * CONTEXT + token % CONTEXT;
-            Arrays.fill(mask, self - positions[token], self + 1, 0);
+            Arrays.fill(mask, self - (int) positions[token], self + 1, 0);
         }
         return mask;
     }

@@ -36,7 +36,6 @@ public final class OnnxGraph {
     private final Set<String> names = new HashSet<>();
     private final Set<String> unused = new HashSet<>();
 
-    /** Creates an empty graph. */
     public OnnxGraph(String name) {
         this.graphName = name;
     }
@@ -68,10 +67,7 @@ public final class OnnxGraph {
     }
 
     private String constant(String name, int type, int count, byte[] raw, long... dimensions) {
-        long product = 1;
-        for (long dimension : dimensions) {
-            product = Math.multiplyExact(product, dimension);
-        }
+        long product = Arrays.stream(dimensions).reduce(1, Math::multiplyExact);
         Check.argument(product == count, "number of values does not match the shape", count);
         define(name);
         unused.add(name);
@@ -118,7 +114,10 @@ public final class OnnxGraph {
     private String node(
             String operator, List<String> arguments, ProtobufMessage node, String result) {
         for (String argument : arguments) {
-            use(argument);
+            if (!names.contains(argument)) {
+                throw new IllegalArgumentException("\"" + argument + "\" is not defined");
+            }
+            unused.remove(argument);
             node.text(1, argument);
         }
         define(result);
@@ -146,13 +145,6 @@ public final class OnnxGraph {
         if (!names.add(name)) {
             throw new IllegalArgumentException("\"" + name + "\" is already defined");
         }
-    }
-
-    private void use(String name) {
-        if (!names.contains(name)) {
-            throw new IllegalArgumentException("\"" + name + "\" is not defined");
-        }
-        unused.remove(name);
     }
 
     /**

@@ -5,7 +5,7 @@
  * OnnxGraph graph = new OnnxGraph("score");
  * String x = graph.input("x", OnnxGraph.ANY, 6);
  * String w = graph.floats("w", weights, 6, 2);
- * String product = graph.node("MatMul", List.of(x, w));
+ * String product = graph.node("MatMul", x, w);
  * try (OrtModel model = OrtModel.load(graph.model(product, "y", OnnxGraph.ANY, 2))) {
  *     float[] y = model.run(new OrtModel.Input("x", values, 1, 6));
  * }

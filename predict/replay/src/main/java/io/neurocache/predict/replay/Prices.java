@@ -1,5 +1,7 @@
 package io.neurocache.predict.replay;
 
+import java.util.List;
+
 /**
  * What a cache and its misses cost, in any currency.
  *
@@ -13,6 +15,7 @@ record Prices(double cache, double gb, double millionRequests) {
     static final Prices DEFAULT = new Prices(3, 0.09, 0.40);
 
     private static final double FREE_GIB = 1;
+    private static final List<String> NAMES = List.of("cache", "gb", "million-requests");
 
     /**
      * Parses {@code cache=3,gb=0.09,million-requests=0.40}; the default applies to what is missing.
@@ -20,22 +23,20 @@ record Prices(double cache, double gb, double millionRequests) {
      * @throws IllegalArgumentException if the text has another form
      */
     static Prices parse(String text) {
-        Prices prices = DEFAULT;
+        double[] prices = {DEFAULT.cache, DEFAULT.gb, DEFAULT.millionRequests};
         for (String part : text.isEmpty() ? new String[0] : text.split(",", -1)) {
-            int equals = part.indexOf('=');
-            double price = equals < 0 ? -1 : number(part.substring(equals + 1));
-            if (!(price >= 0 && price < Double.POSITIVE_INFINITY)) {
-                throw invalid(part);
+            String[] pair = part.split("=", 2);
+            int index = NAMES.indexOf(pair[0].strip());
+            double price = pair.length < 2 ? -1 : number(pair[1]);
+            if (index < 0 || !(price >= 0 && price < Double.POSITIVE_INFINITY)) {
+                throw new IllegalArgumentException(
+                        "--price must be like cache=3,gb=0.09,million-requests=0.40, not \""
+                                + part
+                                + '"');
             }
-            prices =
-                    switch (part.substring(0, equals).strip()) {
-                        case "cache" -> new Prices(price, prices.gb, prices.millionRequests);
-                        case "gb" -> new Prices(prices.cache, price, prices.millionRequests);
-                        case "million-requests" -> new Prices(prices.cache, prices.gb, price);
-                        default -> throw invalid(part);
-                    };
+            prices[index] = price;
         }
-        return prices;
+        return new Prices(prices[0], prices[1], prices[2]);
     }
 
     /** Returns what origins charge for requests with some bytes in total. */
@@ -54,10 +55,5 @@ record Prices(double cache, double gb, double millionRequests) {
         } catch (NumberFormatException e) {
             return -1;
         }
-    }
-
-    private static IllegalArgumentException invalid(String part) {
-        return new IllegalArgumentException(
-                "--price must be like cache=3,gb=0.09,million-requests=0.40, not \"" + part + '"');
     }
 }

@@ -21,7 +21,6 @@ final class StringTable {
 
     private int size;
 
-    /** Returns the number of distinct strings. */
     int size() {
         return size;
     }

@@ -46,7 +46,6 @@ public final class Trace {
         return columns.requests;
     }
 
-    /** Returns the number of distinct keys. */
     public int keys() {
         return columns.keys.size();
     }
