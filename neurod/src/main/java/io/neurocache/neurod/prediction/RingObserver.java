@@ -149,11 +149,11 @@ public final class RingObserver implements CacheObserver {
             return;
         }
         if (route != null && hasOriginFailed(response)) {
-Event failure = claim(Kind.FAILED, response.key());
-if (failure != null) {
-            describe(failure, route, response.request().fields(), response.visitor());
-            publish(failure, false);
-}
+            Event failure = claim(Kind.FAILED, response.key());
+            if (failure != null) {
+                describe(failure, route, response.request().fields(), response.visitor());
+                publish(failure, false);
+            }
         }
         if (response.isObjectServed()) {
             served(response, route);

@@ -54,8 +54,10 @@ public final class EvictionAdvisor {
         }
         List<Long> hashes = new ArrayList<>();
         lock.accept(() -> takeBatch(hashes, now));
-        hashes.removeIf(
-hash -> { History known = histories.find(hash); return known == null || known.visitCount() == 0; });
+        hashes.removeIf(hash -> {
+            History known = histories.find(hash);
+            return known == null || known.visitCount() == 0;
+        });
         if (hashes.isEmpty() || recentRequests < 1 || recentSeconds <= 0) {
             return;
         }
