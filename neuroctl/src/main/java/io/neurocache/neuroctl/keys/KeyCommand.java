@@ -370,7 +370,8 @@ public sealed interface KeyCommand extends Action {
                 io.pause(1);
                 Map<ByteString, ByteString> current = read(io);
                 for (Map.Entry<ByteString, ByteString> each : current.entrySet()) {
-                    if (!each.getValue().equals(known.remove(each.getKey()))) {
+                    ByteString before = known.remove(each.getKey());
+                    if (before == null || !before.equals(each.getValue())) {
                         report("put", each.getKey(), each.getValue(), io);
                     }
                 }

@@ -38,8 +38,12 @@ record ExplainedForecast(
     }
 
     private static String decisionText(Forecast forecast) {
-        String format = "it is worth %.2f visits, and the price is %.2f.";
-        String price = String.format(Locale.ROOT, format, forecast.worth(), forecast.price());
+        String price =
+                String.format(
+                        Locale.ROOT,
+                        "it is worth %.2f visits, and the price is %.2f.",
+                        forecast.worth(),
+                        forecast.price());
         return switch (forecast.decision()) {
             case REFRESH -> "Refreshed if it expired now: " + price;
             case BELOW_PRICE -> "Not refreshed if it expired now: " + price;

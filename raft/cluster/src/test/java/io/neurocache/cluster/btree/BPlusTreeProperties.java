@@ -69,7 +69,7 @@ final class BPlusTreeProperties {
         private final RandomGenerator random;
         private final NavigableMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
         private BPlusTree tree;
-        private @Nullable BPlusTree.View view;
+        private BPlusTree.@Nullable View view;
         private NavigableMap<byte[], byte[]> frozen = new TreeMap<>(Arrays::compareUnsigned);
 
         Life(Path file, Mix mix, long seed) throws IOException {

@@ -65,7 +65,8 @@ final class Payloads {
 
     static ByteString bytes(Configuration configuration) {
         int addressBytes = 2 * MAX_ADDRESS_BYTES * configuration.addresses().size();
-        ByteBuffer target = littleEndian(new byte[MAX_LIST_BYTES + addressBytes]);
+        byte[] bytes = new byte[MAX_LIST_BYTES + addressBytes];
+        ByteBuffer target = littleEndian(bytes);
         put(target, configuration.voters());
         put(target, configuration.outgoing());
         put(target, configuration.learners());
@@ -79,7 +80,7 @@ final class Payloads {
         if (!configuration.joins().equals(Joins.NONE)) {
             put(target.putInt(configuration.joins().lastId()), configuration.joins().directories());
         }
-        return ByteString.wrap(target.array(), 0, target.position());
+        return ByteString.wrap(bytes, 0, target.position());
     }
 
     private static void put(ByteBuffer target, SortedMap<Integer, Long> directories) {
