@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2GoAwayFrame;
 import io.netty.handler.codec.http2.DefaultHttp2PingFrame;
@@ -128,7 +129,11 @@ final class Http2OriginConnection extends SharedConnection {
     }
 
     Future<Http2StreamChannel> open(Http2OriginStream stream) {
-        return new Http2StreamChannelBootstrap(channel).handler(stream).open();
+        return new Http2StreamChannelBootstrap(channel)
+                // Otherwise a failed write would discard the part of a response that is unread.
+                .option(ChannelOption.AUTO_CLOSE, false)
+                .handler(stream)
+                .open();
     }
 
     /** Flushes the frames of all requests at the end of this event loop iteration, in one write. */

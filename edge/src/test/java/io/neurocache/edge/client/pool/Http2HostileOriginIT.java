@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.config.OriginGroup;
@@ -17,6 +18,7 @@ import io.neurocache.edge.testing.Http2Frames;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -352,6 +354,29 @@ class Http2HostileOriginIT {
             RecordedCall call = rig.send(group, OriginRig.request("POST", "/"), -1).await();
             assertEquals("no", call.text());
             assertEquals("</a>", call.interims().getFirst().fields().first("link"));
+        }
+    }
+
+    /** The reset fails the writes that wait for the window, while the response waits to be read. */
+    @Test
+    void anEarlyResponseIsCompleteWhileBothDirectionsWait() {
+        AtomicBoolean hasReadReset = new AtomicBoolean();
+        try (FakeOrigin origin =
+                origin((client, stream) -> {
+                    client.await(Http2Frames.DATA);
+                    client.headers(stream, false, OK)
+                            .data(stream, false, "too ")
+                            .data(stream, true, "large")
+                            .send(Http2Frames.RST_STREAM, 0, stream, number(NO_ERROR))
+                            .send(Http2Frames.PING, 0, 0, new byte[8])
+                            .await(Http2Frames.PING);
+                    hasReadReset.set(true);
+                })) {
+            OriginGroup group = group(origin, Duration.ofSeconds(10));
+            RecordedCall call = rig.send(group, OriginRig.request("POST", "/"), -1);
+            call.with(OriginCall::pause).sendAll("x".repeat(100_000));
+            OriginRig.await("the reset", hasReadReset::get);
+            assertEquals("too large", call.with(OriginCall::resume).await().text(), call::toString);
         }
     }
 }
