@@ -40,7 +40,7 @@ final class StreamExchange extends BaseExchange {
 
     private boolean endSent;
 
-    /** Whether the head announced trailers, so that the last byte does not end the stream. */
+    /** Whether trailers may follow, so that the last byte does not end the stream. */
     private boolean hasTrailers;
 
     private boolean hasUnchargedView;
@@ -135,7 +135,10 @@ final class StreamExchange extends BaseExchange {
 
     @Override
     void sendHead(ResponseHead head, ByteBuf storedFields, BodyKind kind) {
-        hasTrailers = head.fields().contains("Trailer") && acceptsTrailers();
+        hasTrailers =
+                source() == Outcome.PASS
+                        ? HopByHop.acceptsTrailers(request().fields())
+                        : head.fields().contains("Trailer") && acceptsTrailers();
         Fields fields = head.fields();
         String altSvc =
                 protocol() == HttpVersion.HTTP_2 && secure()

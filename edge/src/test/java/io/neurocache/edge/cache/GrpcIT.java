@@ -101,7 +101,19 @@ class GrpcIT {
                 });
     }
 
-    /** An error before the first message has its status in the only head. */
+    @Test
+    void theStatusFollowsAMessageOfAnnouncedLength() throws IOException {
+        run(
+                (client, stream) ->
+                        client.headers(stream, false, ":status", "200", "content-length", "2")
+                                .data(stream, false, "ok")
+                                .headers(stream, true, "grpc-status", "0"),
+                edge -> {
+                    assertFalse(edge.await(Http2Frames.DATA).endsStream());
+                    assertStatus(edge.await(Http2Frames.HEADERS));
+                });
+    }
+
     @Test
     void messagesThatAreKeptForARepetitionAreCharged() throws IOException {
         AtomicInteger frames = new AtomicInteger();
@@ -129,6 +141,7 @@ class GrpcIT {
         }
     }
 
+    /** An error before the first message has its status in the only head. */
     @Test
     void aStatusMayComeAlone() throws IOException {
         run(
