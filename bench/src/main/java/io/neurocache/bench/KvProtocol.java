@@ -12,7 +12,6 @@ interface KvProtocol {
     /** Maximum number of requests in flight on a connection; a power of two. */
     int MAX_OPEN = 1 << 12;
 
-    /** Receives the outcome of each request when its response has arrived. */
     interface ResponseListener {
         void completed(long number, boolean isOk);
     }

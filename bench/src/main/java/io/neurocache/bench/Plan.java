@@ -61,7 +61,6 @@ final class Plan {
     @Option(names = "pids", split = ",", description = "Servers, whose CPU and memory count.")
     List<Long> pids = List.of();
 
-    /** Throws an IllegalArgumentException if a number is out of its range. */
     void check() {
         check("connections", connections, 1, MAX_CONNECTIONS);
         check("inflight", inFlight, 1, MAX_IN_FLIGHT);

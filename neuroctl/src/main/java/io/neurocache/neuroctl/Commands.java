@@ -34,7 +34,6 @@ import picocli.CommandLine.Command;
  * those of all commands would double its time.
  */
 final class Commands {
-    /** Commands under one heading of the help. */
     record Section(String heading, List<Class<? extends Action>> commands) {}
 
     static final List<Section> SECTIONS =

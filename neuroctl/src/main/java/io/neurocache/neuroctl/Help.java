@@ -64,7 +64,6 @@ final class Help {
         return text + SETTINGS + ExitCode.table();
     }
 
-    /** Returns the help of the commands that start with a word. */
     static String group(String word) {
         List<Class<? extends Action>> commands = Commands.group(word);
         return "Usage: neuroctl "

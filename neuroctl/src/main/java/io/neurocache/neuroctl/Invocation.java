@@ -71,7 +71,6 @@ record Invocation(String name, List<String> rest, CommandSpec global) {
         return "";
     }
 
-    /** Returns the error for a name that selects no command. */
     CommandException unknownCommand() {
         if (UNSUPPORTED.contains(name)) {
             return CommandException.usage(
@@ -90,7 +89,6 @@ record Invocation(String name, List<String> rest, CommandSpec global) {
                         .orElse("neuroctl help lists the commands"));
     }
 
-    /** Creates the command, and sets its fields and the global options. */
     CommandLine parse(Class<? extends Action> type) throws CommandException {
         CommandLine line = new CommandLine(type);
         line.getCommandSpec().addMixin("global", global);

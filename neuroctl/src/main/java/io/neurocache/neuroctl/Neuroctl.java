@@ -74,7 +74,6 @@ public final class Neuroctl {
         System.exit(program.run(List.of(args)));
     }
 
-    /** Runs a command line and returns the exit code. */
     int run(List<String> args) {
         color = Color.of(args, environment, terminals.err());
         try {
@@ -98,7 +97,6 @@ public final class Neuroctl {
         }
     }
 
-    /** Gives any failure an exit code and a hint. */
     private CommandException explain(IOException e) {
         String message = String.valueOf(e.getMessage());
         return switch (e) {

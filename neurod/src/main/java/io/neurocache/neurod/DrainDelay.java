@@ -16,7 +16,6 @@ final class DrainDelay {
     private long requests;
     private Duration lastRequest = Duration.ZERO;
 
-    /** Starts the wait, with the number of requests so far. */
     DrainDelay(Duration delay, long requests) {
         this.delay = delay;
         this.requests = requests;

@@ -53,7 +53,6 @@ final class HeapTrim {
         return collections <= IDLE_COLLECTIONS && committedBytes > 2 * liveBytes + MIN_BYTES;
     }
 
-    /** Returns what was live after the last collection. */
     static long liveBytes() {
         return oldGeneration().mapToLong(pool -> pool.getCollectionUsage().getUsed()).sum();
     }

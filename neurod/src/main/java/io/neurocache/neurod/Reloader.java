@@ -61,7 +61,6 @@ final class Reloader {
     /** The bound listeners of the sites; null until they are open. */
     private @Nullable List<Listener> listeners;
 
-    /** The last seen origins.yaml of the cluster. */
     private ClusterConfig.Version shared = ClusterConfig.Version.NONE;
 
     /** The number of the version in use; that of {@link #shared} unless this node cannot use it. */
@@ -304,7 +303,6 @@ final class Reloader {
         return "it ignores the changes in " + ignored;
     }
 
-    /** Returns whether this node's copy of the cluster's version was changed. */
     private boolean isCopyChanged() throws IOException {
         Path copy = settings.clusterOrigins();
         String text = Files.exists(copy) ? Files.readString(copy) : "";

@@ -61,7 +61,6 @@ public final class CachePurgeCommand implements Action {
     @Mixin final PendingWrite pending = new PendingWrite();
     @Mixin final EdgeOption edge = new EdgeOption();
 
-    /** The body of {@code POST /purge}. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     private record Request(
             boolean soft,

@@ -101,7 +101,6 @@ public sealed interface PrefetchCommand extends Action {
         @Option(names = "--dry-run", description = "Print the pages, but do not fetch them.")
         boolean isDryRun;
 
-        /** A line of a node's access log. */
         private record Logged(String method, String host, String uri, int status, String cache) {}
 
         @Override
@@ -176,7 +175,6 @@ public sealed interface PrefetchCommand extends Action {
         }
     }
 
-    /** Converts the names of objects for one request. */
     private static List<ByteString> names(List<String> texts) throws CommandException {
         List<ByteString> names = texts.stream().map(ByteString::utf8).toList();
         if (names.size() > Limits.MAX_PURGE_NAMES

@@ -194,7 +194,6 @@ public sealed interface MemberCommand extends Action {
         }
     }
 
-    /** The argument of commands that change one member. */
     final class MemberId {
         static final int MAX = 65_535;
 

@@ -100,7 +100,6 @@ public final class EdgeClient {
         return url.group(2) + Objects.requireNonNullElse(url.group(3), isSecure ? ":443" : "");
     }
 
-    /** Returns a client for the edge of a member. */
     public static EdgeClient of(Reply.Member member, Io io) throws CommandException {
         if (member.edge().isEmpty()) {
             throw cannotConnect(List.of("n" + member.id() + " has no HTTP address"));
@@ -202,12 +201,10 @@ public final class EdgeClient {
         return json("/admin/sites", AdminReply.Sites.class).sites();
     }
 
-    /** Returns the node's {@code /metrics.json}. */
     public JsonNode metrics() throws IOException {
         return Json.parse(text("/metrics.json"));
     }
 
-    /** Sends a GET request for a path of the node. */
     public Response get(String path) throws IOException {
         return finish(connect(new Head("GET", NO_PAGE, path, Map.of()), false), null);
     }
@@ -380,7 +377,6 @@ public final class EdgeClient {
             return status;
         }
 
-        /** Returns the value of a header field, or a default if it is missing. */
         public String field(String name, String defaultValue) {
             return Objects.requireNonNullElse(connection.getHeaderField(name), defaultValue);
         }

@@ -43,7 +43,6 @@ final class EdgeTls extends SSLSocketFactory {
     private final SSLSocketFactory sockets;
     private final String host;
 
-    /** Decides whether a server's certificate is accepted. */
     interface Trust {
         void check(X509Certificate[] chain, String type, Socket socket)
                 throws GeneralSecurityException;

@@ -26,7 +26,6 @@ public enum ExitCode {
         this.meaning = meaning;
     }
 
-    /** Returns all codes with their meanings, for the help. */
     public static String table() {
         return Stream.of(values())
                 .map(each -> "  %-4d %s\n".formatted(each.number, each.meaning))

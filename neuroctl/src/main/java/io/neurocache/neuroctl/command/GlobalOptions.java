@@ -5,7 +5,6 @@ import picocli.CommandLine.Option;
 
 /** The options that every command has. */
 public final class GlobalOptions {
-    /** When messages are colored. */
     enum When {
         AUTO,
         ALWAYS,

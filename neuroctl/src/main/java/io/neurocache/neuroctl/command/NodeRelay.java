@@ -37,7 +37,6 @@ public final class NodeRelay implements Relay {
         }
     }
 
-    /** Returns the configuration of a client for settings with URLs. */
     public static ClientConfig config(Settings settings) throws CommandException {
         NodeRelay relay = new NodeRelay(settings);
         List<Endpoint> endpoints =

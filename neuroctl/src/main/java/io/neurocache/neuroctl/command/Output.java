@@ -79,7 +79,6 @@ public final class Output {
         }
     }
 
-    /** Writes a table with one row for each item. */
     public <T> void table(List<String> header, List<T> items, Function<T, List<?>> row)
             throws OutputException {
         List<List<?>> rows = new ArrayList<>(List.of(header));
@@ -123,7 +122,6 @@ public final class Output {
                 : "(" + value.length() + " bytes of binary data)";
     }
 
-    /** An error while writing to stdout. */
     public static final class OutputException extends IOException {
         private static final long serialVersionUID = 1;
 

@@ -24,7 +24,6 @@ public final class Progress implements AutoCloseable {
         this.isVisible = io.terminals().err() && !io.settings().quiet();
     }
 
-    /** Counts what was transferred. */
     public void add(long more) {
         bytes += Math.max(0, more);
         long now = System.nanoTime();

@@ -110,7 +110,6 @@ public final class Settings {
         return new Settings(options, changed, timeout);
     }
 
-    /** Returns the value of a setting and its source. */
     public Value value(Key key) {
         String given = options.value(key);
         if (given != null) {
@@ -214,7 +213,6 @@ public final class Settings {
         return token.isEmpty() && isLocal ? readToken(nodeToken()) : token;
     }
 
-    /** Returns the cluster's secret, if a file with it is set. */
     public Optional<SharedSecret> secret() throws IOException {
         Path file = path(Key.SECRET_FILE);
         return file == null ? Optional.empty() : Optional.of(SharedSecret.read(file));

@@ -461,7 +461,6 @@ public sealed interface KeyCommand extends Action {
         }
     }
 
-    /** Converts an argument to a key. */
     private static ByteString key(String text) throws CommandException {
         ByteString key = ByteString.utf8(text);
         if (!Limits.isKey(key)) {
@@ -546,7 +545,6 @@ public sealed interface KeyCommand extends Action {
         }
     }
 
-    /** The option of commands that read replicated data. */
     final class ReadOption {
         @Option(
                 names = "--read",

@@ -42,7 +42,6 @@ record EdgeMetrics(
         }
     }
 
-    /** No numbers are available. */
     static final EdgeMetrics NONE = unknown();
 
     /** The edge wants a token. */

@@ -104,7 +104,6 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
             return status.map(reported -> "n" + reported.node()).orElse(name);
         }
 
-        /** Returns the node as {@code --json} prints it. */
         Map<String, ?> json(EdgeMetrics earlier) {
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("addr", address);
@@ -139,7 +138,6 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
         behind = List.copyOf(behind);
     }
 
-    /** Creates a report in which no member lags. */
     Health(List<Node> nodes) {
         this(nodes, List.of(), List.of());
     }
@@ -278,7 +276,6 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
         }
     }
 
-    /** Returns the metrics of the member with this Raft address. */
     EdgeMetrics edgeOf(String address) {
         return nodes.stream()
                 .filter(node -> node.address().equals(address))
@@ -385,7 +382,6 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
                 + (hasQuorum() ? "quorum intact" : "no quorum reachable from here");
     }
 
-    /** Returns whether the nodes have the data of more than one cluster. */
     boolean isSplit() {
         return clusters().size() > 1;
     }

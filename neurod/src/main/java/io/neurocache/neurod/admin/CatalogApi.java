@@ -175,7 +175,6 @@ final class CatalogApi {
         search(exchange, query, select(exchange, query), query.text("after"), receiver);
     }
 
-    /** Adds the hits that the catalog has counted. */
     private Listing withRequests(Listing listing) throws IOException, InterruptedException {
         List<ByteString> keys =
                 listing.objects().stream().map(each -> ByteString.utf8(each.key())).toList();

@@ -126,7 +126,6 @@ final class DiagnosticsApi {
                         message.strip().replaceAll("\\p{Cntrl}+", " "));
     }
 
-    /** Returns the stack traces of all platform threads as text. */
     static byte[] threads() {
         StringBuilder text = new StringBuilder();
         for (Map.Entry<Thread, StackTraceElement[]> each : Thread.getAllStackTraces().entrySet()) {

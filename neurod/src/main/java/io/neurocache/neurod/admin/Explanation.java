@@ -134,7 +134,6 @@ record Explanation(
                         .collect(Collectors.joining());
     }
 
-    /** Lists the rules that apply, each with those of its keys that count. */
     private static List<String> rules(@Nullable Route route) {
         List<String> lines = new ArrayList<>();
         for (Route.Applied each : route == null ? List.<Route.Applied>of() : route.applied()) {

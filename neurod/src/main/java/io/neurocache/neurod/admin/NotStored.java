@@ -311,7 +311,6 @@ final class NotStored {
         return "'" + url.replace("'", "%27") + "'";
     }
 
-    /** Says what a route does with a response. */
     private static String plan(@Nullable Route route) {
         if (route == null || route.storePolicy().ttlSeconds() <= 0) {
             return "The route stores what the origin allows, for as long as the origin states.";

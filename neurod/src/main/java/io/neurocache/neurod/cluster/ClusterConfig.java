@@ -122,7 +122,6 @@ public final class ClusterConfig {
                 });
     }
 
-    /** Returns the current version, or {@link Version#NONE}. */
     public Version current() throws IOException, InterruptedException {
         return Version.of(store.read(CURRENT));
     }

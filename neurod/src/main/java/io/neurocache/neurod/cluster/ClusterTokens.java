@@ -77,7 +77,6 @@ public final class ClusterTokens {
         }
     }
 
-    /** Reads the tokens if this purge announces that they have changed. */
     public void purged(Purge purge) {
         if (purge.target() == Purge.Target.KEYS && purge.names().contains(NAME)) {
             refresh();

@@ -116,7 +116,6 @@ public final class EdgeMembership {
         return edges.stream().anyMatch(each -> each.identity().fingerprints().contains(bytes));
     }
 
-    /** Whether an operator has drained this edge. */
     public boolean isDrained() {
         return edges.stream().anyMatch(each -> each.member() == member && each.isDrained());
     }

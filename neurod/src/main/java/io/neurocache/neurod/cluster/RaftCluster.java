@@ -219,7 +219,6 @@ public final class RaftCluster implements Cluster {
 
         private final PurgeListener purgeListener;
 
-        /** Whether the state machine has been restored once. */
         private boolean isStarted;
 
         // The Raft directory at the start.

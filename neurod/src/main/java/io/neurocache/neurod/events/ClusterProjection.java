@@ -56,7 +56,6 @@ public final class ClusterProjection implements StateProjection {
         return views.computeIfAbsent(node, _ -> new NodeView());
     }
 
-    /** Returns the members that this node cannot reach. */
     public List<Integer> unreachable() {
         return members.stream()
                 .map(Reply.Member::id)
@@ -64,7 +63,6 @@ public final class ClusterProjection implements StateProjection {
                 .toList();
     }
 
-    /** Returns the last metrics of the other members. */
     public Map<Integer, ObjectNode> statsOfOthers() {
         Map<Integer, ObjectNode> stats = new TreeMap<>();
         for (Reply.Member member : members) {
@@ -112,7 +110,6 @@ public final class ClusterProjection implements StateProjection {
         return new EventBody.RouteOrigins(route.pattern().pattern(), listed.hosts(), origins);
     }
 
-    /** The state of one node, built from its own events and those of others. */
     private static final class NodeView {
 
         private final SortedSet<Integer> misses = new TreeSet<>();

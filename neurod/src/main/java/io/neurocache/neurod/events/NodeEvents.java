@@ -59,7 +59,6 @@ public final class NodeEvents implements AutoCloseable {
     private long summaryNanos = System.nanoTime();
     private long stateNanos = summaryNanos - STATE_NANOS;
 
-    /** Opens the event archive in a directory. */
     public NodeEvents(
             ClusterServerConfig config,
             ClusterAccess cluster,

@@ -67,12 +67,10 @@ final class PeerEventSync {
     private final Map<Integer, PeerState> peers = new HashMap<>();
     private boolean hasNewWatcher;
 
-    /** Sends messages to other nodes and publishes events on this one. */
     interface Host {
         /** Sends a message to another node. It may be lost. */
         void send(int to, ByteString body);
 
-        /** Returns this node's own events after an id, for another node. */
         EventBus.EventBatch ownEventsAfter(long after, boolean isWatched);
 
         void append(Event event);

@@ -84,7 +84,6 @@ public final class PolicyEviction implements EvictionPolicy {
         Arrays.setAll(shards, index -> new Shard(index, slabBytes / shardCount, policies, clock));
     }
 
-    /** Returns the number of shards that suits a machine. */
     static int shardsFor(int cores, long slabBytes) {
         return Math.clamp(
                 Math.min(cores / CORES_PER_SHARD, slabBytes / MIN_SHARD_BYTES), 1, MAX_SHARDS);

@@ -41,7 +41,6 @@ public final class ClusterCheck {
      */
     record Absent(List<Integer> unreachable, Map<Integer, String> rejections) {}
 
-    /** Adds what is wrong. */
     void run(List<Finding> findings, NodeStatus status, Absent absent, long nowNanos) {
         checkOnlyMember(findings, status);
         checkSelf(findings, status);

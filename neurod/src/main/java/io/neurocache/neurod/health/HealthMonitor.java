@@ -267,7 +267,6 @@ public final class HealthMonitor {
         return problems().stream().filter(each -> each.id().equals(id)).findFirst().orElse(null);
     }
 
-    /** Returns the last reload of the configuration. */
     public Reload reload() {
         return reload;
     }
@@ -288,7 +287,6 @@ public final class HealthMonitor {
         backupError = error;
     }
 
-    /** The configuration could not be reloaded, so the old one remains active. */
     public void reloadFailed(String error) {
         reload = new Reload(error, reload.succeededMillis());
     }

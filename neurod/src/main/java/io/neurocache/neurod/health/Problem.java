@@ -22,7 +22,6 @@ public record Problem(
         long count,
         String message,
         String hint) {
-    /** How urgent a problem is. */
     public enum Severity {
         /** Visitors notice it, or the cluster cannot do its work. */
         @JsonProperty("error")
@@ -32,7 +31,6 @@ public record Problem(
         WARNING
     }
 
-    /** Returns the event for its start, a change or its end. */
     public EventBody.Alert alert(String state) {
         String level = Units.label(severity);
         return new EventBody.Alert(id, level, subject, sinceMillis, count, message, hint, state);

@@ -27,7 +27,6 @@ final class ProblemTracker {
     /** A node with more problems has only one: everything. */
     static final int MAX_PROBLEMS = 100;
 
-    /** What happened to a problem. */
     enum Change {
         STARTED,
         CHANGED,
@@ -69,7 +68,6 @@ final class ProblemTracker {
         }
     }
 
-    /** Creates a tracker whose listener gets each change, during {@link #update}. */
     ProblemTracker(BiConsumer<Problem, Change> listener) {
         this.listener = listener;
     }

@@ -14,7 +14,6 @@ final class ReplicaLag {
 
     private static final long NANOS = SECONDS * 1_000_000_000L;
 
-    /** The commit index at a point in time. */
     private record Checkpoint(long commit, long nanos) {}
 
     private long term;
@@ -24,7 +23,6 @@ final class ReplicaLag {
 
     private Checkpoint next = reference;
 
-    /** Returns the ids of lagging members, given this node's current status. */
     synchronized List<Integer> lagging(NodeStatus status, long nowNanos) {
         if (status.term() != term) {
             // A new leader does not know yet how far the others are.

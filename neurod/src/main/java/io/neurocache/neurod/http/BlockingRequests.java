@@ -18,7 +18,6 @@ public final class BlockingRequests {
         void run() throws RequestException, IOException, InterruptedException;
     }
 
-    /** Creates a limit of requests at a time, whose threads have this name. */
     public BlockingRequests(String name, int limit) {
         this.name = name;
         this.permits = new Semaphore(limit);

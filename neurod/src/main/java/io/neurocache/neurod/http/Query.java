@@ -46,7 +46,6 @@ public record Query(Map<String, String> values) {
         return (int) count;
     }
 
-    /** Returns what a parameter selects from some choices. */
     public <T> T choice(String name, Map<String, T> choices, String defaultText)
             throws RequestException {
         T chosen = choices.get(values.getOrDefault(name, defaultText));
@@ -57,7 +56,6 @@ public record Query(Map<String, String> values) {
         return chosen;
     }
 
-    /** Parses a whole number from a parameter or a header field. */
     public static long parseNumber(String name, String text) throws RequestException {
         if (!text.matches("\\d{1,18}")) {
             throw new RequestException(name + " must be a whole number.");

@@ -50,7 +50,6 @@ public final class Responses {
         exchange.respond(new ResponseHead(status, fields), Unpooled.EMPTY_BUFFER, false);
     }
 
-    /** Returns the header fields of every response that must not be cached. */
     public static Fields.Builder uncached() {
         return Fields.builder()
                 .add("Date", HttpDate.format(System.currentTimeMillis()))

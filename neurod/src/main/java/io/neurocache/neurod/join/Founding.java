@@ -31,7 +31,6 @@ final class Founding {
         }
     }
 
-    /** What a node does after it has probed all addresses. */
     sealed interface Step {
         record Wait(String reason) implements Step {}
 

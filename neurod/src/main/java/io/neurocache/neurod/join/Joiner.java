@@ -302,7 +302,6 @@ public final class Joiner implements AutoCloseable {
         otherClusters = others;
     }
 
-    /** A cluster, as one of its members shows it. */
     record Cluster(Endpoint member, long term, boolean hasLeader) {
         /** Never true for both, and never for the remains of a cluster, whatever their term. */
         boolean supersedes(long otherTerm, boolean otherHasLeader) {

@@ -140,7 +140,6 @@ final class HistoryRows {
         out.writeByte(left);
     }
 
-    /** Replaces all rows by those of a file. */
     void read(DataInputStream in) throws IOException {
         for (Ring ring : rings) {
             int count = in.readInt();

@@ -36,7 +36,6 @@ final class LastMinute {
         }
     }
 
-    /** Returns the last minute of a histogram, given all of it. */
     synchronized Histogram of(Object name, Histogram all) {
         return starts.stream()
                 .filter(start -> start.containsKey(name))

@@ -64,7 +64,6 @@ public final class MetricsHistory {
     /** Other nodes report only the first columns of an origin. */
     private static final int REPORTED_ORIGIN_COLUMNS = 2;
 
-    /** The most origins of which a node keeps the numbers. */
     static final int MAX_ORIGINS = 8;
 
     /** The counts of another node are spread over the time since its last report, up to this. */

@@ -48,10 +48,8 @@ public final class Models implements Agent, AutoCloseable {
     private volatile String failure = "";
     private boolean isClosed;
 
-    /** Models to load: those of a file, or without one the shipped ones. */
     record Choice(String name, @Nullable ModelFile file) {}
 
-    /** An agent that is ready, and what frees its memory. */
     record Loaded(String name, Agent agent, Runnable release) {}
 
     @FunctionalInterface

@@ -33,7 +33,6 @@ final class EventRing {
     /** The number of the first event of the current batch. */
     private volatile long batchStart;
 
-    /** What has happened. */
     enum Kind {
         /** A visitor's request has to wait. */
         MISSED,
@@ -132,7 +131,6 @@ final class EventRing {
         batchStart = tail.get();
     }
 
-    /** Returns whether all claimed events have been removed. */
     boolean isEmpty() {
         return tail.get() == head;
     }

@@ -13,7 +13,6 @@ import java.util.List;
  */
 public record PredictionStatus(
         double budget, List<OriginStats> origins, long dropped, long failures) {
-    /** Returns the sum over all origins. */
     public OriginStats total() {
         return OriginStats.sum(origins);
     }

@@ -28,7 +28,6 @@ final class RationedAgent implements Agent {
         this.models = models;
     }
 
-    /** Adds the ration for some requests. */
     void served(long requests) {
         ration = Math.min(MAX_SAVED, ration + requests * PER_REQUEST);
     }

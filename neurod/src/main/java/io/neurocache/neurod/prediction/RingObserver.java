@@ -238,7 +238,6 @@ public final class RingObserver implements CacheObserver {
         return value == null ? null : value.substring(0, Math.min(value.length(), MAX_FIELD_CHARS));
     }
 
-    /** Passes on a purge that has been applied. */
     public void purged(Purge purge) {
         if (purge.target() != Purge.Target.KEYS || purge.names().size() > MAX_PURGED_KEYS) {
             purgedMany();
@@ -309,7 +308,6 @@ public final class RingObserver implements CacheObserver {
         watches.put(page, clock.getAsLong(), inNanos);
     }
 
-    /** Allows another wake-up for a page. */
     void allowWakeUp() {
         wakeUps.updateAndGet(left -> Math.min(MAX_WAKE_UPS, left + 1));
     }
@@ -356,7 +354,6 @@ public final class RingObserver implements CacheObserver {
         return true;
     }
 
-    /** Returns whether {@link #purgedMany} was called since the last time. */
     boolean takePurgedMany() {
         return hasPurgedMany.getAndSet(false);
     }

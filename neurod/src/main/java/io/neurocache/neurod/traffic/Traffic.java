@@ -47,7 +47,6 @@ public record Traffic(long seconds, List<Part> parts, List<SampledRequest> fills
         return new Traffic(seconds, changed, List.of());
     }
 
-    /** Returns whether the sample lacks any request. */
     public boolean isEstimated() {
         return parts.stream().anyMatch(part -> part.sample.size() < part.requests);
     }

@@ -61,7 +61,6 @@ public final class Http3Get {
 
     private Http3Get() {}
 
-    /** Fetches the URL in the first argument. */
     public static void main(String[] args) throws InterruptedException {
         if (args.length != 1) {
             System.err.println(USAGE);

@@ -35,7 +35,6 @@ final class RequestCounts {
         return counts.getOrDefault(path, Count.NONE);
     }
 
-    /** The counts of each path, and the sum of their requests. */
     record All(long total, Map<String, Count> paths) {}
 
     synchronized All all() {

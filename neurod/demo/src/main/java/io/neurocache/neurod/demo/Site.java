@@ -37,7 +37,6 @@ final class Site {
     private final RequestCounts counts;
     private final AtomicLong edition = new AtomicLong(1);
 
-    /** Loads the site's files. */
     Site(RequestCounts counts) throws IOException {
         this.counts = counts;
         addFile("/index.html", HTML, "public, max-age=60");
@@ -80,7 +79,6 @@ final class Site {
         }
     }
 
-    /** Returns the response to a GET or HEAD request. */
     DemoResponse respond(HttpExchange exchange) throws InterruptedException {
         String path = exchange.getRequestURI().getPath();
         Map<String, List<String>> query =

@@ -42,7 +42,6 @@ public final class Visitors {
         System.out.println(compare(args[0], args[1], Duration.ofSeconds(Long.parseLong(args[2]))));
     }
 
-    /** Returns the result as text. */
     static String compare(String edge, String origin, Duration time)
             throws IOException, InterruptedException, ExecutionException {
         Shop warm = new Shop(edge, Site.WARM_SHOP, "198.51.100.");

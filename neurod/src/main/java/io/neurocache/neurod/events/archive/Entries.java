@@ -42,7 +42,6 @@ final class Entries {
         return withErrorsAtTheirCause(entries);
     }
 
-    /** Returns whether an entry has lasted until a time. */
     static boolean reaches(Archived entry, long millis) {
         return entry.open() || entry.until() >= millis;
     }

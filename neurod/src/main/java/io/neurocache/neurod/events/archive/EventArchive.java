@@ -77,7 +77,6 @@ public final class EventArchive {
         merge(clock.millis());
     }
 
-    /** Returns the reports, to exchange them with other nodes. */
     public ReportStore store() {
         return store;
     }

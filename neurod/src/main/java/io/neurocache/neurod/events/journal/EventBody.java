@@ -192,7 +192,6 @@ public sealed interface EventBody {
             SlabCells slab,
             @JsonSetter(nulls = Nulls.SET) @Nullable ObjectNode stats) {}
 
-    /** The whole slab map of a node. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record SlabCells(int cells, int[] occ, int[] cls) {
         public SlabCells {

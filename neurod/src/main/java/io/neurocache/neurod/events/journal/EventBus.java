@@ -70,7 +70,6 @@ public final class EventBus {
     private volatile boolean isStopping;
     private volatile boolean isClosed;
 
-    /** Creates a bus with an empty journal. */
     public EventBus(
             int journalChars,
             int node,
@@ -93,7 +92,6 @@ public final class EventBus {
         thread = Thread.ofPlatform().daemon().name("wire").start(() -> run(ticker));
     }
 
-    /** Publishes an event of this node that has just happened. */
     public void publish(EventBody body) {
         if (!queue.offer(new Event(clock.millis(), node, 0, body))) {
             dropped.increment();

@@ -5,6 +5,5 @@ public interface StateProjection {
     /** Applies an event that was appended to the journal, from this node or another. */
     void apply(Event event);
 
-    /** Returns the current state, given the ids of the events in the journal. */
     EventBody.Snapshot snapshot(long oldest, long newest);
 }

@@ -56,7 +56,6 @@ public record LogEntry(
             this.label = label;
         }
 
-        /** Returns a description for reports. */
         public String label() {
             return label;
         }

@@ -94,7 +94,6 @@ enum LogField {
         return "";
     }
 
-    /** Returns whether a format with values of these names has it. */
     boolean isAmong(List<String> logged) {
         return !Collections.disjoint(names, logged);
     }

@@ -12,13 +12,11 @@ public sealed interface CacheSize {
     /** The limits of a node's cache. */
     long MIN_BYTES = 8L << 20;
 
-    /** See {@link #MIN_BYTES}. */
     long MAX_BYTES = 256L << 30;
 
     /** How many sizes are tried if none are given. */
     int MAX_STEPS = 8;
 
-    /** See {@link #steps}. */
     int MIN_STEPS = 3;
 
     /** How many of the largest objects a simulated cache must hold to represent a larger one. */
@@ -27,7 +25,6 @@ public sealed interface CacheSize {
     /** Returns the capacity for a trace, at least 1. */
     long capacity(Trace trace);
 
-    /** Returns the size as a share of the trace's footprint. */
     double fraction(Trace trace);
 
     /**
@@ -84,7 +81,6 @@ public sealed interface CacheSize {
         }
     }
 
-    /** A share of the footprint, above 0 and at most 1. */
     record Share(double share) implements CacheSize {
         public Share {
             Check.argument(share > 0 && share <= 1, "share must be above 0 and at most 1");

@@ -5,13 +5,9 @@ import io.neurocache.predict.trace.Trace;
 
 /** What a cache should save, with the names of the daemon's {@code --objective}. */
 enum Goal {
-    /** Requests to origins. */
     HITS(Objective.HITS, "served", "of the requests"),
-    /** Traffic from origins. */
     BYTES(Objective.BYTES, "served", "of the traffic"),
-    /** The time that visitors wait for origins. */
     TIME(Objective.COST, "saved", "of the time that visitors waited"),
-    /** What origins charge. */
     MONEY(Objective.COST, "saved", "of what origins charge");
 
     /** Brings prices into the range of a policy, like the daemon. */

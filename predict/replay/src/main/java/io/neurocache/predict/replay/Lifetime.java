@@ -10,7 +10,6 @@ import java.util.regex.Pattern;
  * @param budget extra requests to keep objects warm, as a share of those without
  */
 record Lifetime(double seconds, double budget) {
-    /** Nothing expires. */
     static final Lifetime FOREVER = new Lifetime(Double.POSITIVE_INFINITY, 0);
 
     private static final Pattern DURATION = Pattern.compile("([1-9][0-9]{0,8})([smhd])");

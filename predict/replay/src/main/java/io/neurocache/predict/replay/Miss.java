@@ -10,14 +10,12 @@ enum Miss {
     NOT_ADMITTED("not admitted"),
     TOO_LARGE("too large");
 
-    /** What such requests were, for people. */
     final String description;
 
     Miss(String description) {
         this.description = description;
     }
 
-    /** Returns the name of its column in a report. */
     String column() {
         return name().toLowerCase(Locale.ROOT);
     }

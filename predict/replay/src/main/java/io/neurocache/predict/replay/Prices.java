@@ -39,7 +39,6 @@ record Prices(double cache, double gb, double millionRequests) {
         return new Prices(prices[0], prices[1], prices[2]);
     }
 
-    /** Returns what origins charge for requests with some bytes in total. */
     double fetches(double requests, double bytes) {
         return requests / 1e6 * millionRequests + bytes / 1e9 * gb;
     }

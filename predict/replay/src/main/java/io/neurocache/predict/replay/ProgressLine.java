@@ -11,7 +11,6 @@ public final class ProgressLine implements Consumer<String> {
     private final PrintStream err;
     private final boolean isShown;
 
-    /** Creates a line that is written to a stream. */
     // JDK 25 returns null again if there is no terminal.
     @SuppressWarnings("SystemConsoleNull")
     public ProgressLine(PrintStream err) {

@@ -124,7 +124,6 @@ public final class ReplayMain {
         return rows;
     }
 
-    /** A combination of size and policy. */
     private record Run(CacheSize size, ReplayPolicy policy) {}
 
     private ReplayRow row(Trace trace, Run run) {

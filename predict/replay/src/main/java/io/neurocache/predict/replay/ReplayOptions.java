@@ -38,7 +38,6 @@ import picocli.CommandLine.Parameters;
             "",
         })
 final class ReplayOptions {
-    /** The models that come with NeuroCache. */
     static final String SHIPPED = "shipped";
 
     /** The rule that replaces the models. */

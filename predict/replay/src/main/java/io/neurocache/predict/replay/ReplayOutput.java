@@ -11,11 +11,9 @@ import java.util.StringJoiner;
  * ones as unknown.
  */
 enum ReplayOutput {
-    /** A table with aligned columns. */
     TABLE,
     /** CSV (RFC 4180) with a header. */
     CSV,
-    /** A JSON array of objects. */
     JSON;
 
     /** Writes rows, each with as many cells as the header. */
@@ -74,7 +72,6 @@ enum ReplayOutput {
         out.print(objects);
     }
 
-    /** Returns whether a cell is a valid JSON number. */
     private static boolean isNumber(String cell) {
         return cell.matches("-?(0|[1-9][0-9]*)(\\.[0-9]+)?");
     }

@@ -16,14 +16,11 @@ enum ReplayPolicy {
     LEARNED,
     /** The same without its guard. */
     UNGUARDED,
-    /** See {@link RatePolicy}. */
     RATE,
-    /** See {@link CaffeineSimulation}. */
     CAFFEINE,
     /** The better of two rules that know the future. */
     BELADY;
 
-    /** Returns the name used on the command line and in reports. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

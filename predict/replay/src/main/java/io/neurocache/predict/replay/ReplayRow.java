@@ -34,7 +34,6 @@ record ReplayRow(
         Map<Miss, Double> misses,
         long originRequests,
         double nanosPerRequest) {
-    /** The column names of {@link #cells}. */
     static final List<String> HEADER =
             List.of(
                     ("trace,policy,fraction,capacity,object_hit,byte_hit,saved,monthly_cost,"

@@ -12,7 +12,6 @@ interface Simulation extends Closeable {
      */
     boolean request(int key);
 
-    /** Returns whether a key's object is cached. */
     boolean holds(int key);
 
     @Override

@@ -108,7 +108,6 @@ final class SiteReplay implements WarmedCache {
         this.cache = simulation(isBySize);
     }
 
-    /** Replays a trace and returns the result. */
     static ReplayRow run(Trace trace, ReplayOptions options, ReplayPolicy policy, CacheSize size)
             throws IOException {
         boolean needsAgent = policy == ReplayPolicy.PPO || warms(options.lifetime(), policy);
@@ -344,7 +343,6 @@ final class SiteReplay implements WarmedCache {
                 (double) nanos / Math.max(1, trace.requests()));
     }
 
-    /** Returns the share that was not missed. */
     private static double share(double missed, double all) {
         return all == 0 ? 0 : Math.max(0, (all - missed) / all);
     }

@@ -78,7 +78,6 @@ final class SizePlot {
         return svg + "</svg>\n";
     }
 
-    /** The results of one trace. */
     private final class Panel {
         private final String title;
         private final List<ReplayRow> rows;

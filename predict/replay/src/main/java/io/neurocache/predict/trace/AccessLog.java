@@ -17,7 +17,6 @@ import java.io.InputStream;
 final class AccessLog {
     static final int MAX_BAD_LINES = 1_000;
 
-    /** How much of an invalid line an error shows. */
     private static final int SHOWN_CHARS = 100;
 
     private static final int PROGRESS_LINES = 1 << 15;

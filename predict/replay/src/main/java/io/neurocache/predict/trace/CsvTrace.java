@@ -34,7 +34,6 @@ final class CsvTrace {
     private long recordLine;
     private int recordBytes;
 
-    /** Creates a reader of a buffered stream. */
     CsvTrace(String name, InputStream in) {
         this.name = name;
         this.in = in;

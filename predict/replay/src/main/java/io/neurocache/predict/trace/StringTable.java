@@ -69,7 +69,6 @@ final class StringTable {
         return size == 0 ? 0 : ends[size - 1];
     }
 
-    /** Returns the string with a number. */
     String name(int number) {
         int start = start(number);
         return new String(pool, start, ends[number] - start, StandardCharsets.UTF_8);

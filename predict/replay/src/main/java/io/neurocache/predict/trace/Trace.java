@@ -82,7 +82,6 @@ public final class Trace {
         return columns.sizes[key];
     }
 
-    /** Returns whether the source has sizes. */
     public boolean sized() {
         return columns.sized;
     }
@@ -111,7 +110,6 @@ public final class Trace {
         return IntStream.range(0, requests()).map(this::key).mapToDouble(ofKey).sum();
     }
 
-    /** Returns whether the source has response times. */
     public boolean timed() {
         return columns.micros.length > 0;
     }

@@ -44,7 +44,6 @@ public final class TraceBuilder {
     /** By key: how many response times are known. */
     private int[] timed = {};
 
-    /** Whether any request had a size. */
     boolean sized;
 
     long badLines;
@@ -124,7 +123,6 @@ public final class TraceBuilder {
         removedBytes += Math.max(0, bytes);
     }
 
-    /** Makes space for another request, and for a key. */
     private void grow(int number) {
         if (requests == key.length) {
             time = Arrays.copyOf(time, requests * 2);

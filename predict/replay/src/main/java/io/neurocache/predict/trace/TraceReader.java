@@ -165,7 +165,6 @@ public final class TraceReader {
                 : Objects.requireNonNullElse(file.getFileName(), file).toString();
     }
 
-    /** Returns a file's name without directory and extensions. */
     static String baseName(String fileName) {
         return fileName.replaceFirst("\\.gz$", "").replaceFirst("\\.(csv|log)$", "");
     }

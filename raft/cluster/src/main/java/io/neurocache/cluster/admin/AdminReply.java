@@ -25,7 +25,6 @@ public sealed interface AdminReply {
     /** A rule with its origins, and the hosts that it applies to; none for any. */
     record Route(@JsonUnwrapped Rule rule, String host, List<String> origins) {}
 
-    /** {@code /admin/sites}: the hosts of the sites. */
     record Sites(List<Site> sites) implements AdminReply {}
 
     /**

@@ -22,12 +22,10 @@ public record ClientConfig(
 
     private static final long MAX_TIMEOUT_MILLIS = 3_600_000;
 
-    /** Creates a configuration for servers without authentication. */
     public ClientConfig(List<Endpoint> endpoints, Duration timeout) {
         this(endpoints, timeout, PortSecurity.NONE);
     }
 
-    /** Creates a configuration for the Raft ports of servers. */
     public ClientConfig(List<Endpoint> endpoints, Duration timeout, PortSecurity security) {
         this(endpoints, timeout, security, null);
     }

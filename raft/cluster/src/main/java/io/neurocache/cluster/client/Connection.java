@@ -56,7 +56,6 @@ final class Connection implements AutoCloseable {
         this.socket = channel.socket();
     }
 
-    /** Blocking work on the channel. */
     private interface Operation<T> {
         T run() throws IOException;
     }
@@ -112,7 +111,6 @@ final class Connection implements AutoCloseable {
         }
     }
 
-    /** Sends a frame with this payload, and returns the payload of the reply. */
     byte[] exchange(byte[] payload, long deadlineNanos) throws IOException {
         return until(deadlineNanos, () -> exchange(sink -> sink.write(payload, 0, payload.length)));
     }

@@ -79,7 +79,6 @@ public final class RaftClient implements AutoCloseable {
         return true;
     }
 
-    /** Sets a key if it has the expected value. */
     public CasResult cas(ByteString key, Content expect, ByteString value) throws IOException {
         Reply reply = write(writeId -> new KvRequest.Cas(nextId(), key, expect, value, writeId));
         return switch (reply) {

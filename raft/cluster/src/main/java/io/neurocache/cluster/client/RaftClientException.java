@@ -61,7 +61,6 @@ public final class RaftClientException extends IOException {
         return endpoint;
     }
 
-    /** Returns whether the request may have been carried out, or may still be. */
     public boolean mayHaveHappened() {
         return mayHaveHappened;
     }

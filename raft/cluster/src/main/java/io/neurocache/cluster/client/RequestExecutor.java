@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * replies that say that nothing was done.
  */
 final class RequestExecutor implements AutoCloseable {
-    /** The maximum number of redirects in a round. */
     static final int MAX_HOPS = 5;
 
     private static final long FIRST_PAUSE_MILLIS = 50;

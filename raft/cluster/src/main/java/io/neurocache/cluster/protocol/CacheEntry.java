@@ -35,12 +35,10 @@ public record CacheEntry(
         edges = List.copyOf(edges);
     }
 
-    /** Creates an entry for an object that no edge holds yet. */
     public static CacheEntry unknown(ByteString key, CacheObject object) {
         return new CacheEntry(key, object, 0, 0, 0, 0, List.of());
     }
 
-    /** Creates an entry for an upload that has just been committed. */
     public static CacheEntry put(EdgeRequest.Supersede upload, long at) {
         PlacedObject placed = upload.placed();
         CacheEntry entry =

@@ -10,7 +10,6 @@ public enum Consistency {
     /** Sees what the contacted server has applied, which may be out of date. */
     STALE;
 
-    /** Returns the name used in requests. */
     @JsonValue
     public String text() {
         return name().toLowerCase(Locale.ROOT);

@@ -41,7 +41,6 @@ public sealed interface EdgeRequest extends Request, Request.Write {
             this(id, target, names, isSoft, 0);
         }
 
-        /** The meaning of the names. */
         public enum Target {
             KEYS,
             /** A prefix of cache keys. */
@@ -49,7 +48,6 @@ public sealed interface EdgeRequest extends Request, Request.Write {
             TAGS,
             ALL;
 
-            /** Returns the field name in requests. */
             public String text() {
                 return name().toLowerCase(Locale.ROOT);
             }

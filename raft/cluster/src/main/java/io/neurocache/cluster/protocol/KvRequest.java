@@ -8,7 +8,6 @@ import io.neurocache.raft.wire.Default;
 /** A request to the key-value store. */
 public sealed interface KvRequest extends Request {
 
-    /** A write to a single key. */
     sealed interface KeyWrite extends KvRequest, Request.Write {
         ByteString key();
 
@@ -37,7 +36,6 @@ public sealed interface KvRequest extends Request {
         }
     }
 
-    /** Sets a key if it has the expected value. */
     @JsonTypeName("cas")
     record Cas(long id, ByteString key, Content expect, ByteString value, WriteId writeId)
             implements KeyWrite {

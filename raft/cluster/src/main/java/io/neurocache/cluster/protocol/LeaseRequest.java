@@ -48,7 +48,6 @@ public sealed interface LeaseRequest extends Request {
     @JsonTypeName("lease")
     record Renew(long id, int member, long holder, long applied, @Default List<Long> found)
             implements LeaseRequest {
-        /** The maximum number of purges in a request. */
         public static final int MAX_FOUND = 1024;
 
         public Renew {

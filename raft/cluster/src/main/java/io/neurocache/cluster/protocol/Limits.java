@@ -19,13 +19,11 @@ public final class Limits {
     /** The maximum size of a client's name, in bytes of UTF-8. */
     public static final int MAX_CLIENT_BYTES = 128;
 
-    /** The maximum number of keys or tags in a purge. */
     public static final int MAX_PURGE_NAMES = 1000;
 
     /** The maximum size of a key, prefix or tag in a purge, in bytes of UTF-8. */
     public static final int MAX_PURGE_NAME_BYTES = 16 << 10;
 
-    /** The maximum number of objects in a report of an edge. */
     public static final int MAX_PLACED = 2000;
 
     public static final int MAX_SCAN_ITEMS = 10_000;
@@ -100,7 +98,6 @@ public final class Limits {
         checkRange("member", member, 1, Integer.MAX_VALUE);
     }
 
-    /** Checks the size of a list and each item, and returns a copy. */
     static <T> List<T> checkList(String field, List<T> items, int min, int max, Consumer<T> check) {
         if (items.size() < min || items.size() > max) {
             throw invalid(field, "have " + min + " to " + max + " items, not " + items.size());

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A server's reply to a request, without the request's id, which {@link ReplyFrame} has. */
 public sealed interface Reply {
-    /** Returns the reply to a request that failed. */
     static Reply of(ErrorReply error) {
         return error.leader().isEmpty()
                 ? new Failed(error.code(), error.message())
@@ -151,7 +150,6 @@ public sealed interface Reply {
         /** Votes until the membership change that removes it is complete. */
         LEAVING;
 
-        /** Returns the name used in replies. */
         @JsonValue
         public String text() {
             return name().toLowerCase(Locale.ROOT);

@@ -17,7 +17,6 @@ import io.neurocache.raft.wire.JsonRecords;
 @JsonIgnoreProperties(value = "id", allowSetters = true)
 public sealed interface Request
         permits KvRequest, EdgeRequest, LeaseRequest, MemberRequest, ServerRequest {
-    /** Returns the id that the client chose. */
     long id();
 
     /** Writes the request as a JSON object, without the length prefix. */
@@ -41,7 +40,6 @@ public sealed interface Request
 
     /** A write by a server on behalf of its edge. */
     interface ServerWrite extends Write {
-        /** Returns the id of the member whose edge it is. */
         int member();
     }
 }

@@ -6,7 +6,6 @@ import io.neurocache.base.Check;
 /** A request about the contacted server or the cluster. */
 public sealed interface ServerRequest extends Request {
 
-    /** Reads the status of the contacted server. */
     @JsonTypeName("status")
     record Status(long id) implements ServerRequest, Request.Read {}
 
@@ -21,7 +20,6 @@ public sealed interface ServerRequest extends Request {
         }
     }
 
-    /** Takes a snapshot on the contacted server. */
     @JsonTypeName("snapshot")
     record Snapshot(long id) implements ServerRequest {}
 

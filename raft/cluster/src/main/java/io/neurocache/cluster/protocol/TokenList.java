@@ -44,7 +44,6 @@ public record TokenList(List<Token> tokens) {
                     new Token(fields[0], fields[1], fields[2], fields[3], created, fields[5]));
         }
 
-        /** Returns whether the token was created under the CA with this hash. */
         public boolean isOf(String hash) {
             return authority.equals(authorityOf(hash));
         }
@@ -58,7 +57,6 @@ public record TokenList(List<Token> tokens) {
         tokens = List.copyOf(tokens);
     }
 
-    /** Returns the part of a CA's hash that a token has. */
     public static String authorityOf(String hash) {
         return "%.32s".formatted(hash);
     }
