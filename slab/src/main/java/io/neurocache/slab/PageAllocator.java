@@ -376,6 +376,9 @@ final class PageAllocator {
         private final Geometry geometry;
         private final int words;
 
+        /** Starts at the first page, so that a replay has the same layout on any thread. */
+        private final long opener = Thread.currentThread().threadId();
+
         PageHints(MappedMemory tables, Geometry geometry) {
             this.tables = tables;
             this.geometry = geometry;
@@ -419,7 +422,7 @@ final class PageAllocator {
         }
 
         private int startWord() {
-            int stripe = (int) Thread.currentThread().threadId() & (STRIPES - 1);
+            int stripe = (int) (Thread.currentThread().threadId() - opener) & (STRIPES - 1);
             return stripe * (words / STRIPES);
         }
 

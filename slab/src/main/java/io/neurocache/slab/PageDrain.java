@@ -1,6 +1,7 @@
 package io.neurocache.slab;
 
-import java.util.concurrent.ThreadLocalRandom;
+import io.neurocache.base.Hashes;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Empties a page by removing its objects, so that another size class can use it.
@@ -23,6 +24,9 @@ final class PageDrain {
     private final PageAllocator pages;
     private final Descriptors descriptors;
 
+    /** Selects the samples, so that the same requests drain the same pages in each replay. */
+    private final AtomicLong draws = new AtomicLong();
+
     PageDrain(ObjectStore store) {
         this.store = store;
         this.pages = store.pages;
@@ -43,10 +47,13 @@ final class PageDrain {
 
     private int emptiest(int samples) {
         Geometry geometry = store.geometry;
+        int dataPages = geometry.pages - geometry.firstDataPage;
         int best = -1;
         long least = Long.MAX_VALUE;
         for (int i = 0; i < samples; i++) {
-            int page = ThreadLocalRandom.current().nextInt(geometry.firstDataPage, geometry.pages);
+            int page =
+                    geometry.firstDataPage
+                            + Math.floorMod(Hashes.mix(draws.incrementAndGet()), dataPages);
             long used = pages.usedBytes(page);
             if (isDataClass(page) && used < least) {
                 best = page;

@@ -68,6 +68,19 @@ class ReplayTest {
     }
 
     @Test
+    void theSameSeedGivesTheSameHitsInASlabThatDrainsPages() throws IOException {
+        StringBuilder text = new StringBuilder("key,size\n");
+        SplittableRandom random = new SplittableRandom(3);
+        for (int i = 0; i < 4_000; i++) {
+            int key = i / 4 + random.nextInt(300);
+            text.append(key).append(',').append(1_000 << key % 8).append('\n');
+        }
+        Files.writeString(file, text);
+        List<String> args = List.of(file.toString(), "--sizes=8m", "--policies=lru", "-o=csv");
+        assertEquals(withoutTimes(run(args)), withoutTimes(run(args)));
+    }
+
+    @Test
     void noPolicyBeatsBelady() {
         List<String[]> cells =
                 run("all", ReplayOutput.CSV)
@@ -147,13 +160,14 @@ class ReplayTest {
     }
 
     private String run(String policies, ReplayOutput output) {
+        return run(options(policies, output, Optional.empty()));
+    }
+
+    private String run(List<String> args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         assertEquals(
                 ReplayMain.OK,
-                ReplayMain.run(
-                        options(policies, output, Optional.empty()),
-                        new PrintStream(out),
-                        new PrintStream(err)),
+                ReplayMain.run(args, new PrintStream(out), new PrintStream(err)),
                 err.toString(StandardCharsets.UTF_8));
         return out.toString(StandardCharsets.UTF_8);
     }
