@@ -156,7 +156,7 @@ public final class Daemon {
     public void run() throws StartException, IOException, InterruptedException {
         LOG.info("starting neurod {}: {}", Version.text(), settings.describe());
         try (DataDirectory data = DataDirectory.open(settings.dataDirectory())) {
-            AccessToken token = TokenFile.ensure(data.token(), random);
+            AccessToken token = DataDirectory.ensureToken(data.token(), random);
             do {
                 settleIdentity(data);
             } while (runNode(token, data));

@@ -2,11 +2,12 @@ package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.neurocache.base.AtomicFiles;
+import io.neurocache.base.LockFile;
 import io.neurocache.cluster.recovery.DataFormats;
+import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.neurod.config.Identity;
 import io.neurocache.neurod.config.Settings;
@@ -17,12 +18,11 @@ import io.neurocache.raft.store.RaftStorage;
 import io.neurocache.raft.store.StorageException;
 import io.neurocache.slab.Slab;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -32,14 +32,16 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
+import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +58,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final String VERSION_PREFIX = "neurocache-data ";
     private static final String LOCK_FILE = "lock";
     private static final int MAX_SMALL_FILE_BYTES = 256;
+    private static final int TOKEN_BYTES = 32;
 
     private static final String RAFT = "raft";
 
@@ -129,6 +132,54 @@ public final class DataDirectory implements AutoCloseable {
 
     public Path token() {
         return path.resolve("token");
+    }
+
+    /**
+     * Reads the token that remote writes and admin requests need, which only its owner may read.
+     * The first start creates it, and operators may replace it with their own.
+     */
+    static AccessToken ensureToken(Path file, SecureRandom random) throws StartException {
+        try {
+            if (!Files.exists(file)) {
+                AtomicFiles.writeSecret(file, (newToken(random) + "\n").getBytes(US_ASCII));
+                LOG.info("created a token for remote requests in {}", file);
+            }
+            return readToken(file);
+        } catch (IOException e) {
+            throw StartException.of(
+                    "cannot use the token file " + file,
+                    "give the user that runs neurod read and write permission",
+                    e);
+        }
+    }
+
+    static String newToken(SecureRandom random) {
+        byte[] secret = new byte[TOKEN_BYTES];
+        random.nextBytes(secret);
+        return "nc_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+    }
+
+    private static AccessToken readToken(Path file) throws IOException, StartException {
+        String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+        if (!mode.endsWith("------")) {
+            throw new StartException(
+                    "the token file " + file + " is accessible to other users",
+                    "chmod 600 "
+                            + file
+                            + "; if others may have read it, delete it to get a new token");
+        }
+        String text;
+        try (InputStream in = Files.newInputStream(file)) {
+            text = new String(in.readNBytes(AccessToken.MAX_CHARS + 2), US_ASCII).strip();
+        }
+        try {
+            return AccessToken.of(text);
+        } catch (IllegalArgumentException e) {
+            throw new StartException(
+                    "the token file " + file + " does not contain a valid token: " + e.getMessage(),
+                    "delete it; neurod creates a new token on the next start",
+                    e);
+        }
     }
 
     /**
@@ -266,20 +317,11 @@ public final class DataDirectory implements AutoCloseable {
 
     private static FileChannel lock(Path path) throws IOException, StartException {
         Path file = path.resolve(LOCK_FILE);
-        FileChannel channel =
-                FileChannel.open(file, Set.of(CREATE, READ, WRITE), AtomicFiles.mode("rw-------"));
-        try {
-            if (tryLock(channel) == null) {
-                String owner = readSmall(file).strip();
-                throw new StartException(
-                        "the data directory " + path + " is in use by process " + owner,
-                        "stop that process, or use a different --data-dir or --id");
-            }
-            return channel;
-        } catch (IOException | StartException e) {
-            channel.close();
-            throw e;
-        }
+        String owner = Files.isRegularFile(file) ? readSmall(file).strip() : "";
+        String message = "the data directory " + path + " is in use by process " + owner;
+        String hint = "stop that process, or use a different --data-dir or --id";
+        return LockFile.take(
+                file, _ -> new StartException(message, hint), AtomicFiles.mode("rw-------"));
     }
 
     private void writeOwner() throws IOException {
@@ -287,15 +329,6 @@ public final class DataDirectory implements AutoCloseable {
         // In this order, because a full disk might not grant the file a new block.
         lockChannel.write(ByteBuffer.wrap(owner), 0);
         lockChannel.truncate(owner.length);
-    }
-
-    private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
-        try {
-            return channel.tryLock();
-        } catch (OverlappingFileLockException _) {
-            // This process already holds the lock.
-            return null;
-        }
     }
 
     private static int checkVersion(Path path) throws IOException, StartException {

@@ -222,7 +222,7 @@ final class Node implements AutoCloseable {
                     wasConfigured ? settings.routes() : Routes.PENDING,
                     certificates.own(),
                     operators);
-            String localToken = TokenFile.generate(new SecureRandom());
+            String localToken = DataDirectory.newToken(new SecureRandom());
             edge.accessControl().tokens().replaceLocal(AccessToken.of(localToken));
             data.writeAddress(edge.address(), localToken);
             var reporter =

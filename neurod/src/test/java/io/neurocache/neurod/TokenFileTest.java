@@ -28,7 +28,7 @@ final class TokenFileTest {
     }
 
     private AccessToken ensure() throws StartException {
-        return TokenFile.ensure(file, new SecureRandom());
+        return DataDirectory.ensureToken(file, new SecureRandom());
     }
 
     private void write(String text, String permissions) throws Exception {

@@ -8,6 +8,8 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -23,9 +25,9 @@ public final class LockFile {
      *
      * @param inUse creates the exception for a lock that "this process" or "another process" holds
      */
-    public static FileChannel take(Path file, Function<String, IOException> inUse)
-            throws IOException {
-        FileChannel channel = FileChannel.open(file, WRITE, CREATE);
+    public static <E extends Exception> FileChannel take(
+            Path file, Function<String, E> inUse, FileAttribute<?>... mode) throws IOException, E {
+        FileChannel channel = FileChannel.open(file, Set.of(WRITE, CREATE), mode);
         FileLock lock = null;
         try {
             lock = channel.tryLock();
