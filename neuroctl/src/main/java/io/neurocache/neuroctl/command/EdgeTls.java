@@ -21,7 +21,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -48,7 +47,7 @@ final class EdgeTls extends SSLSocketFactory {
                 throws GeneralSecurityException;
     }
 
-    private EdgeTls(String host, Trust trust) throws GeneralSecurityException {
+    private EdgeTls(String host, Trust trust) throws IOException {
         TrustManager manager =
                 new RejectingTrustManager() {
                     @Override
@@ -62,9 +61,7 @@ final class EdgeTls extends SSLSocketFactory {
                         }
                     }
                 };
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, new TrustManager[] {manager}, null);
-        this.sockets = context.getSocketFactory();
+        this.sockets = Certificates.clientContext(manager).getSocketFactory();
         this.host = host;
     }
 
@@ -112,12 +109,7 @@ final class EdgeTls extends SSLSocketFactory {
      */
     static void configure(HttpsURLConnection connection, String authority, Trust trust)
             throws IOException {
-        try {
-            connection.setSSLSocketFactory(
-                    new EdgeTls(authority.replaceFirst(":\\d+$", ""), trust));
-        } catch (GeneralSecurityException e) {
-            throw new IOException("TLS is not available: " + e.getMessage(), e);
-        }
+        connection.setSSLSocketFactory(new EdgeTls(authority.replaceFirst(":\\d+$", ""), trust));
     }
 
     /** Says in one sentence why a handshake failed. */

@@ -9,7 +9,6 @@ import io.neurocache.neurod.config.Acme;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
@@ -18,8 +17,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.shredzone.acme4j.AccountBuilder;
 import org.shredzone.acme4j.Authorization;
@@ -80,7 +77,8 @@ final class AcmeAuthority implements AutoCloseable {
                         .followRedirects(HttpClient.Redirect.NORMAL)
                         .connectTimeout(CONNECT_TIMEOUT);
         if (acme.authorities() != null) {
-            builder.sslContext(trusting(acme.authorities()));
+            var trust = Certificates.trusting(Certificates.read(acme.authorities()));
+            builder.sslContext(Certificates.clientContext(trust.getTrustManagers()));
         }
         this.client = builder.build();
         this.session =
@@ -92,13 +90,6 @@ final class AcmeAuthority implements AutoCloseable {
                                 return client;
                             }
                         });
-    }
-
-    private static SSLContext trusting(Path file) throws IOException, GeneralSecurityException {
-        TrustManagerFactory managers = Certificates.trusting(Certificates.read(file));
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, managers.getTrustManagers(), null);
-        return context;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.admin;
 
+import io.neurocache.base.x509.Certificates;
 import io.neurocache.base.x509.RejectingTrustManager;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.client.Endpoint;
@@ -32,11 +33,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -95,8 +94,7 @@ final class RelayApi {
                     Reply reply = Relay.direct(raft.security()).exchange(server, request, timeout);
                     ByteSink sink = new ByteSink();
                     new ReplyFrame(request.id(), reply).write(sink);
-                    Responses.ok(
-                            exchange, Responses.JSON, Arrays.copyOf(sink.array(), sink.length()));
+                    Responses.ok(exchange, Responses.JSON, sink.copy().array());
                 };
         start(exchange, query, scope, call);
     }
@@ -251,13 +249,7 @@ final class RelayApi {
                         }
                     }
                 };
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {keys}, null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IOException("TLS is not available", e);
-        }
+        return Certificates.clientContext(keys);
     }
 
     private static Reply.Member find(List<Reply.Member> members, Predicate<Reply.Member> wanted)
