@@ -23,17 +23,20 @@ import io.neurocache.neuroctl.status.DoctorCommand;
 import io.neurocache.neuroctl.status.EventsCommand;
 import io.neurocache.neuroctl.status.LogsCommand;
 import io.neurocache.neuroctl.status.StatusCommand;
-import io.neurocache.neuroctl.status.UiCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The list of all commands. A start builds picocli's model of only the one that is called, because
  * those of all commands would double its time.
  */
 final class Commands {
+    static final String EDGE = "--edge";
+
     record Section(String heading, List<Class<? extends Action>> commands) {}
 
     static final List<Section> SECTIONS =
@@ -46,7 +49,7 @@ final class Commands {
                                     ReportCommand.Explain.class,
                                     CachePurgeCommand.class,
                                     EventsCommand.class,
-                                    UiCommand.class,
+                                    ReportCommand.Ui.class,
                                     SiteCommand.Add.class,
                                     SiteCommand.Ls.class,
                                     SiteCommand.Set.class,
@@ -143,6 +146,20 @@ final class Commands {
 
     static Command about(Class<? extends Action> type) {
         return type.getAnnotation(Command.class);
+    }
+
+    /** Returns picocli's model of a command, without the global options. */
+    static CommandSpec spec(Class<? extends Action> type) {
+        CommandSpec spec = CommandSpec.forAnnotatedObject(type);
+        return Action.OnEdge.class.isAssignableFrom(type)
+                ? spec.addOption(
+                        OptionSpec.builder(EDGE)
+                                .type(String.class)
+                                .paramLabel("HOST:PORT")
+                                .description(
+                                        "HTTP address of an edge. Default: the first to respond.")
+                                .build())
+                : spec;
     }
 
     static String name(Class<? extends Action> type) {

@@ -49,7 +49,8 @@ final class CompletionCommand implements Action {
             if (words.length == 2 && !root.getSubcommands().containsKey(words[0])) {
                 root.addSubcommand(words[0], CommandSpec.create());
             }
-            CommandLine command = new CommandLine(type).addMixin("global", new GlobalOptions());
+            CommandLine command =
+                    new CommandLine(Commands.spec(type)).addMixin("global", new GlobalOptions());
             command.getCommandSpec().name(words[words.length - 1]).aliases(new String[0]);
             for (OptionSpec option : List.copyOf(command.getCommandSpec().options())) {
                 if (option.type().isEnum()) { // picocli would offer the constants in upper case.
@@ -80,7 +81,7 @@ final class CompletionCommand implements Action {
             }
             lines.add(
                     condition + " -a " + last + " -d " + quoted(Commands.about(type).header()[0]));
-            for (OptionSpec option : CommandSpec.forAnnotatedObject(type).options()) {
+            for (OptionSpec option : Commands.spec(type).options()) {
                 lines.add(
                         seen(last)
                                 + " -l "

@@ -80,7 +80,7 @@ final class Help {
 
     static String of(Class<? extends Action> type) {
         Command about = Commands.about(type);
-        CommandSpec spec = CommandSpec.forAnnotatedObject(type);
+        CommandSpec spec = Commands.spec(type);
         List<OptionSpec> global = CommandSpec.forAnnotatedObject(new GlobalOptions()).options();
         return about.header()[0]
                 + "\n\nUsage: "

@@ -90,7 +90,7 @@ record Invocation(String name, List<String> rest, CommandSpec global) {
     }
 
     CommandLine parse(Class<? extends Action> type) throws CommandException {
-        CommandLine line = new CommandLine(type);
+        CommandLine line = new CommandLine(Commands.spec(type));
         line.getCommandSpec().addMixin("global", global);
         line.setExpandAtFiles(false) // @FILE is a value, which the command reads.
                 .setOverwrittenOptionsAllowed(true)

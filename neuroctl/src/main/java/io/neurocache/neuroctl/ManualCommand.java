@@ -34,7 +34,7 @@ final class ManualCommand implements Action {
             out.line(".SH " + section.heading().toUpperCase(Locale.ROOT));
             for (Class<? extends Action> type : section.commands()) {
                 Command about = Commands.about(type);
-                CommandSpec spec = CommandSpec.forAnnotatedObject(type);
+                CommandSpec spec = Commands.spec(type);
                 out.line(
                         ".SS\n" + escaped(Help.synopsis(spec)) + "\n" + escaped(about.header()[0]));
                 arguments(spec.positionalParameters(), out);

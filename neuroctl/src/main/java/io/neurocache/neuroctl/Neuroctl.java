@@ -200,8 +200,9 @@ public final class Neuroctl {
         }
         try (RaftClient client = new RaftClient(config)) {
             Color ofOut = Color.of(args, environment, terminals.out());
-            line.<Action>getCommand()
-                    .run(new Io(in, out, err, terminals, ofOut, settings, config, client));
+            String edge = line.getParseResult().matchedOptionValue(Commands.EDGE, "");
+            Io io = new Io(in, out, err, terminals, ofOut, settings, config, client, edge);
+            line.<Action>getCommand().run(io);
         }
     }
 

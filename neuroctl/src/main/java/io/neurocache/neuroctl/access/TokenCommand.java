@@ -11,7 +11,6 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
-import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Settings;
 import io.neurocache.raft.auth.SharedSecret;
@@ -104,10 +103,7 @@ public sealed interface TokenCommand extends Action {
             Optional<SharedSecret> secret = io.settings().secret();
             return io.config().relay() == null && secret.isPresent()
                     ? secret.get().authority().hash()
-                    : new EdgeOption()
-                            .client(io)
-                            .json("/admin/session", AdminReply.Session.class)
-                            .ca();
+                    : io.edge().json("/admin/session", AdminReply.Session.class).ca();
         }
 
         /** Returns the URLs of this login, or else those of the members. */

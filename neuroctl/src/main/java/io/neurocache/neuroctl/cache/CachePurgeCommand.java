@@ -6,7 +6,6 @@ import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
-import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Format;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
@@ -29,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "neuroctl cache purge --prefix https://example.com/img/ --dry-run"
         })
 @Action.Timeout("15s") // Edges respond earlier, and then say what went wrong.
-public final class CachePurgeCommand implements Action {
+public final class CachePurgeCommand implements Action.OnEdge {
     @Parameters(paramLabel = "KEY", description = "URL or path of a page, or key as in /cache/KEY.")
     List<String> keys = List.of();
 
@@ -59,7 +58,6 @@ public final class CachePurgeCommand implements Action {
     boolean isDryRun;
 
     @Mixin final PendingWrite pending = new PendingWrite();
-    @Mixin final EdgeOption edge = new EdgeOption();
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     private record Request(
@@ -105,8 +103,8 @@ public final class CachePurgeCommand implements Action {
                         prefixes.isEmpty() ? null : prefixes.getFirst(),
                         isAll ? true : null);
         EdgeClient.Response response =
-                edge.client(io).post("/purge", AdminJson.write(request)).require(200, 202);
-        PendingWrite.Result result = pending.finish(response, edge, io);
+                io.edge().post("/purge", AdminJson.write(request)).require(200, 202);
+        PendingWrite.Result result = pending.finish(response, io);
         boolean isFound = !Boolean.FALSE.equals(result.found());
         if (io.format().isObject()) {
             io.object(result);
@@ -125,12 +123,12 @@ public final class CachePurgeCommand implements Action {
                     "objects cannot be counted by tag", "purge them without --dry-run");
         }
         String parameter = isAll ? "all" : keys.isEmpty() ? "prefix" : "key";
-        EdgeClient client = edge.client(io);
+        EdgeClient client = io.edge();
         Count sum = new Count(0, true);
         for (String value : isAll ? List.of("true") : keys.isEmpty() ? prefixes : keys) {
             String path = EdgeClient.query("/admin/purge", parameter, value);
             AdminReply.PurgeCount count = client.json(path, AdminReply.PurgeCount.class);
-            CachedObjects.warnOfMissing(count.missingNodes(), io);
+            io.warnOfMissing(count.missingNodes());
             sum = new Count(sum.objects() + count.objects(), sum.isComplete() && count.complete());
         }
         return sum;

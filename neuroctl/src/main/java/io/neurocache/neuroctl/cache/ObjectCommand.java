@@ -7,7 +7,6 @@ import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CacheName;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
-import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Format;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Output;
@@ -26,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands that read, store and list cached objects. */
-public sealed interface ObjectCommand extends Action {
+public sealed interface ObjectCommand extends Action.OnEdge {
     @Command(
             name = "cache get",
             header =
@@ -44,11 +43,9 @@ public sealed interface ObjectCommand extends Action {
         @Option(names = "--out", paramLabel = "FILE", description = "Write to a file, atomically.")
         @Nullable Path file;
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         @Override
         public void run(Io io) throws IOException {
-            EdgeClient.Response response = edge.client(io).get(CacheName.of(key)).require(200);
+            EdgeClient.Response response = io.edge().get(CacheName.of(key)).require(200);
             try (InputStream body = response.body();
                     Progress progress = new Progress(io)) {
                 if (file != null) {
@@ -100,7 +97,6 @@ public sealed interface ObjectCommand extends Action {
         List<String> tags = List.of();
 
         @Mixin final PendingWrite pending = new PendingWrite();
-        @Mixin final EdgeOption edge = new EdgeOption();
 
         private record Stored(boolean created, String etag) {}
 
@@ -116,10 +112,10 @@ public sealed interface ObjectCommand extends Action {
             EdgeClient.Response response;
             try (Progress progress = new Progress(io);
                     InputStream body = progress.of(io.content(value))) {
-                response = edge.client(io).put(path, fields, body).require(201, 202, 204);
+                response = io.edge().put(path, fields, body).require(201, 202, 204);
             }
             if (response.status() == 202) {
-                pending.finish(response, edge, io);
+                pending.finish(response, io);
                 io.info("stored");
             } else {
                 Stored stored = new Stored(response.status() == 201, response.field("ETag", ""));
@@ -177,8 +173,6 @@ public sealed interface ObjectCommand extends Action {
         @Option(names = "--after", paramLabel = "KEY", description = "Start after this key.")
         String after = "";
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         @Override
         public void run(Io io) throws IOException {
             CommandException.requireRange("--limit", limit, MAX_LIMIT);
@@ -192,12 +186,12 @@ public sealed interface ObjectCommand extends Action {
                             "limit",
                             Integer.toString(limit),
                             "timeout",
-                            CachedObjects.timeout(io));
-            Listing listing = edge.client(io).json(path, Listing.class);
+                            searchTimeout(io));
+            Listing listing = io.edge().json(path, Listing.class);
             io.data(
                     listing,
                     listing.objects().stream().map(each -> line(each, io.format())).toList());
-            CachedObjects.warnOfMissing(listing.missingNodes(), io);
+            io.warnOfMissing(listing.missingNodes());
             if (listing.more() && !io.format().isObject()) {
                 String last = Output.printable(listing.objects().getLast().key());
                 io.info("more keys follow; continue with --after \"" + last + "\"");
@@ -206,7 +200,7 @@ public sealed interface ObjectCommand extends Action {
 
         private static String line(CachedObject object, Format format) {
             String key = Output.printable(object.key());
-            String edges = CachedObjects.names(object.edges());
+            String edges = Output.nodes(object.edges());
             return format != Format.TABLE
                     ? key
                     : "%s\t%d\t%s\t%d\t%s"
@@ -227,18 +221,20 @@ public sealed interface ObjectCommand extends Action {
                 description = "URL or path of a page, or key as in /cache/KEY.")
         String key = "";
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         private record Found(@JsonUnwrapped CachedObject object, List<Integer> missingNodes) {}
 
         @Override
         public void run(Io io) throws IOException {
             String path =
-                    EdgeClient.query(
-                            "/admin/object", "key", key, "timeout", CachedObjects.timeout(io));
-            Found found = edge.client(io).json(path, Found.class);
+                    EdgeClient.query("/admin/object", "key", key, "timeout", searchTimeout(io));
+            Found found = io.edge().json(path, Found.class);
             io.object(found.object());
-            CachedObjects.warnOfMissing(found.missingNodes(), io);
+            io.warnOfMissing(found.missingNodes());
         }
+    }
+
+    /** Returns the milliseconds that nodes get for a search, less than this client waits. */
+    private static String searchTimeout(Io io) throws IOException {
+        return Long.toString(Math.clamp(io.settings().timeout().toMillis() * 2 / 3, 1, 600_000));
     }
 }

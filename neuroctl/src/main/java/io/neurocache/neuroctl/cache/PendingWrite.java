@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
-import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
@@ -40,7 +39,7 @@ final class PendingWrite {
      * Reads a response. If the write is pending, waits for it or fails with {@link
      * ExitCode#PENDING}.
      */
-    Result finish(EdgeClient.Response response, EdgeOption edge, Io io) throws IOException {
+    Result finish(EdgeClient.Response response, Io io) throws IOException {
         Result result = AdminJson.read(response.text(), Result.class);
         if (result.index() <= 0) {
             throw CommandException.failed(
@@ -64,13 +63,13 @@ final class PendingWrite {
                     "--wait waits for that; if a node is dead, run neuroctl cluster fence ID");
         }
         io.info("waiting for " + nodes);
-        await(response.field("Location", "/purge/" + result.index()), edge, io);
+        await(response.field("Location", "/purge/" + result.index()), io);
         return new Result(result.index(), result.found(), List.of());
     }
 
-    private static void await(String path, EdgeOption edge, Io io) throws IOException {
+    private static void await(String path, Io io) throws IOException {
         // Once, because the node that lists the edges may be the one that stops.
-        List<String> edges = edge.addresses(io);
+        List<String> edges = io.edgeChoices();
         int failures = 0;
         while (true) {
             try {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.EdgeClient;
-import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Json;
 import io.neurocache.neuroctl.command.Output;
@@ -14,11 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** The commands that print what one edge reports. */
-public sealed interface ReportCommand extends Action {
+/** The commands that print what one edge reports, or where its dashboard is. */
+public sealed interface ReportCommand extends Action.OnEdge {
     @Command(
             name = "explain",
             header = "Say why a URL is cached or not, and what to change.",
@@ -33,13 +31,11 @@ public sealed interface ReportCommand extends Action {
                 description = "URL as in a browser, its path, or /cache/KEY.")
         String url = "";
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         @Override
         public void run(Io io) throws IOException {
             String as = io.format().isObject() ? "" : "&as=text"; // JSON is valid YAML.
             String path = EdgeClient.query("/admin/explain", "url", url) + as;
-            io.out().line(edge.client(io).text(path).strip());
+            io.out().line(io.edge().text(path).strip());
         }
     }
 
@@ -52,11 +48,10 @@ public sealed interface ReportCommand extends Action {
                 "neuroctl cache origins --json"
             })
     final class Origins implements ReportCommand {
-        @Mixin final EdgeOption edge = new EdgeOption();
 
         @Override
         public void run(Io io) throws IOException {
-            EdgeClient client = edge.client(io);
+            EdgeClient client = io.edge();
             AdminReply.Routes routes = client.json("/admin/origins", AdminReply.Routes.class);
             if (io.format().isObject()) {
                 io.object(routes);
@@ -95,11 +90,10 @@ public sealed interface ReportCommand extends Action {
             header = "Show how an edge divides its storage among objects of different sizes.",
             footer = {"neuroctl cache slabs", "neuroctl cache slabs --edge 127.0.0.1:8081 --json"})
     final class Slabs implements ReportCommand {
-        @Mixin final EdgeOption edge = new EdgeOption();
 
         @Override
         public void run(Io io) throws IOException {
-            AdminReply.Slab slab = edge.client(io).json("/admin/slab", AdminReply.Slab.class);
+            AdminReply.Slab slab = io.edge().json("/admin/slab", AdminReply.Slab.class);
             if (io.format().isObject()) {
                 io.object(slab);
             } else {
@@ -114,6 +108,18 @@ public sealed interface ReportCommand extends Action {
                                                 each.slots(),
                                                 each.usedSlots()));
             }
+        }
+    }
+
+    @Command(
+            name = "ui",
+            header = "Print the address of the dashboard.",
+            footer = {"neuroctl ui", "xdg-open \"$(neuroctl ui)\""})
+    final class Ui implements ReportCommand {
+
+        @Override
+        public void run(Io io) throws IOException {
+            io.out().line(io.edge().url() + "/ui/");
         }
     }
 }

@@ -8,7 +8,6 @@ import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
-import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Output;
 import java.io.IOException;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -31,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "neuroctl top shop.example --by origin --last 5m -w",
             "neuroctl top shop.example --only status=404 --json"
         })
-public final class TopCommand implements Action {
+public final class TopCommand implements Action.OnEdge {
     private static final int MAX_COUNT = 100;
     private static final int REFRESH_SECONDS = 3;
 
@@ -74,8 +72,6 @@ public final class TopCommand implements Action {
             description = "Refresh every 3 seconds.")
     boolean isWatching;
 
-    @Mixin final EdgeOption edge = new EdgeOption();
-
     @Override
     public void run(Io io) throws IOException {
         CommandException.requireRange("--count", count, MAX_COUNT);
@@ -84,7 +80,7 @@ public final class TopCommand implements Action {
         filters.forEach((field, value) ->
                 query.addAll(List.of(field.name().toLowerCase(Locale.ROOT), value)));
         String path = EdgeClient.query("/admin/traffic", query.toArray(String[]::new));
-        EdgeClient client = edge.client(io);
+        EdgeClient client = io.edge();
         print(client, path, io);
         while (isWatching) {
             io.nextScreen(REFRESH_SECONDS);
@@ -120,7 +116,7 @@ public final class TopCommand implements Action {
             String estimated = traffic.estimated() ? "; the lists are estimated from a sample" : "";
             io.info("\nin the last " + Output.duration(traffic.seconds() * 1000) + estimated);
         }
-        CachedObjects.warnOfMissing(traffic.missingNodes(), io);
+        io.warnOfMissing(traffic.missingNodes());
     }
 
     private static List<String> lines(Finding finding) {

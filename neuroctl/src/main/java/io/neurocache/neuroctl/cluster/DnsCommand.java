@@ -81,13 +81,7 @@ public final class DnsCommand implements Action {
                         checks.toString().indent(2),
                         map(zones.keySet()).indent(4),
                         addresses.toString().indent(6));
-        if (io.format().isObject()) {
-            io.object(Map.of("config", config));
-        } else {
-            for (String line : config.lines().toList()) {
-                io.out().line(line);
-            }
-        }
+        io.data(Map.of("config", config), config.lines().toList());
     }
 
     private static String config(String checks, String map, String addresses) {

@@ -5,19 +5,17 @@ import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
-import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands with which the node on this host changes its cluster, or lets others join it. */
-public sealed interface JoinCommand extends Action {
+public sealed interface JoinCommand extends Action.OnEdge {
     @Command(
             name = "invite",
             header = "Print the command with which other hosts join this cluster.",
@@ -42,13 +40,11 @@ public sealed interface JoinCommand extends Action {
                 description = "Where other hosts reach this node.")
         String address = "";
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         @Override
         public void run(Io io) throws IOException {
             Map<String, ?> request = Map.of("uses", uses, "ttl", ttl, "address", address);
             String invitation =
-                    post(edge.client(io), "/admin/invite", request).path("invitation").asText();
+                    post(io.edge(), "/admin/invite", request).path("invitation").asText();
             String hosts = uses + (uses == 1 ? " host" : " hosts");
             io.info(
                     "run this on up to %s within %s; it gives full access to the cluster:"
@@ -80,11 +76,9 @@ public sealed interface JoinCommand extends Action {
         @Option(names = "--force", description = "Join even if this node has sites, keys or peers.")
         boolean isForced;
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         @Override
         public void run(Io io) throws IOException {
-            EdgeClient node = edge.localClient(io);
+            EdgeClient node = io.localEdge();
             Map<String, ?> request =
                     Map.of(
                             "invitation",
@@ -110,11 +104,9 @@ public sealed interface JoinCommand extends Action {
         @Option(names = "--force", description = "Leave without notifying the cluster.")
         boolean isForced;
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         @Override
         public void run(Io io) throws IOException {
-            EdgeClient node = edge.localClient(io);
+            EdgeClient node = io.localEdge();
             io.confirm("the node at " + node.address() + " would drop its sites, keys and cache");
             int id = post(node, "/admin/leave", Map.of("force", isForced)).path("node").asInt();
             awaitReady(node, io);

@@ -26,6 +26,9 @@ public interface Action {
      */
     void run(Io io) throws IOException;
 
+    /** A command that sends HTTP requests to one edge, and so has the option {@code --edge}. */
+    interface OnEdge extends Action {}
+
     /** Replaces the default of {@code --timeout}. */
     @Retention(RetentionPolicy.RUNTIME)
     @interface Timeout {

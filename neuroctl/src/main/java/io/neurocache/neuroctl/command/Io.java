@@ -20,12 +20,12 @@ import java.util.function.Function;
 /**
  * The environment of a command.
  *
- * @param in stdin
  * @param out stdout, for data only
  * @param err stderr, for messages
  * @param terminals which of the three are terminals
  * @param color that of stdout
  * @param settings the global options and where they come from
+ * @param givenEdge the value of {@code --edge}; empty without it
  */
 public record Io(
         InputStream in,
@@ -35,7 +35,8 @@ public record Io(
         Color color,
         Settings settings,
         ClientConfig config,
-        RaftClient client) {
+        RaftClient client,
+        String givenEdge) {
     private static final String HOME_AND_CLEAR = "\u001b[H\u001b[2J";
 
     /** Which streams are terminals. A JVM cannot detect that, so its launcher does. */
@@ -58,6 +59,13 @@ public record Io(
         if (!settings.quiet()) {
             out.flush(); // On a terminal, the message belongs after the data.
             err.println(message);
+        }
+    }
+
+    /** Says that a result lacks what some nodes have, if there are any. */
+    public void warnOfMissing(List<Integer> nodes) throws IOException {
+        if (!nodes.isEmpty()) {
+            info("incomplete: " + Output.nodes(nodes) + " did not reply in time");
         }
     }
 
@@ -147,6 +155,25 @@ public record Io(
                 .map(Reply.Member::edge)
                 .filter(edge -> !edge.isEmpty())
                 .toList();
+    }
+
+    /** Returns a client for the given edge, or else for the first one that has a leader. */
+    public EdgeClient edge() throws IOException {
+        return givenEdge.isEmpty() && config.relay() instanceof NodeRelay relay
+                ? relay.node()
+                : EdgeClient.firstHealthy(edgeChoices(), settings);
+    }
+
+    /** Returns the addresses from which {@link #edge} chooses. */
+    public List<String> edgeChoices() throws IOException {
+        List<String> known = givenEdge.isEmpty() ? settings.urls() : List.of(givenEdge);
+        return known.isEmpty() ? edges() : known;
+    }
+
+    /** Returns a client for the given edge, or else for this host's; never one of a login. */
+    public EdgeClient localEdge() throws IOException {
+        String local = givenEdge.isEmpty() ? settings.localAddress() : givenEdge;
+        return new EdgeClient(local.isEmpty() ? "127.0.0.1:8080" : local, settings);
     }
 
     /**

@@ -8,7 +8,6 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.auth.PortSecurity;
-import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -63,13 +62,10 @@ public final class NodeRelay implements Relay {
         } catch (CommandException e) {
             throw notSent(e);
         }
-        ByteSink sink = new ByteSink();
-        request.write(sink);
         int status = 0;
         try {
             EdgeClient.Response response =
-                    client.finish(
-                            connection, new ByteArrayInputStream(sink.array(), 0, sink.length()));
+                    client.finish(connection, new ByteArrayInputStream(request.encoded().array()));
             status = response.status();
             byte[] reply = response.require(200).bytes();
             node = via;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Stdout, for data. Unlike {@link System#out}, it reports errors. */
 public final class Output {
@@ -107,6 +108,11 @@ public final class Output {
         }
         long hours = seconds / 3600;
         return hours < 2 ? seconds / 60 + " min" : hours < 48 ? hours + " h" : hours / 24 + " days";
+    }
+
+    /** Formats the ids of nodes, such as "n1,n3". */
+    public static String nodes(List<Integer> ids) {
+        return ids.stream().map(id -> "n" + id).collect(Collectors.joining(","));
     }
 
     /** Escapes control characters, which a terminal would obey. */

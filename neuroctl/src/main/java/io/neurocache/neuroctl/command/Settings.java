@@ -84,11 +84,7 @@ public final class Settings {
     /** A value and its source: a flag, a variable, the login or the default. */
     public record Value(String text, String origin) {}
 
-    /**
-     * Creates the settings of one command.
-     *
-     * @param timeout the command's default timeout
-     */
+    /** Creates the settings of one command, with its default timeout. */
     public Settings(GlobalOptions options, Map<String, String> environment, String timeout)
             throws CommandException {
         this.options = options;

@@ -5,7 +5,6 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
-import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
@@ -14,12 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands for origins.yaml as a whole. */
-public sealed interface ConfigCommand extends Action {
+public sealed interface ConfigCommand extends Action.OnEdge {
     @Command(
             name = "config check",
             header = "Check an origins.yaml as the nodes would, and show what it changes.",
@@ -32,11 +30,9 @@ public sealed interface ConfigCommand extends Action {
         @Parameters(paramLabel = "FILE", description = "The sites and routes of the cluster.")
         Path file = Path.of("");
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         @Override
         public void run(Io io) throws IOException {
-            new ClusterOrigins(edge.client(io), io).submit(file, true);
+            new ClusterOrigins(io.edge(), io).submit(file, true);
         }
     }
 
@@ -55,11 +51,9 @@ public sealed interface ConfigCommand extends Action {
         @Option(names = "--dry-run", description = "Only check the file and show what changes.")
         boolean isDryRun;
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         @Override
         public void run(Io io) throws IOException {
-            new ClusterOrigins(edge.client(io), io).submit(file, isDryRun);
+            new ClusterOrigins(io.edge(), io).submit(file, isDryRun);
         }
     }
 
@@ -74,11 +68,9 @@ public sealed interface ConfigCommand extends Action {
                 description = "See config history. Default: the current one.")
         String number = "";
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         @Override
         public void run(Io io) throws IOException {
-            ClusterOrigins.Version version = new ClusterOrigins(edge.client(io), io).get(number);
+            ClusterOrigins.Version version = new ClusterOrigins(io.edge(), io).get(number);
             if (version.number() == 0) {
                 io.info(
                         "this is the node's own file; neuroctl config apply gives all nodes the"
@@ -93,14 +85,13 @@ public sealed interface ConfigCommand extends Action {
             header = "List the last versions of the cluster's origins.yaml.",
             footer = "neuroctl config history")
     final class History implements ConfigCommand {
-        @Mixin final EdgeOption edge = new EdgeOption();
 
         @Override
         public void run(Io io) throws IOException {
             String path = ClusterOrigins.PATH + "/history";
             io.list(
                     "versions",
-                    edge.client(io).json(path, AdminReply.ConfigHistory.class).versions(),
+                    io.edge().json(path, AdminReply.ConfigHistory.class).versions(),
                     List.of("VERSION", "APPLIED"),
                     each -> List.of(each.version(), each.applied()));
         }
@@ -115,11 +106,9 @@ public sealed interface ConfigCommand extends Action {
         @Parameters(paramLabel = "VERSION", description = "A number from config history.")
         String number = "";
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         @Override
         public void run(Io io) throws IOException {
-            new ClusterOrigins(edge.client(io), io).rollBack(number);
+            new ClusterOrigins(io.edge(), io).rollBack(number);
         }
     }
 
@@ -133,8 +122,6 @@ public sealed interface ConfigCommand extends Action {
         @Option(names = "--all", description = "Reload all nodes.")
         boolean isAll;
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         private final List<Reloaded> nodes = new ArrayList<>();
         private ExitCode exitCode = ExitCode.OK;
 
@@ -145,7 +132,7 @@ public sealed interface ConfigCommand extends Action {
 
         @Override
         public void run(Io io) throws IOException {
-            if (isAll && edge.isGiven()) {
+            if (isAll && !io.givenEdge().isEmpty()) {
                 throw CommandException.usage("config reload takes either --all or --edge");
             }
             if (isAll) {
@@ -157,7 +144,7 @@ public sealed interface ConfigCommand extends Action {
                     }
                 }
             } else {
-                EdgeClient client = edge.client(io);
+                EdgeClient client = io.edge();
                 reload(client.address(), client);
             }
             io.data(

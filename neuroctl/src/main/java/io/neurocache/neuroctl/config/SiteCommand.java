@@ -3,18 +3,16 @@ package io.neurocache.neuroctl.config;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.EdgeClient;
-import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands for one site of origins.yaml, which a node edits for them. */
-public sealed interface SiteCommand extends Action {
+public sealed interface SiteCommand extends Action.OnEdge {
     @Command(
             name = "site add",
             header = "Serve a website on all nodes, on ports 80 and 443.",
@@ -34,11 +32,9 @@ public sealed interface SiteCommand extends Action {
                         "Accept the terms of Let's Encrypt, and get certificates for all sites.")
         String email = "";
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         @Override
         public void run(Io io) throws IOException {
-            EdgeClient node = edge.client(io);
+            EdgeClient node = io.edge();
             new ClusterOrigins(node, io).edit("add", name, "origin", origin, "acme", email);
             for (AdminReply.Site site : node.sites()) {
                 if (site.host().equalsIgnoreCase(name)) {
@@ -58,13 +54,12 @@ public sealed interface SiteCommand extends Action {
             header = "List the sites with their origins and certificates.",
             footer = {"neuroctl site list", "neuroctl site list --json"})
     final class Ls implements SiteCommand {
-        @Mixin final EdgeOption edge = new EdgeOption();
 
         @Override
         public void run(Io io) throws IOException {
             io.list(
                     "sites",
-                    edge.client(io).sites(),
+                    io.edge().sites(),
                     List.of("HOST", "ORIGINS", "CERTIFICATE"),
                     site ->
                             List.of(
@@ -96,13 +91,11 @@ public sealed interface SiteCommand extends Action {
         @Option(names = "--path", paramLabel = "PATTERN", description = "Only for these paths.")
         List<String> paths = new ArrayList<>();
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         @Override
         public void run(Io io) throws IOException {
             String path = String.join(" ", paths);
             String set = String.join(" ", settings);
-            new ClusterOrigins(edge.client(io), io).edit("site", name, "path", path, "set", set);
+            new ClusterOrigins(io.edge(), io).edit("site", name, "path", path, "set", set);
         }
     }
 
@@ -115,12 +108,10 @@ public sealed interface SiteCommand extends Action {
         @Parameters(paramLabel = "NAME", description = "Host name of the site.")
         String name = "";
 
-        @Mixin final EdgeOption edge = new EdgeOption();
-
         @Override
         public void run(Io io) throws IOException {
             io.confirm("no node would serve " + name);
-            new ClusterOrigins(edge.client(io), io).edit("remove", name);
+            new ClusterOrigins(io.edge(), io).edit("remove", name);
         }
     }
 }

@@ -518,10 +518,7 @@ public sealed interface KeyCommand extends Action {
 
     /**
      * Reads keys page by page. Each page is a separate read, so concurrent changes may or may not
-     * be visible. Immutable.
-     *
-     * @param prefix only keys with this prefix; empty for all
-     * @param after only keys after this one; empty for all
+     * be visible. {@link RaftClient#scan} describes the components.
      */
     record KeyPager(String prefix, String after, boolean keysOnly, Consistency read) {
         /** Passes up to some keys to the consumer, in order. Returns whether there are more. */

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
-import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Json;
 import io.neurocache.neuroctl.command.Output;
@@ -33,7 +32,6 @@ import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -45,7 +43,7 @@ import picocli.CommandLine.Option;
             "neuroctl events --types incident --since 30d --json",
             "neuroctl events --journal --types election,vote"
         })
-public final class EventsCommand implements Action {
+public final class EventsCommand implements Action.OnEdge {
 
     private static final String ARCHIVED = "archived";
     private static final long NEVER = 1L << 59;
@@ -90,8 +88,6 @@ public final class EventsCommand implements Action {
             description = "Also write the journal to a recording, which the dashboard can replay.")
     @Nullable Path file;
 
-    @Mixin final EdgeOption edge = new EdgeOption();
-
     /** By id, the entries of the archive as they were last printed. */
     private final SequencedMap<String, JsonNode> printed = new LinkedHashMap<>();
 
@@ -110,7 +106,7 @@ public final class EventsCommand implements Action {
         }
         // A recording has everything, so that it can be replayed.
         String filter = "types=" + (file != null ? "" : isJournal ? types : ARCHIVED);
-        EdgeClient client = edge.client(io);
+        EdgeClient client = io.edge();
         try (Writer recording =
                 file == null ? Writer.nullWriter() : Files.newBufferedWriter(file)) {
             record("{\"neurocache\":\"recording\",\"v\":1}", recording);

@@ -10,7 +10,6 @@ import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Output;
 import io.neurocache.raft.HardState;
 import java.io.IOException;
-import java.nio.channels.ClosedByInterruptException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -220,14 +218,10 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
     private static List<Node> results(List<Future<Node>> queries) throws IOException {
         List<Node> nodes = new ArrayList<>();
         for (Future<Node> one : queries) {
-            try {
-                nodes.add(one.get());
-            } catch (ExecutionException e) {
-                throw new IOException("cannot query the members", e);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                throw new ClosedByInterruptException();
+            if (one.state() != Future.State.SUCCESS) {
+                throw new IOException("cannot query the members", one.exceptionNow());
             }
+            nodes.add(one.resultNow());
         }
         return nodes;
     }

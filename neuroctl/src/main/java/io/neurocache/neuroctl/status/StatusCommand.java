@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
-import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
@@ -109,7 +108,7 @@ public final class StatusCommand implements Action {
         }
         String line;
         try {
-            line = siteNames(new EdgeOption().client(io).sites());
+            line = siteNames(io.edge().sites());
         } catch (IOException e) {
             // The health of the nodes matters more.
             line = "unknown (" + e.getMessage() + ")";

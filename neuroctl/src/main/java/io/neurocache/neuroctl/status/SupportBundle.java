@@ -39,11 +39,7 @@ record SupportBundle(List<Reply.Member> members, boolean hasProfiles, Io io) {
     private static final String PROFILE = "/admin/profile?seconds=10";
     private static final int PROFILE_TIMEOUT_MILLIS = 40_000;
 
-    /**
-     * Writes the file.
-     *
-     * @param report of the checks
-     */
+    /** Writes the file, with the report of the checks. */
     void write(Path file, String report) throws IOException {
         OutputFiles.write(
                 file,
