@@ -88,7 +88,7 @@ paths:
       operationId: explain
       summary: Says why a URL is cached or not.
       query: { url: Required., as: text for plain text. }
-      responses: { "200": { description: OK, json: { record: neurod.admin.ExplainJson } }, "400": *invalid }
+      responses: { "200": { description: OK, json: { record: neurod.admin.Explanation$Json } }, "400": *invalid }
   /admin/config:
     get:
       operationId: getConfig

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.admin;
 
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
@@ -9,6 +10,7 @@ import io.neurocache.edge.insight.StoredCopy;
 import io.neurocache.edge.insight.UrlReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -48,17 +50,61 @@ record Explanation(
         edges.addAll(holders);
     }
 
+    /** The response of {@code /admin/explain}. docs/reference/http.md describes its fields. */
+    record Json(
+            String key,
+            String verdict,
+            String code,
+            String title,
+            String text,
+            Change change,
+            DecidedBy decidedBy,
+            String site,
+            @Nullable Matched route,
+            @Nullable Origin origin,
+            @Nullable Stored stored,
+            @Nullable ExplainedForecast forecast,
+            List<Field> response,
+            List<String> outcomes,
+            int node,
+            List<Holder> edges) {}
+
+    record Change(String text, String line, String in, String place) {}
+
+    record DecidedBy(String field, String value, String of) {}
+
+    record Matched(
+            String pattern,
+            String file,
+            int line,
+            List<String> origins,
+            List<AdminReply.Rule> rules) {}
+
+    /** The outcome of the last request to an origin. */
+    sealed interface Origin {}
+
+    record Failed(String address, long timeMs, String error) implements Origin {}
+
+    record Responded(String address, long timeMs, int status, @Nullable Long tookMs)
+            implements Origin {}
+
+    record Stored(int status, long ttlS, long bytes, int variants) {}
+
+    record Field(String name, String value) {}
+
+    record Holder(int id, boolean stored) {}
+
     Diagnosis diagnosis() {
         return Diagnosis.of(report, now);
     }
 
     /** Returns the line of the file that defines the route; 0 if it is unknown. */
-    int line() {
+    private int line() {
         return report.route() == null ? 0 : report.route().line();
     }
 
     /** Returns the fields of the last response that affect caching. */
-    Fields shown() {
+    private Fields shown() {
         StoredCopy copy = report.copy();
         OriginResponse response = report.history().response();
         if (copy != null) {
@@ -68,7 +114,7 @@ record Explanation(
     }
 
     /** Returns where in origins.yaml the suggested line belongs; empty if it belongs elsewhere. */
-    String place() {
+    private String place() {
         String definition = file + ":" + line();
         return switch (diagnosis().change().target()) {
             case ROUTE -> definition;
@@ -78,6 +124,62 @@ record Explanation(
                             : definition + ", in the list \"routes:\" of the site";
             case NOTHING, RESPONSE, OPTIONS, SHELL -> "";
         };
+    }
+
+    Json json() {
+        Diagnosis diagnosis = diagnosis();
+        Diagnosis.Change change = diagnosis.change();
+        String value = Objects.requireNonNullElse(diagnosis.value(shown()), "");
+        List<Field> fields = new ArrayList<>();
+        shown().forEach((name, text) -> fields.add(new Field(name, text)));
+        return new Json(
+                report.key(),
+                Diagnosis.label(diagnosis.verdict()),
+                diagnosis.code(),
+                diagnosis.title(),
+                diagnosis.text(),
+                new Change(change.text(), change.line(), Diagnosis.label(change.target()), place()),
+                new DecidedBy(diagnosis.field(), value, Diagnosis.label(diagnosis.decider())),
+                report.site() == null ? "" : report.site().hosts().getFirst(),
+                report.route() == null ? null : matched(report.route()),
+                lastCall(),
+                copy(),
+                forecast,
+                fields,
+                report.history().outcomes().stream().map(Outcome::group).toList(),
+                node,
+                edges.stream().map(id -> new Holder(id, holders.contains(id))).toList());
+    }
+
+    private Matched matched(Route route) {
+        List<AdminReply.Rule> rules =
+                route.applied().stream()
+                        .map(each -> OriginsJson.rule(each.rule(), each.keys()))
+                        .toList();
+        return new Matched(
+                route.pattern().pattern(), file, line(), OriginsJson.origins(route), rules);
+    }
+
+    private @Nullable Origin lastCall() {
+        OriginResponse response = report.history().response();
+        OriginError error = report.history().error();
+        if (error != null) {
+            return new Failed(error.upstream(), error.timeMillis(), error.detail());
+        }
+        if (response == null) {
+            return null;
+        }
+        Long took = response.tookMillis() == OriginResponse.UNKNOWN ? null : response.tookMillis();
+        return new Responded(response.upstream(), response.timeMillis(), response.status(), took);
+    }
+
+    private @Nullable Stored copy() {
+        StoredCopy copy = report.copy();
+        if (copy == null) {
+            return null;
+        }
+        long left = copy.freshness().ttlSeconds(now);
+        return new Stored(copy.status(), left, copy.bytes(), copy.variants());
     }
 
     String text() {
@@ -147,17 +249,14 @@ record Explanation(
     }
 
     private String origin() {
-        OriginError error = report.history().error();
-        OriginResponse response = report.history().response();
-        if (error != null) {
-            return "no response, " + ago(error.timeMillis());
-        }
-        if (response == null) {
-            return "not asked yet through this node";
-        }
-        long took = response.tookMillis();
-        String in = took == OriginResponse.UNKNOWN ? "" : " in " + Diagnosis.duration(took);
-        return response.status() + in + ", " + ago(response.timeMillis());
+        return switch (lastCall()) {
+            case null -> "not asked yet through this node";
+            case Failed call -> "no response, " + ago(call.timeMs);
+            case Responded call -> {
+                String in = call.tookMs == null ? "" : " in " + Diagnosis.duration(call.tookMs);
+                yield call.status + in + ", " + ago(call.timeMs);
+            }
+        };
     }
 
     private String ago(long time) {

@@ -477,7 +477,7 @@ public final class OperatorHandler implements ExchangeHandler {
                     if (query.text("as").equals("text")) {
                         Responses.ok(exchange, Responses.TEXT, explanation.text().getBytes(UTF_8));
                     } else {
-                        Responses.json(exchange, ExplainJson.of(explanation));
+                        Responses.json(exchange, explanation.json());
                     }
                 };
         catalogApi.findKey(exchange, query, report.key(), receiver);

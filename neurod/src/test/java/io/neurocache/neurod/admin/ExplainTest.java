@@ -237,7 +237,7 @@ class ExplainTest {
                         rig.now().toEpochMilli(),
                         null);
         assertTrue(explanation.text().contains(explanation.diagnosis().title()));
-        return AdminJson.write(ExplainJson.of(explanation));
+        return AdminJson.write(explanation.json());
     }
 
     private static String code(String json) {
@@ -455,7 +455,7 @@ class ExplainTest {
                                           line 6, **: origin http://localhost
                             """),
                     text);
-            String json = AdminJson.write(ExplainJson.of(explanation));
+            String json = AdminJson.write(explanation.json());
             assertTrue(json.contains("\"keys\":{\"allow\":\"10.0.0.0/8\"}"), json);
             String all = json + AdminJson.write(OriginsJson.routes(origins.routes()));
             assertFalse(all.contains("SECRET"), all);
@@ -489,7 +489,7 @@ class ExplainTest {
                                 /a.css
                             """),
                     text);
-            String json = AdminJson.write(ExplainJson.of(explanation));
+            String json = AdminJson.write(explanation.json());
             assertTrue(json.contains("\"forecast\":{\"lifetime_s\":600,\"chance\":0.25,"), json);
             assertTrue(json.contains("\"decision\":\"below-price\""), json);
         }
