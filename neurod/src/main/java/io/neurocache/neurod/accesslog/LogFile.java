@@ -4,7 +4,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.ContextBase;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
-import ch.qos.logback.core.encoder.EncoderBase;
+import ch.qos.logback.core.encoder.EchoEncoder;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeAndTimeBasedRollingPolicy;
 import ch.qos.logback.core.status.Status;
@@ -40,20 +40,11 @@ final class LogFile implements AutoCloseable {
     private String lastError = "";
     private long lastErrorMillis;
 
-    private static final class Unchanged extends EncoderBase<byte[]> {
-        @Override
-        public byte[] headerBytes() {
-            return new byte[0];
-        }
+    private static final class Unchanged extends EchoEncoder<byte[]> {
 
         @Override
         public byte[] encode(byte[] lines) {
             return lines;
-        }
-
-        @Override
-        public byte[] footerBytes() {
-            return new byte[0];
         }
     }
 

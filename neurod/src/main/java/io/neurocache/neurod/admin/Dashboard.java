@@ -4,6 +4,7 @@ import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
+import io.neurocache.edge.rules.MediaTypes;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
 import java.io.IOException;
@@ -32,18 +33,6 @@ final class Dashboard {
     private static final String SIGN_IN = "sign-in.html";
     private static final Pattern FILE =
             Pattern.compile("(assets/)?[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}");
-
-    private static final Map<String, String> TYPES =
-            Map.of(
-                    "html", "text/html; charset=utf-8",
-                    "js", "text/javascript; charset=utf-8",
-                    "css", "text/css; charset=utf-8",
-                    "svg", "image/svg+xml",
-                    "json", "application/json",
-                    "ndjson", "application/x-ndjson",
-                    "png", "image/png",
-                    "woff2", "font/woff2",
-                    "webmanifest", "application/manifest+json");
 
     private static final Fields SECURITY_FIELDS =
             Fields.of(
@@ -88,7 +77,6 @@ final class Dashboard {
     }
 
     private void send(Exchange exchange, int status, String name) {
-        String extension = name.substring(name.lastIndexOf('.') + 1);
         String encoding =
                 encoding(
                         exchange.request().fields(),
@@ -98,7 +86,7 @@ final class Dashboard {
         Fields.Builder fields =
                 Fields.builder(8)
                         .add("Date", HttpDate.format(System.currentTimeMillis()))
-                        .add("Content-Type", TYPES.getOrDefault(extension, "text/plain"))
+                        .add("Content-Type", type(name))
                         .add("Cache-Control", isAsset ? IMMUTABLE : "no-cache")
                         .add("Vary", "Accept-Encoding");
         if (!encoding.isEmpty()) {
@@ -108,6 +96,13 @@ final class Dashboard {
             fields.add("WWW-Authenticate", CHALLENGE);
         }
         exchange.send(status, fields.addAll(SECURITY_FIELDS), body);
+    }
+
+    private static String type(String name) {
+        String type = name.endsWith(".ndjson") ? "application/x-ndjson" : MediaTypes.ofName(name);
+        return type == null
+                ? "text/plain"
+                : type.startsWith("text/") ? type + "; charset=utf-8" : type;
     }
 
     /** Returns the best encoding that the client accepts and the build contains, or "". */

@@ -15,7 +15,6 @@ import io.neurocache.edge.insight.UrlReport;
 import io.neurocache.neurod.config.TrackingParameters;
 import io.neurocache.neurod.traffic.SampledRequest;
 import io.neurocache.neurod.traffic.SampledRequest.Kind;
-import io.neurocache.neurod.traffic.TopLists;
 import io.neurocache.neurod.traffic.Traffic;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -278,7 +277,8 @@ final class Findings {
     }
 
     private String cost(List<SampledRequest> some) {
-        long millis = TopLists.top(some, _ -> "", TopEntry::requests, 1).getFirst().originMs();
+        long millis =
+                SampledRequest.top(some, _ -> "", TopEntry::requests, 1).getFirst().originMs();
         return "%d origin requests (%d %%) and %s of waiting in the last %s."
                 .formatted(
                         count(some),
@@ -293,7 +293,7 @@ final class Findings {
 
     private static List<String> top(
             List<SampledRequest> some, Function<SampledRequest, String> by, int limit) {
-        return TopLists.top(some, by, TopEntry::requests, limit).stream()
+        return SampledRequest.top(some, by, TopEntry::requests, limit).stream()
                 .map(TopEntry::name)
                 .toList();
     }

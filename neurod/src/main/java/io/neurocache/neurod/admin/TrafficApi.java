@@ -21,7 +21,6 @@ import io.neurocache.neurod.http.Responses;
 import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.neurod.traffic.SampledRequest;
 import io.neurocache.neurod.traffic.SampledRequest.Kind;
-import io.neurocache.neurod.traffic.TopLists;
 import io.neurocache.neurod.traffic.Traffic;
 import io.neurocache.neurod.traffic.Traffic.Part;
 import io.neurocache.neurod.traffic.TrafficSampler;
@@ -51,7 +50,6 @@ final class TrafficApi {
     private static final int MAX_SAMPLE = 4_096;
 
     private static final int MIN_SAMPLE = 128;
-    private static final String CAUSES = "causes";
     private static final int DEFAULT_LIMIT = 10;
     private static final int MAX_LIMIT = 100;
     private static final int TIMEOUT_MILLIS = 2_000;
@@ -102,8 +100,7 @@ final class TrafficApi {
         ToLongFunction<TopEntry> by = query.choice("by", MEASURES, "requests");
         int limit = query.count("limit", DEFAULT_LIMIT, MAX_LIMIT);
         String site = siteOf(query.text("site"));
-        NodeReplies<Traffic> replies =
-                collect(query, window(query), query.text(CAUSES).equals("true"));
+        NodeReplies<Traffic> replies = collect(query, window(query), false);
         Traffic traffic = Traffic.sum(replies.values());
         List<SampledRequest> all = new ArrayList<>(traffic.requests());
         FILTERS.forEach((name, value) -> {
@@ -117,11 +114,11 @@ final class TrafficApi {
                 traffic.isEstimated(),
                 replies.missingNodes(),
                 sites(site, traffic),
-                TopLists.top(all, SampledRequest::url, by, limit),
-                TopLists.top(all, SampledRequest::client, by, limit),
-                TopLists.top(all, SampledRequest::agent, by, limit),
-                TopLists.top(all, TrafficApi::status, by, limit),
-                TopLists.top(misses, SampledRequest::reason, by, limit));
+                SampledRequest.top(all, SampledRequest::url, by, limit),
+                SampledRequest.top(all, SampledRequest::client, by, limit),
+                SampledRequest.top(all, SampledRequest::agent, by, limit),
+                SampledRequest.top(all, TrafficApi::status, by, limit),
+                SampledRequest.top(misses, SampledRequest::reason, by, limit));
     }
 
     private static Window window(Query query) throws RequestException {
@@ -219,7 +216,7 @@ final class TrafficApi {
         Window window = window(query);
         String site = query.text("site");
         int size = query.count("size", MAX_SAMPLE, MAX_SAMPLE);
-        boolean hasCauses = query.text(CAUSES).equals("true");
+        boolean hasCauses = query.text("causes").equals("true");
         samples.start(
                 exchange, () -> Responses.json(exchange, read(site, window, size, hasCauses)));
     }

@@ -28,10 +28,8 @@ import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /admin/invite}, {@code /admin/join} and {@code /admin/leave}, one request at a
@@ -223,7 +221,7 @@ public final class JoinApi {
         }
     }
 
-    private int leave(Body body) throws RequestException, IOException, InterruptedException {
+    private int leave(Body body) throws RequestException, IOException {
         rejectIf(
                 !settings.nodes().isEmpty(),
                 "This node has a nodes.yaml: use neuroctl cluster remove.");
@@ -231,10 +229,11 @@ public final class JoinApi {
                 settings.join().name() != null,
                 "A node with --join would join again: stop it instead.");
         if (!body.force && !joiner.cluster.isRemoved()) {
-            Reply reply = requestRemoval();
-            if (reply == null
-                    || (reply instanceof Reply.Failed failed
-                            && failed.code() == ErrorCode.TIMEOUT)) {
+            CompletableFuture<Reply> removal = new CompletableFuture<>();
+            joiner.raft.leave(removal::complete);
+            Reply none = new Reply.Failed(ErrorCode.TIMEOUT, "no reply");
+            Reply reply = removal.completeOnTimeout(none, LEAVE_SECONDS, TimeUnit.SECONDS).join();
+            if (reply.hasCode(ErrorCode.TIMEOUT)) {
                 throw new RequestException(
                         504, "The cluster may still remove this node: run neuroctl leave again.");
             }
@@ -247,13 +246,6 @@ public final class JoinApi {
         }
         joiner.update(Identity::founding);
         return settings.id();
-    }
-
-    /** Returns null after a timeout. */
-    private @Nullable Reply requestRemoval() throws InterruptedException {
-        BlockingQueue<Reply> replies = new ArrayBlockingQueue<>(1);
-        joiner.raft.leave(replies::add);
-        return replies.poll(LEAVE_SECONDS, TimeUnit.SECONDS);
     }
 
     private static void rejectIf(boolean condition, String sentence) throws RequestException {

@@ -1,7 +1,10 @@
 package io.neurocache.neurod.metrics;
 
 import io.neurocache.base.Counters;
+import io.neurocache.base.Histogram;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,55 @@ record Metric(
 
     boolean isInJson() {
         return !section.isEmpty();
+    }
+
+    /**
+     * Appends a value of {@link #read} in the Prometheus text format 0.0.4, without unknown
+     * numbers.
+     */
+    void expose(@Nullable Object value, StringBuilder out) {
+        out.append("# HELP ").append(family).append(' ').append(help);
+        out.append("\n# TYPE ").append(family).append(' ').append(Sample.lower(type)).append('\n');
+        if (value instanceof Map<?, ?> series) {
+            series.forEach((key, each) -> expose(labelsOf(key), each, out));
+        } else {
+            expose(List.of(), value, out);
+        }
+    }
+
+    private List<String> labelsOf(Object key) {
+        List<String> pairs = new ArrayList<>();
+        for (Object each : key instanceof List<?> values ? values : List.of(key)) {
+            String value = each.toString();
+            if (type == Type.SUMMARY) {
+                value = Double.toString(Integer.parseInt(value.substring(1)) / 100.0);
+            }
+            String escaped = value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+            pairs.add(labels.get(pairs.size()) + "=\"" + escaped + "\"");
+        }
+        return pairs;
+    }
+
+    private void expose(List<String> pairs, @Nullable Object value, StringBuilder out) {
+        if (value instanceof Number number) {
+            line(family, pairs, number.doubleValue(), out);
+        } else if (value instanceof Histogram times && times.count() > 0) {
+            long[] cumulative = times.cumulative();
+            for (int i = 0; i < cumulative.length; i++) {
+                List<String> withLimit = new ArrayList<>(pairs);
+                Object limit = i == Histogram.LIMITS ? "+Inf" : Histogram.limitSeconds(i);
+                withLimit.add("le=\"" + limit + "\"");
+                line(family + "_bucket", withLimit, (double) cumulative[i], out);
+            }
+            line(family + "_sum", pairs, times.totalNanos() / 1e9, out);
+            line(family + "_count", pairs, (double) cumulative[Histogram.LIMITS], out);
+        }
+    }
+
+    private static void line(String name, List<String> pairs, double value, StringBuilder out) {
+        out.append(name).append(pairs.isEmpty() ? " " : "{" + String.join(",", pairs) + "} ");
+        out.append(value == (long) value ? Long.toString((long) value) : Double.toString(value));
+        out.append('\n');
     }
 
     /**

@@ -34,8 +34,8 @@ public final class NodeMetrics implements AutoCloseable {
     private final Parts parts;
     private final HealthMonitor health;
     private final MetricsHistory history;
-    private final LastMinute lastMinute = new LastMinute();
-    private final long startNanos = System.nanoTime();
+    final LastMinute lastMinute = new LastMinute();
+    final long startNanos = System.nanoTime();
 
     // Confined to the event bus thread.
     private @Nullable Reading last;
@@ -76,14 +76,6 @@ public final class NodeMetrics implements AutoCloseable {
 
     public MetricsHistory history() {
         return history;
-    }
-
-    LastMinute lastMinute() {
-        return lastMinute;
-    }
-
-    double uptimeSeconds() {
-        return (System.nanoTime() - startNanos) / 1e9;
     }
 
     /**
@@ -152,10 +144,10 @@ public final class NodeMetrics implements AutoCloseable {
 
     public byte[] prometheus() {
         Sample sample = new Sample(this);
-        Exposition text = new Exposition();
+        StringBuilder text = new StringBuilder(16_384);
         for (Metric metric : Metrics.ALL) {
             if (!metric.family().isEmpty()) {
-                text.add(metric, read(metric, sample));
+                metric.expose(read(metric, sample), text);
             }
         }
         return text.toString().getBytes(UTF_8);

@@ -96,7 +96,7 @@ final class Sample {
     }
 
     double uptimeSeconds() {
-        return node.uptimeSeconds();
+        return (System.nanoTime() - node.startNanos) / 1e9;
     }
 
     long requests() {
@@ -105,7 +105,7 @@ final class Sample {
 
     /** Returns the last minute of one of the {@link #timers}. */
     Histogram recent(Object timer) {
-        return node.lastMinute().of(timer, Objects.requireNonNull(timers.get(timer)));
+        return node.lastMinute.of(timer, Objects.requireNonNull(timers.get(timer)));
     }
 
     /** Reads the guard of a learned policy; null with another policy. */

@@ -4,6 +4,7 @@ import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.insight.CacheRefresher;
+import io.neurocache.neurod.cluster.ClusterStore;
 import io.neurocache.neurod.cluster.TopEntries;
 import io.neurocache.neurod.config.PrefetchBudget;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ public final class PopularObjects {
                 ModelNames.PREFETCHING_KEY,
                 known -> {
                     if (known.isPresent()
-                            && PredictionService.switched(budget, known.get()).share() > 0) {
+                            && budget.switched(ClusterStore.text(known.get())).share() > 0) {
                         new TopEntries(cluster, MAX_OBJECTS, PopularObjects::rank)
                                 .find((best, _) ->
                                         callback.accept(keysThatFit(best, slabBytes / SLAB_PART)));

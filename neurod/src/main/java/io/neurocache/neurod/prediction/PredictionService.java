@@ -4,13 +4,13 @@ import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.EdgeCore;
+import io.neurocache.neurod.cluster.ClusterStore;
 import io.neurocache.neurod.config.PrefetchBudget;
 import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.forecast.Agent;
 import io.neurocache.predict.warm.Forecast;
 import io.neurocache.predict.warm.OriginStats;
 import io.neurocache.predict.warm.Warmer;
-import io.neurocache.raft.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -68,8 +68,6 @@ public final class PredictionService implements AutoCloseable {
      * Starts the prediction thread.
      *
      * @param agent is used on that thread only
-     * @param requests observes the edge
-     * @param listener observes the input and the actions
      */
     public PredictionService(
             PrefetchBudget budget,
@@ -154,14 +152,8 @@ public final class PredictionService implements AutoCloseable {
                 ModelNames.PREFETCHING_KEY, known -> known.ifPresent(this::switchPrefetching));
     }
 
-    /** Returns the budget of a node for the state of the cluster's switch. */
-    static PrefetchBudget switched(PrefetchBudget configured, Content state) {
-        return configured.switched(
-                state instanceof Content.Value(ByteString value) ? value.text() : "");
-    }
-
     private void switchPrefetching(Content state) {
-        PrefetchBudget next = switched(configured, state);
+        PrefetchBudget next = configured.switched(ClusterStore.text(state));
         if (!next.equals(budget)) {
             budget = next;
             LOG.info("an operator has switched prefetching, its budget is now {}", next);

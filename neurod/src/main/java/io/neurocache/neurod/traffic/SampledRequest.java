@@ -1,6 +1,9 @@
 package io.neurocache.neurod.traffic;
 
+import static java.util.stream.Collectors.groupingBy;
+
 import io.netty.util.NetUtil;
+import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.exchange.RequestRecord;
@@ -10,8 +13,12 @@ import io.neurocache.edge.http.UrlText;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /**
  * A request in a sample. Its texts are printable ASCII without secrets, but a visitor chose them.
@@ -127,5 +134,35 @@ public record SampledRequest(
                 bytes,
                 originMicros,
                 nextWeight);
+    }
+
+    /** Groups requests by name, and returns the groups with the highest measure, if it is not 0. */
+    public static List<TopEntry> top(
+            List<SampledRequest> requests,
+            Function<SampledRequest, String> name,
+            ToLongFunction<TopEntry> measure,
+            int limit) {
+        return requests.stream().collect(groupingBy(name)).entrySet().stream()
+                .map(group -> entry(group.getKey(), group.getValue()))
+                .filter(entry -> measure.applyAsLong(entry) > 0)
+                .sorted(Comparator.comparingLong(measure).reversed().thenComparing(TopEntry::name))
+                .limit(limit)
+                .toList();
+    }
+
+    private static TopEntry entry(String name, List<SampledRequest> group) {
+        return new TopEntry(
+                name,
+                sum(group, _ -> 1),
+                sum(group, each -> each.kind() == Kind.CACHE ? 1 : 0),
+                sum(group, each -> each.kind() == Kind.ORIGIN ? 1 : 0),
+                sum(group, each -> each.kind() == Kind.ERROR ? 1 : 0),
+                sum(group, SampledRequest::bytes),
+                sum(group, SampledRequest::originMicros) / 1000);
+    }
+
+    private static long sum(List<SampledRequest> group, ToLongFunction<SampledRequest> value) {
+        return Math.round(
+                group.stream().mapToDouble(each -> each.weight() * value.applyAsLong(each)).sum());
     }
 }

@@ -99,7 +99,7 @@ class TrafficSamplerTest {
     }
 
     private static List<TopEntry> top(Traffic traffic, Function<SampledRequest, String> name) {
-        return TopLists.top(traffic.requests(), name, TopEntry::requests, 3);
+        return SampledRequest.top(traffic.requests(), name, TopEntry::requests, 3);
     }
 
     @Test
@@ -125,7 +125,8 @@ class TrafficSamplerTest {
                 top(traffic, SampledRequest::reason).getLast());
         assertEquals(
                 1,
-                TopLists.top(traffic.requests(), SampledRequest::url, TopEntry::errors, 9).size());
+                SampledRequest.top(traffic.requests(), SampledRequest::url, TopEntry::errors, 9)
+                        .size());
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.neurocache.neurod.events.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
@@ -14,7 +13,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An event.
@@ -65,29 +63,19 @@ public record Event(long millis, int node, long source, EventBody body) {
                 Long.parseLong(start.group(3)), peer, Long.parseLong(start.group(1)), body);
     }
 
-    /** Returns the JSON object for a server-sent event. */
-    String data() {
-        return json(null, null);
-    }
-
     /** Returns the JSON object for the journal. */
     String line(long id) {
-        return json(id, body.type());
-    }
-
-    private String json(@Nullable Long id, @Nullable String type) {
-        return new String(
-                JsonRecords.bytes(new Written(id, type, millis, node, source, body)), UTF_8);
+        var written = new Written(id, body.type(), millis, node, source, body);
+        return new String(JsonRecords.bytes(written), UTF_8);
     }
 
     /**
      * The common fields in the order that {@link #ofPeer} and {@link Line} expect, then those of
      * the body.
      */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
     record Written(
-            @Nullable Long seq,
-            @Nullable String type,
+            long seq,
+            String type,
             long t,
             int node,
             @Default long src,

@@ -91,10 +91,10 @@ final class LiveReader implements Exchange.Listener {
                     hasBegun
                             ? new EventBody.Gap(position + 1, newest, newest - position)
                             : new EventBody.Reset(position > newest ? "future" : "expired");
-            String data = new Event(state.millis(), state.node(), 0, why).data();
+            String data = Line.of(newest, new Event(state.millis(), state.node(), 0, why)).data();
             event(out, why.type(), hasBegun ? newest : EventQuery.NOTHING, data);
         }
-        event(out, Line.SNAPSHOT, newest, state.data());
+        event(out, Line.SNAPSHOT, newest, Line.of(newest, state).data());
         position = newest;
     }
 

@@ -15,7 +15,7 @@ class EventTest {
     void aLineHasTheIdAndTypeBeforeTheOtherFields() {
         Event event = new Event(7, 2, 0, LEADER);
 
-        assertEquals("{\"t\":7,\"node\":2,\"id\":3,\"term\":5}", event.data());
+        assertEquals("{\"t\":7,\"node\":2,\"id\":3,\"term\":5}", Line.of(42, event).data());
         assertEquals(
                 "{\"seq\":42,\"type\":\"leader\",\"t\":7,\"node\":2,\"id\":3,\"term\":5}",
                 event.line(42));
@@ -25,7 +25,7 @@ class EventTest {
     void anEventOfAnotherNodeHasItsOriginalId() {
         assertEquals(
                 "{\"t\":7,\"node\":2,\"src\":41,\"id\":3,\"term\":5}",
-                new Event(7, 2, 41, LEADER).data());
+                Line.of(42, new Event(7, 2, 41, LEADER)).data());
     }
 
     @Test
@@ -60,7 +60,7 @@ class EventTest {
         assertEquals(42, line.id());
         assertEquals("annotation", line.type());
         assertEquals(12, line.node());
-        assertEquals(event.data(), line.data());
+        assertEquals("{\"t\":7,\"node\":12,\"text\":\",\\\"node\\\":3\"}", line.data());
     }
 
     @ParameterizedTest
