@@ -1,6 +1,8 @@
 package io.neurocache.predict.replay;
 
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What a cache and its misses cost, in any currency.
@@ -16,6 +18,8 @@ record Prices(double cache, double gb, double millionRequests) {
 
     private static final double FREE_GIB = 1;
     private static final List<String> NAMES = List.of("cache", "gb", "million-requests");
+    private static final Pattern PRICE =
+            Pattern.compile(" *([a-z-]+) *= *((\\d{1,9}\\.?\\d*|\\.\\d+)([eE]-?\\d{1,2})?) *");
 
     /**
      * Parses {@code cache=3,gb=0.09,million-requests=0.40}; the default applies to what is missing.
@@ -25,16 +29,14 @@ record Prices(double cache, double gb, double millionRequests) {
     static Prices parse(String text) {
         double[] prices = {DEFAULT.cache, DEFAULT.gb, DEFAULT.millionRequests};
         for (String part : text.isEmpty() ? new String[0] : text.split(",", -1)) {
-            String[] pair = part.split("=", 2);
-            int index = NAMES.indexOf(pair[0].strip());
-            double price = pair.length < 2 ? -1 : number(pair[1]);
-            if (index < 0 || !(price >= 0 && price < Double.POSITIVE_INFINITY)) {
+            Matcher price = PRICE.matcher(part);
+            if (!price.matches() || !NAMES.contains(price.group(1))) {
                 throw new IllegalArgumentException(
                         "--price must be like cache=3,gb=0.09,million-requests=0.40, not \""
                                 + part
                                 + '"');
             }
-            prices[index] = price;
+            prices[NAMES.indexOf(price.group(1))] = Double.parseDouble(price.group(2));
         }
         return new Prices(prices[0], prices[1], prices[2]);
     }
@@ -46,13 +48,5 @@ record Prices(double cache, double gb, double millionRequests) {
     /** Returns the monthly price of a cache. */
     double cacheOf(long bytes) {
         return Math.max(0, bytes / (double) (1 << 30) - FREE_GIB) * cache;
-    }
-
-    private static double number(String text) {
-        try {
-            return Double.parseDouble(text);
-        } catch (NumberFormatException e) {
-            return -1;
-        }
     }
 }

@@ -136,7 +136,7 @@ final class ReplayOptions {
     static final class Policies implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Stream.of(ReplayPolicy.values()).map(ReplayPolicy::label).iterator();
+            return ReplayPolicy.labels().iterator();
         }
     }
 

@@ -1,9 +1,8 @@
 package io.neurocache.predict.replay;
 
-import java.util.Arrays;
+import io.neurocache.base.Check;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A policy that can be replayed: one of a node, or a reference. */
@@ -43,19 +42,17 @@ enum ReplayPolicy {
     }
 
     private static List<ReplayPolicy> named(String label) {
-        List<ReplayPolicy> named =
-                Arrays.stream(values())
-                        .filter(each -> label.equals("all") || each.label().equals(label))
-                        .toList();
-        if (named.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "unknown policy \"%s\": expected all, or some of %s"
-                            .formatted(
-                                    label,
-                                    Arrays.stream(values())
-                                            .map(ReplayPolicy::label)
-                                            .collect(Collectors.joining(", "))));
+        if (label.equals("all")) {
+            return List.of(values());
         }
-        return named;
+        Check.argument(
+                labels().contains(label),
+                "unknown policy \"%s\": expected all, or some of %s"
+                        .formatted(label, String.join(", ", labels())));
+        return List.of(valueOf(label.toUpperCase(Locale.ROOT)));
+    }
+
+    static List<String> labels() {
+        return Stream.of(values()).map(ReplayPolicy::label).toList();
     }
 }

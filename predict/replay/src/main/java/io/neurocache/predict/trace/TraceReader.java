@@ -18,15 +18,8 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads traces, and detects their format from their content.
- *
- * <ul>
- *   <li>CSV (RFC 4180) with the columns {@code time,client,key,size}, of which only the key is
- *       required; the first invalid line is an error;
- *   <li>access logs in the formats of {@link LogFormat}; some invalid lines are counted and
- *       skipped;
- *   <li>either of them compressed by gzip.
- * </ul>
+ * Reads traces, and detects their format from their content: a {@link CsvTrace} or an {@link
+ * AccessLog}, also compressed by gzip.
  */
 public final class TraceReader {
     /** Maximum length of the lines from which the format is detected. */

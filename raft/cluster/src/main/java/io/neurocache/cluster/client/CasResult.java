@@ -4,11 +4,7 @@ import io.neurocache.cluster.protocol.Content;
 
 /** The result of a compare-and-set. */
 public sealed interface CasResult {
-    /**
-     * The key was set.
-     *
-     * @param index the index of the write in the log
-     */
+    /** The key was set by the write at this index of the log. */
     record Swapped(long index) implements CasResult {}
 
     /** The key was not set because it had another value, or none. */

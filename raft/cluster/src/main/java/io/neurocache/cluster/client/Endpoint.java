@@ -1,7 +1,7 @@
 package io.neurocache.cluster.client;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The address of a server's Raft port.
@@ -45,11 +45,7 @@ public record Endpoint(String host, int port) {
      * @throws IllegalArgumentException if one of them is invalid
      */
     public static List<Endpoint> list(String text) {
-        List<Endpoint> endpoints = new ArrayList<>();
-        for (String part : text.split(",", -1)) {
-            endpoints.add(parse(part.strip()));
-        }
-        return List.copyOf(endpoints);
+        return Stream.of(text.split(",", -1)).map(String::strip).map(Endpoint::parse).toList();
     }
 
     private static IllegalArgumentException notOne(String text) {

@@ -90,14 +90,7 @@ public final class RaftClient implements AutoCloseable {
         };
     }
 
-    /**
-     * Reads a page of keys in order.
-     *
-     * @param prefix only keys with this prefix; empty for all
-     * @param after only keys after this one; empty for all
-     * @param limit 1 to {@link io.neurocache.cluster.protocol.Limits#MAX_SCAN_ITEMS}; the page may
-     *     be shorter
-     */
+    /** Reads a page of keys, see {@link KvRequest.Scan}. It may be shorter than the limit. */
     public Reply.Scanned scan(
             ByteString prefix, ByteString after, int limit, boolean keysOnly, Consistency read)
             throws IOException {
@@ -106,12 +99,7 @@ public final class RaftClient implements AutoCloseable {
                 id -> new KvRequest.Scan(id, prefix, after, limit, keysOnly, read));
     }
 
-    /**
-     * Purges cached objects on every edge. The reply names those that it has not reached yet.
-     *
-     * @param names keys, a single prefix, or tags; empty for everything
-     * @param isSoft whether the objects become stale instead of being removed
-     */
+    /** Sends a {@link EdgeRequest.Purge}. The reply names the edges that it has not reached yet. */
     public Reply.Purged purge(
             EdgeRequest.Purge.Target target, List<ByteString> names, boolean isSoft)
             throws IOException {
@@ -137,13 +125,7 @@ public final class RaftClient implements AutoCloseable {
         call(Reply.Written.class, id -> new EdgeRequest.Drain(id, member, false));
     }
 
-    /**
-     * Asks edges to prefetch objects. Each edge decides whether it does.
-     *
-     * @param names 1 to {@link io.neurocache.cluster.protocol.Limits#MAX_PURGE_NAMES} keys
-     * @param members the members whose edges should do it; empty for all
-     * @return the index of the request in the log
-     */
+    /** Sends a {@link EdgeRequest.Prefetch}, which each edge may ignore; returns its log index. */
     public long prefetch(List<ByteString> names, List<Long> members) throws IOException {
         return call(Reply.Written.class, id -> new EdgeRequest.Prefetch(id, names, members))
                 .index();
@@ -197,12 +179,7 @@ public final class RaftClient implements AutoCloseable {
         callOnce(Reply.Done.class, id -> new MemberRequest.RemoveMember(id, member));
     }
 
-    /**
-     * Transfers leadership.
-     *
-     * @param member the new leader, or {@link io.neurocache.raft.HardState#NONE} for the most
-     *     up-to-date member
-     */
+    /** Sends a {@link MemberRequest.TransferLeader}. */
     public void transferLeader(int member) throws IOException {
         callOnce(Reply.Done.class, id -> new MemberRequest.TransferLeader(id, member));
     }
@@ -217,11 +194,7 @@ public final class RaftClient implements AutoCloseable {
         return callOnce(Reply.Written.class, ServerRequest.Snapshot::new).index();
     }
 
-    /**
-     * Reads a chunk of the snapshot with this index, from the server that {@link #snapshot} used.
-     *
-     * @param offset the position of the chunk in the file
-     */
+    /** Sends a {@link ServerRequest.ReadSnapshot} to the server that {@link #snapshot} used. */
     public Reply.Piece readSnapshot(long index, long offset) throws IOException {
         // Not retried: other servers have other files, even for the same index.
         return callOnce(Reply.Piece.class, id -> new ServerRequest.ReadSnapshot(id, index, offset));

@@ -11,8 +11,6 @@ import java.util.stream.Stream;
 /**
  * The cluster's information about an upload or a frequently requested object.
  *
- * @param key the cache key
- * @param object size, hash and expiry
  * @param accessCount the number of hits that edges have reported
  * @param index the index of the latest log entry that placed it on an edge
  * @param putIndex the index of the latest client PUT, which replaced all copies; 0 if there was

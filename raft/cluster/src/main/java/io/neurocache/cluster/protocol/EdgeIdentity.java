@@ -10,7 +10,6 @@ import java.util.List;
 /**
  * Address, public keys and place of a member's edge.
  *
- * @param member the member's id
  * @param address host:port of the edge, for QUIC and TCP
  * @param fingerprints SHA-256 of the public keys that the edge may present, {@value
  *     #FINGERPRINT_BYTES} bytes each; 1 to {@value #MAX_FINGERPRINTS}

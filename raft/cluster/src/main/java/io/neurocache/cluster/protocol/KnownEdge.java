@@ -3,7 +3,6 @@ package io.neurocache.cluster.protocol;
 /**
  * A member's edge, as known to the cluster.
  *
- * @param identity what the member announced
  * @param isDrained whether an operator has drained it
  */
 public record KnownEdge(EdgeIdentity identity, boolean isDrained) {

@@ -63,8 +63,6 @@ public sealed interface KvRequest extends Request {
      *
      * @param prefix only keys with this prefix; empty for all
      * @param after only keys after this one; empty for all
-     * @param limit the maximum number of items
-     * @param keysOnly whether to omit the values
      */
     @JsonTypeName("scan")
     record Scan(

@@ -12,9 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status of a server.
  *
- * @param node the server's id
  * @param version the program version
- * @param uptimeSeconds the time since its start
  * @param role "leader", "follower", "candidate", "preCandidate", "learner", {@link #REPAIRING},
  *     {@link #LOST_DISK} or {@link #REMOVED}
  * @param leader the known leader, or {@link io.neurocache.raft.HardState#NONE}

@@ -96,11 +96,7 @@ public sealed interface Reply {
         }
     }
 
-    /**
-     * A chunk of a snapshot file.
-     *
-     * @param done whether it is the last one
-     */
+    /** A chunk of a snapshot file; {@code done} if it is the last one. */
     record Piece(@Encoded(Encoded.As.BASE64) ByteString data, boolean done) implements Reply {}
 
     record Status(NodeStatus status) implements Reply {}

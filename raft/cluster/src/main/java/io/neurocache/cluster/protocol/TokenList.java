@@ -2,7 +2,6 @@ package io.neurocache.cluster.protocol;
 
 import io.neurocache.raft.ByteString;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -75,9 +74,7 @@ public record TokenList(List<Token> tokens) {
     }
 
     public TokenList with(Token token) {
-        List<Token> all = new ArrayList<>(tokens);
-        all.add(token);
-        return new TokenList(all);
+        return new TokenList(Stream.concat(tokens.stream(), Stream.of(token)).toList());
     }
 
     public TokenList without(String id) {
