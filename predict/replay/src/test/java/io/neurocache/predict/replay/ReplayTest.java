@@ -71,9 +71,11 @@ class ReplayTest {
     void theSameSeedGivesTheSameHitsInASlabThatDrainsPages() throws IOException {
         StringBuilder text = new StringBuilder("key,size\n");
         SplittableRandom random = new SplittableRandom(3);
-        for (int i = 0; i < 4_000; i++) {
-            int key = i / 4 + random.nextInt(300);
-            text.append(key).append(',').append(1_000 << key % 8).append('\n');
+        for (int i = 0; i < 8_000; i++) {
+            // The sizes keep changing, so pages have to change their size class.
+            int key = i / 1_000 * 10_000 + random.nextInt(i / 1_000 % 2 == 0 ? 900 : 60);
+            int bytes = (key / 10_000 % 2 == 0 ? 8_000 : 150_000) + key * 7_919 % 20_000;
+            text.append(key).append(',').append(bytes).append('\n');
         }
         Files.writeString(file, text);
         List<String> args = List.of(file.toString(), "--sizes=8m", "--policies=lru", "-o=csv");
