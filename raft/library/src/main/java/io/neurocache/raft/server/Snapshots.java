@@ -41,7 +41,9 @@ public final class Snapshots {
     private final RaftNode node;
     private final StateMachine machine;
     private final SnapshotStore store;
-    private final Executors on;
+    private final Executor worker;
+    private final Executor loop;
+    private final Executor later;
     private final Consumer<Event> finished;
     private final List<Confirmation> waiting = new ArrayList<>();
     private StateMachine.@Nullable Frozen inFlight;
@@ -72,7 +74,9 @@ public final class Snapshots {
         this.node = core.node();
         this.machine = core.machine();
         this.store = core.storage().snapshots();
-        this.on = executors;
+        this.worker = executors.worker();
+        this.loop = executors.loop();
+        this.later = executors.later();
         this.finished = finished;
         this.sinceNanos = nowNanos;
         this.notBeforeNanos = nowNanos;
@@ -176,27 +180,24 @@ public final class Snapshots {
         inFlight = frozen;
         long bytes = bytesSince;
         long entries = entriesSince;
-        on.worker()
-                .execute(() -> {
-                    String failure = write(frozen, meta);
-                    on.loop()
-                            .execute(() -> {
-                                frozen.close();
-                                inFlight = null;
-                                if (failure.isEmpty()) {
-                                    // Loading a received snapshot in the meantime has reset both to
-                                    // 0.
-                                    bytesSince = Math.max(0, bytesSince - bytes);
-                                    entriesSince = Math.max(0, entriesSince - entries);
-                                    sinceNanos = nowNanos;
-                                    taken(meta);
-                                } else {
-                                    isLogDamaged |= wasLogDamaged;
-                                    notBeforeNanos = nowNanos + RETRY_NANOS;
-                                    failed(failure);
-                                }
-                            });
-                });
+        worker.execute(() -> {
+            String failure = write(frozen, meta);
+            loop.execute(() -> {
+                frozen.close();
+                inFlight = null;
+                if (failure.isEmpty()) {
+                    // Loading a received snapshot in the meantime has reset both to 0.
+                    bytesSince = Math.max(0, bytesSince - bytes);
+                    entriesSince = Math.max(0, entriesSince - entries);
+                    sinceNanos = nowNanos;
+                    taken(meta);
+                } else {
+                    isLogDamaged |= wasLogDamaged;
+                    notBeforeNanos = nowNanos + RETRY_NANOS;
+                    failed(failure);
+                }
+            });
+        });
     }
 
     // The top of a task on the worker.
@@ -209,10 +210,9 @@ public final class Snapshots {
             return String.valueOf(e.getMessage());
         } catch (RuntimeException | InvariantViolation e) {
             // The state is wrong. On the event loop, this stops the server.
-            on.loop()
-                    .execute(() -> {
-                        throw e;
-                    });
+            loop.execute(() -> {
+                throw e;
+            });
             return "the state machine cannot be read";
         }
     }
@@ -266,39 +266,32 @@ public final class Snapshots {
             Consumer<Event.SnapshotRead> onRead,
             Consumer<ErrorReply> onFailure) {
         var wanted = new Effect.ReadSnapshot(config.id(), index, offset, maxBytes);
-        on.worker()
-                .execute(() -> {
-                    try {
-                        if (store.read(wanted) instanceof Event.SnapshotRead read) {
-                            on.loop().execute(() -> onRead.accept(read));
-                        } else {
-                            on.loop().execute(() -> onFailure.accept(GONE));
-                        }
-                    } catch (IOException e) {
-                        String message = "cannot read the snapshot: " + e.getMessage();
-                        on.loop()
-                                .execute(() ->
-                                        onFailure.accept(
-                                                new ErrorReply(ErrorCode.INTERNAL, message)));
-                    }
-                });
+        worker.execute(() -> {
+            try {
+                if (store.read(wanted) instanceof Event.SnapshotRead read) {
+                    loop.execute(() -> onRead.accept(read));
+                } else {
+                    loop.execute(() -> onFailure.accept(GONE));
+                }
+            } catch (IOException e) {
+                String message = "cannot read the snapshot: " + e.getMessage();
+                loop.execute(() -> onFailure.accept(new ErrorReply(ErrorCode.INTERNAL, message)));
+            }
+        });
     }
 
     /** Reads a chunk for a follower. */
     void read(Effect.ReadSnapshot request) {
-        on.worker()
-                .execute(() -> {
-                    Event read;
-                    try {
-                        read = store.read(request);
-                    } catch (IOException e) {
-                        log.warn("n{} cannot read its snapshot: {}", config.id(), e.getMessage());
-                        read =
-                                new Event.SnapshotUnreadable(
-                                        request.to(), request.lastIncludedIndex());
-                    }
-                    post(read);
-                });
+        worker.execute(() -> {
+            Event read;
+            try {
+                read = store.read(request);
+            } catch (IOException e) {
+                log.warn("n{} cannot read its snapshot: {}", config.id(), e.getMessage());
+                read = new Event.SnapshotUnreadable(request.to(), request.lastIncludedIndex());
+            }
+            post(read);
+        });
     }
 
     /**
@@ -306,23 +299,18 @@ public final class Snapshots {
      * the leader is asked a second later to start over, and storage reports how much it has.
      */
     void write(Effect.WriteSnapshot piece) {
-        on.worker()
-                .execute(() -> {
-                    try {
-                        post(store.write(piece));
-                    } catch (IOException e) {
-                        log.warn(
-                                "n{} cannot store a leader's snapshot: {}",
-                                config.id(),
-                                e.getMessage());
-                        Event retry =
-                                new Event.SnapshotWritten(piece.snapshot().lastIncludedIndex(), 0);
-                        on.later().execute(() -> finished.accept(retry));
-                    }
-                });
+        worker.execute(() -> {
+            try {
+                post(store.write(piece));
+            } catch (IOException e) {
+                log.warn("n{} cannot store a leader's snapshot: {}", config.id(), e.getMessage());
+                Event retry = new Event.SnapshotWritten(piece.snapshot().lastIncludedIndex(), 0);
+                later.execute(() -> finished.accept(retry));
+            }
+        });
     }
 
     private void post(Event event) {
-        on.loop().execute(() -> finished.accept(event));
+        loop.execute(() -> finished.accept(event));
     }
 }
