@@ -70,10 +70,12 @@ public final class Fields {
     /** Stores the value at the parser's position if the field is known, and skips the value. */
     void add(String name, JsonParser parser, @Nullable JsonToken token) throws IOException {
         if (known.test(name)
-                && values.size() < MAX_FIELDS
                 && values.putIfAbsent(name, value(name, parser, token)) != null
                 && duplicate == null) {
             duplicate = name;
+        }
+        if (values.size() > MAX_FIELDS) {
+            throw invalid("a frame may have at most " + MAX_FIELDS + " fields");
         }
         parser.skipChildren();
     }

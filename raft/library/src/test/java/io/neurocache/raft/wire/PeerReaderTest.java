@@ -178,6 +178,23 @@ class PeerReaderTest {
                                 + "\"later\":{\"a\":[]}}"));
     }
 
+    /** A Hello without its "clusterId" would pass for that of a server without data. */
+    @Test
+    void aFieldBeyondTheLimitIsNotDroppedSilently() throws WireException {
+        StringBuilder hello =
+                new StringBuilder(
+                        "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"c\",\"from\":1,\"to\":2,"
+                                + "\"directory\":3");
+        for (int field = 7; field < 64; field++) {
+            hello.append(",\"later").append(field).append("\":0");
+        }
+
+        PeerFrame full = WireText.peer(hello + ",\"clusterId\":9}");
+
+        assertEquals(9, ((PeerFrame.Hello) full).clusterId());
+        assertThrows(WireException.class, () -> WireText.peer(hello + ",\"x\":0,\"clusterId\":9}"));
+    }
+
     @Test
     void unknownErrorCodeIsReadAsInternal() throws WireException {
         assertEquals(
