@@ -1,6 +1,5 @@
 package io.neurocache.slab;
 
-import io.neurocache.base.Check;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -30,7 +29,6 @@ final class Body {
     private final CRC32C wholeCrc = new CRC32C();
 
     private boolean inPlace;
-    private int[] crcs = new int[4];
     private int usedOfLast;
     private volatile Runs runs = Runs.NONE;
     private volatile long written;
@@ -63,7 +61,7 @@ final class Body {
      */
     void startInPlace(long offset, int length) {
         inPlace = true;
-        runs = Runs.of(offset, length);
+        runs = Runs.NONE.plus(offset, length, 0);
     }
 
     /** Appends all remaining bytes; returns false if the slab is full or a page is lost. */
@@ -83,7 +81,7 @@ final class Body {
     boolean skip(long bytes) {
         long end = written + bytes;
         while (written < end && findSpace()) {
-            int n = (int) Math.min(end - written, runs.lastLength() - usedOfLast);
+            int n = (int) Math.min(end - written, runs.last().length() - usedOfLast);
             usedOfLast += n;
             long total = written + n;
             written = total;
@@ -92,20 +90,20 @@ final class Body {
     }
 
     private boolean findSpace() {
-        return (runs.count() > 0 && usedOfLast < runs.lastLength()) || grow();
+        return (runs.count() > 0 && usedOfLast < runs.last().length()) || grow();
     }
 
     private boolean fill(ByteBuffer source) {
         if (!findSpace()) {
             return false;
         }
-        int n = Math.min(source.remaining(), runs.lastLength() - usedOfLast);
+        int n = Math.min(source.remaining(), runs.last().length() - usedOfLast);
         ByteBuffer bytes = source.slice(source.position(), n);
         wholeCrc.update(bytes);
         if (!inPlace) {
             crc.update(bytes.rewind());
         }
-        store.mappedMemory.copyIn(source, runs.lastOffset() + usedOfLast, n);
+        store.mappedMemory.copyIn(source, runs.last().offset() + usedOfLast, n);
         usedOfLast += n;
         return true;
     }
@@ -120,9 +118,9 @@ final class Body {
         if (slot == PageAllocator.NONE) {
             return false;
         }
-        closeLastCrc();
+        endExtent();
         store.headSlots.writeOwner(slot, Descriptors.id(handle));
-        runs = runs.plus(slot + SizeClasses.SLOT_HEADER_BYTES, capacityOf(slot));
+        runs = runs.plus(slot + SizeClasses.SLOT_HEADER_BYTES, capacityOf(slot), 0);
         usedOfLast = 0;
         return true;
     }
@@ -168,23 +166,12 @@ final class Body {
         return Math.min(largest, needed);
     }
 
-    private void closeLastCrc() {
+    /** Completes the checksum of the last extent, to which no more bytes are added. */
+    void endExtent() {
         if (runs.count() > 0) {
-            setCrc(runs.count() - 1, (int) crc.getValue());
+            runs.setLastCrc((int) crc.getValue());
         }
         crc.reset();
-    }
-
-    private void setCrc(int i, int value) {
-        if (i >= crcs.length) {
-            crcs = Arrays.copyOf(crcs, 2 * crcs.length);
-        }
-        crcs[i] = value;
-    }
-
-    /** Completes the last checksum. No more bytes follow. */
-    void end() {
-        closeLastCrc();
     }
 
     /** Returns the checksum of all bytes so far. */
@@ -194,17 +181,15 @@ final class Body {
 
     /** Copies the whole body into one slot, which belongs to the head. */
     void moveToOneSlot(long offset) {
-        Runs before = runs;
+        Extent[] before = runs.toArray();
         long to = offset;
-        for (int i = 0; i < before.count(); i++) {
-            int length = i == before.count() - 1 ? usedOfLast : before.length(i);
-            store.mappedMemory.copyWithin(before.offset(i), to, length);
+        for (int i = 0; i < before.length; i++) {
+            int length = i == before.length - 1 ? usedOfLast : before[i].length();
+            store.mappedMemory.copyWithin(before[i].offset(), to, length);
             to += length;
         }
-        runs = Runs.of(offset, (int) written);
-        for (int i = 0; i < before.count(); i++) {
-            store.retire(handle, before.slot(i));
-        }
+        runs = Runs.NONE.plus(offset, (int) written, 0);
+        retire(before, 0);
     }
 
     /**
@@ -212,17 +197,15 @@ final class Body {
      * the slab is full.
      */
     boolean shrinkLast() {
-        Runs before = runs;
-        long slot = before.slot(before.count() - 1);
-        int sizeClass = store.pages.classOfPage(store.geometry.pageOf(slot));
-        if (classes.isTight(sizeClass, usedOfLast)) {
-            runs = before.withoutLast().plus(before.lastOffset(), usedOfLast);
+        Extent last = runs.last();
+        if (classes.isTight(store.pages.classOfSlot(last.slot()), usedOfLast)) {
+            runs = runs.withoutLast().plus(last.offset(), usedOfLast, last.crc());
             return true;
         }
-        if (!moveLast(before)) {
+        if (!moveLast(runs)) {
             return false;
         }
-        store.retire(handle, slot);
+        store.retire(handle, last.slot());
         return true;
     }
 
@@ -238,17 +221,17 @@ final class Body {
                 }
                 long to = slot + SizeClasses.SLOT_HEADER_BYTES;
                 int length = Math.min(usedOfLast - done, capacityOf(slot));
-                moved = moved.plus(to, length);
+                moved = moved.plus(to, length, 0);
                 store.headSlots.writeOwner(slot, Descriptors.id(handle));
-                store.mappedMemory.copyWithin(before.lastOffset() + done, to, length);
-                setCrc(moved.count() - 1, store.headSlots.crc(to, length));
+                store.mappedMemory.copyWithin(before.last().offset() + done, to, length);
+                moved.setLastCrc(store.headSlots.crc(to, length));
                 done += length;
             }
             runs = moved;
             return true;
         } finally {
-            for (int i = before.count() - 1; done < usedOfLast && i < moved.count(); i++) {
-                store.retire(handle, moved.slot(i));
+            if (done < usedOfLast) {
+                retire(moved.toArray(), before.count() - 1);
             }
         }
     }
@@ -264,25 +247,17 @@ final class Body {
     }
 
     private int capacityOf(long slot) {
-        int sizeClass = store.pages.classOfPage(store.geometry.pageOf(slot));
-        return classes.capacity(sizeClass);
-    }
-
-    /** Returns the extents of an ended body. */
-    Extent[] table() {
-        Runs now = runs;
-        Extent[] table = new Extent[now.count()];
-        for (int i = 0; i < table.length; i++) {
-            table[i] = new Extent(now.offset(i), now.length(i), crcs[i]);
-        }
-        return table;
+        return classes.capacity(store.pages.classOfSlot(slot));
     }
 
     /** Releases the slots. */
     void retire() {
-        Runs now = runs;
-        for (int i = 0; i < now.count(); i++) {
-            store.retire(handle, now.slot(i));
+        retire(runs.toArray(), 0);
+    }
+
+    private void retire(Extent[] extents, int from) {
+        for (int i = from; i < extents.length; i++) {
+            store.retire(handle, extents[i].slot());
         }
     }
 
@@ -290,26 +265,19 @@ final class Body {
      * The extents of a body that is being written, one in each slot.
      *
      * <p>Offsets and lengths before {@code count} never change. A reader can therefore continue
-     * with its instance while the writer publishes the next one. Successors share the arrays, so
+     * with its instance while the writer publishes the next one. Successors share the array, so
      * only the newest may be extended, on the writer's thread.
      */
     // A record for its brevity; instances are never compared.
     @SuppressWarnings("ArrayRecordComponent")
-    record Runs(long[] offsets, int[] lengths, int count) {
-        static final Runs NONE = new Runs(new long[0], new int[0], 0);
+    record Runs(Extent[] extents, int count) {
+        static final Runs NONE = new Runs(new Extent[0], 0);
 
-        static Runs of(long offset, int length) {
-            return new Runs(new long[] {offset}, new int[] {length}, 1);
-        }
-
-        /** Returns these runs and another one. */
-        Runs plus(long offset, int length) {
-            boolean full = count == offsets.length;
-            long[] o = full ? Arrays.copyOf(offsets, 2 * count + 4) : offsets;
-            int[] l = full ? Arrays.copyOf(lengths, 2 * count + 4) : lengths;
-            o[count] = offset;
-            l[count] = length;
-            return new Runs(o, l, count + 1);
+        Runs plus(long offset, int length, int crc) {
+            Extent[] all =
+                    count == extents.length ? Arrays.copyOf(extents, 2 * count + 4) : extents;
+            all[count] = new Extent(offset, length, crc);
+            return new Runs(all, count + 1);
         }
 
         /**
@@ -317,26 +285,20 @@ final class Body {
          * instance.
          */
         Runs withoutLast() {
-            return new Runs(
-                    Arrays.copyOf(offsets, count), Arrays.copyOf(lengths, count), count - 1);
+            return new Runs(toArray(), count - 1);
         }
 
-        int lastLength() {
-            return lengths[count - 1];
+        Extent last() {
+            return extents[count - 1];
         }
 
-        long lastOffset() {
-            return offsets[count - 1];
+        /** A reader may find either instance, whose fields are final. It needs no checksum. */
+        void setLastCrc(int crc) {
+            extents[count - 1] = new Extent(last().offset(), last().length(), crc);
         }
 
-        long offset(int i) {
-            Check.argument(i >= 0 && i < count, "no such extent", i);
-            return offsets[i];
-        }
-
-        int length(int i) {
-            Check.argument(i >= 0 && i < count, "no such extent", i);
-            return lengths[i];
+        Extent[] toArray() {
+            return Arrays.copyOf(extents, count);
         }
 
         /**
@@ -344,20 +306,17 @@ final class Body {
          * maxBytes}.
          */
         ByteBuffer buffer(MappedMemory memory, long position, int maxBytes) {
-            long start = 0;
+            long skip = position;
             for (int i = 0; i < count; i++) {
-                if (position < start + lengths[i]) {
-                    int skip = (int) (position - start);
-                    return memory.buffer(offsets[i] + skip, Math.min(maxBytes, lengths[i] - skip));
+                Extent extent = extents[i];
+                if (skip < extent.length()) {
+                    return memory.buffer(
+                            extent.offset() + skip,
+                            (int) Math.min(maxBytes, extent.length() - skip));
                 }
-                start += lengths[i];
+                skip -= extent.length();
             }
             throw new IllegalArgumentException("the position has not been written");
-        }
-
-        /** Returns the slot that contains a run. */
-        long slot(int i) {
-            return offsets[i] - SizeClasses.SLOT_HEADER_BYTES;
         }
     }
 }

@@ -92,9 +92,7 @@ final class EvictingAllocator {
         if (slot == PageAllocator.NONE) {
             return slot;
         }
-        int bytes =
-                store.geometry.classes.slotBytes(
-                        store.pages.classOfPage(store.geometry.pageOf(slot)));
+        int bytes = store.geometry.classes.slotBytes(store.pages.classOfSlot(slot));
         boolean isCold = !store.disk.isLoaded(slot, bytes);
         if (prepared != null && (isCold || first != null)) {
             prepared.refillSoon();

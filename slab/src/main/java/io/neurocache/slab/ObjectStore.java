@@ -189,7 +189,7 @@ final class ObjectStore {
      * object later cannot find this slot.
      */
     void retire(long handle, long slot) {
-        int sizeClass = pages.classOfPage(geometry.pageOf(slot));
+        int sizeClass = pages.classOfSlot(slot);
         if (descriptors.references(handle) == 1) {
             pages.free(slot, sizeClass);
             return;

@@ -238,6 +238,10 @@ final class PageAllocator {
         return classOf(state(page));
     }
 
+    int classOfSlot(long offset) {
+        return classOfPage(geometry.pageOf(offset));
+    }
+
     int usedSlots(int page) {
         return usedOf(state(page));
     }

@@ -217,7 +217,7 @@ public final class SlabWriter {
         if (handle == Slab.NONE || store.disk.isFailed()) {
             return Slab.NONE;
         }
-        body.end();
+        body.endExtent();
         return store.disk.guard(() -> publish(meta)) ? handle : Slab.NONE;
     }
 
@@ -278,7 +278,7 @@ public final class SlabWriter {
         if (head == PageAllocator.NONE) {
             return false;
         }
-        describe(head, meta, body.table());
+        describe(head, meta, body.runs().toArray());
         return true;
     }
 
