@@ -109,6 +109,10 @@ final class Descriptors {
         return (long) id * BYTES;
     }
 
+    static int idAt(long offset) {
+        return (int) (offset / BYTES);
+    }
+
     /** Returns where in the tables line 2 of the descriptor at an offset is. */
     long line2(long offset) {
         return geometry.descriptorStates + offset / BYTES * LINE2_BYTES;
@@ -134,12 +138,11 @@ final class Descriptors {
      * be any counter.
      */
     long open(long offset, long generation) {
-        int id = (int) (offset / BYTES);
         mappedMemory.putLong(offset + HEAD, 0);
         lastAccessSeconds(offset, 0);
         long state = resetLine2(offset, generation, WRITING);
         tables.putLongVolatile(line2(offset) + STATE, state);
-        return handle(state, id);
+        return handle(state, idAt(offset));
     }
 
     /** Clears what belongs to this run. Returns the state to write next, with one reference. */

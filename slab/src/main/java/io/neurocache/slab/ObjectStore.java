@@ -60,7 +60,7 @@ final class ObjectStore {
             MappedMemory mappedMemory,
             MappedMemory tables,
             DiskAccess disk,
-            Superblock.Reading.Valid superblock,
+            Superblock superblock,
             int volume) {
         this.mappedMemory = mappedMemory;
         this.tables = tables;

@@ -36,15 +36,15 @@ final class Recovery {
         this.classes = store.geometry.classes;
     }
 
-    RecoveryReport run() {
+    RecoveryReport run(RecoveryReport.Outcome outcome, String detail) {
         long start = System.nanoTime();
         pages.readMarks();
         forEachDescriptor(this::index);
         forEachDescriptor(this::claim);
         pages.rebuildHints();
         return new RecoveryReport(
-                RecoveryReport.Outcome.RECOVERED,
-                "",
+                outcome,
+                detail,
                 store.index.size(),
                 torn,
                 superseded,
@@ -93,7 +93,7 @@ final class Recovery {
             store.index.remove(low, other);
             descriptors.bury(otherDescriptor);
         }
-        if (!store.index.insert(low, id(descriptor))) {
+        if (!store.index.insert(low, Descriptors.idAt(descriptor))) {
             overlapping++;
             descriptors.bury(descriptor);
             return;
@@ -115,7 +115,7 @@ final class Recovery {
             return;
         }
         if (descriptors.extents(descriptor) > 0 && !claimExtents(descriptor)) {
-            pages.unclaim(head, headClass);
+            pages.free(head, headClass);
             drop(descriptor);
             return;
         }
@@ -132,7 +132,7 @@ final class Recovery {
             if (!pages.tryClaim(table[i].slot(), classes.classFor(table[i].length()))) {
                 overlapping++;
                 for (int j = 0; j < i; j++) {
-                    pages.unclaim(table[j].slot(), classes.classFor(table[j].length()));
+                    pages.free(table[j].slot(), classes.classFor(table[j].length()));
                 }
                 return false;
             }
@@ -141,12 +141,8 @@ final class Recovery {
     }
 
     private void drop(long descriptor) {
-        store.index.remove(descriptors.hashLow(descriptor), id(descriptor));
+        store.index.remove(descriptors.hashLow(descriptor), Descriptors.idAt(descriptor));
         descriptors.bury(descriptor);
-        pages.unclaim(descriptor, SizeClasses.DESCRIPTOR);
-    }
-
-    private static int id(long descriptor) {
-        return (int) (descriptor / Descriptors.BYTES);
+        pages.free(descriptor, SizeClasses.DESCRIPTOR);
     }
 }

@@ -45,8 +45,4 @@ public record RecoveryReport(
                 overlapping + other.overlapping,
                 duration.plus(other.duration));
     }
-
-    static RecoveryReport empty(Outcome outcome, String detail) {
-        return new RecoveryReport(outcome, detail, 0, 0, 0, 0, Duration.ZERO);
-    }
 }

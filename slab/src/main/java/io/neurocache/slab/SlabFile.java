@@ -1,10 +1,14 @@
 package io.neurocache.slab;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.LockFile;
 import io.neurocache.base.Preallocation;
 import io.neurocache.slab.RecoveryReport.Outcome;
-import io.neurocache.slab.Superblock.Reading;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -13,7 +17,6 @@ import java.nio.channels.FileChannel.MapMode;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -66,10 +69,7 @@ final class SlabFile implements AutoCloseable {
                 FileChannel channel =
                         FileChannel.open(
                                 absolute,
-                                Set.of(
-                                        StandardOpenOption.READ,
-                                        StandardOpenOption.WRITE,
-                                        StandardOpenOption.CREATE),
+                                Set.of(READ, WRITE, CREATE),
                                 AtomicFiles.mode("rw-------"));
                 return new SlabFile(absolute, lock, channel, created, MapMode.READ_WRITE);
             } catch (IOException e) {
@@ -84,21 +84,12 @@ final class SlabFile implements AutoCloseable {
     /** Creates a file that is deleted when it is closed. Its mapping is never written back. */
     static SlabFile temporary() throws IOException {
         Path path = Files.createTempFile("neurocache-", ".slab");
-        FileChannel channel =
-                FileChannel.open(
-                        path,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.DELETE_ON_CLOSE);
+        FileChannel channel = FileChannel.open(path, READ, WRITE, DELETE_ON_CLOSE);
         return new SlabFile(path, channel, channel, true, MapMode.PRIVATE);
     }
 
-    /**
-     * A mapped file whose objects have not been recovered yet.
-     *
-     * @param report whether the file was new, recovered or recreated, and why
-     */
-    record Mapped(ObjectStore store, RecoveryReport report) {}
+    /** A mapped file whose objects have not been recovered yet, and why it was recreated, if so. */
+    record Mapped(ObjectStore store, Outcome outcome, String detail) {}
 
     /**
      * Gives the file its size and maps it. Recreates it unless it has a valid superblock whose
@@ -112,20 +103,14 @@ final class SlabFile implements AutoCloseable {
             SlabConfig config,
             Function<MemorySegment, MappedMemory> memoryOf)
             throws IOException {
-        Reading found = channel.size() > 0 ? Superblock.read(this) : new Reading.Unusable("");
-        Reading.Valid superblock =
-                found instanceof Reading.Valid old ? old.resized(disk.sizeBytes()) : null;
-        RecoveryReport report = RecoveryReport.empty(Outcome.RECOVERED, "");
-        if (superblock == null) {
-            String reason =
-                    found instanceof Reading.Unusable(String text)
-                            ? text
-                            : "the size changed too much for its pages, from "
-                                    + channel.size()
-                                    + " bytes";
-            report =
-                    RecoveryReport.empty(
-                            reason.isEmpty() ? Outcome.CREATED : Outcome.RECREATED, reason);
+        Superblock superblock;
+        Outcome outcome = Outcome.RECOVERED;
+        String detail = "";
+        try {
+            superblock = Superblock.read(this, disk.sizeBytes());
+        } catch (Superblock.UnusableException e) {
+            detail = DiskAccess.reason(e);
+            outcome = detail.isEmpty() ? Outcome.CREATED : Outcome.RECREATED;
             superblock = Superblock.create(Geometry.of(disk.sizeBytes()));
             // So that it reads as zeros once it is allocated again.
             channel.truncate(0);
@@ -140,9 +125,10 @@ final class SlabFile implements AutoCloseable {
         MappedMemory memory = memoryOf.apply(channel.map(mode, 0, geometry.sizeBytes, arena));
         DiskAccess access = new DiskAccess(this, memory, config);
         if (isChanged) {
-            Superblock.write(memory, superblock);
+            superblock.write(memory);
         }
-        return new Mapped(new ObjectStore(memory, tables, access, superblock, number), report);
+        return new Mapped(
+                new ObjectStore(memory, tables, access, superblock, number), outcome, detail);
     }
 
     /** Returns whether changes of the mapping do not reach the file. */
@@ -186,14 +172,8 @@ final class SlabFile implements AutoCloseable {
         long available = Files.getFileStore(path).getUsableSpace();
         String cause = error == Preallocation.NO_SPACE ? "" : " (error " + error + ")";
         return new SlabException(
-                "cannot allocate the slab file "
-                        + path
-                        + ": it needs "
-                        + bytes
-                        + " bytes, but only "
-                        + available
-                        + " are available"
-                        + cause);
+                "cannot allocate the slab file %s: it needs %s bytes, but only %s are available%s"
+                        .formatted(path, bytes, available, cause));
     }
 
     /**

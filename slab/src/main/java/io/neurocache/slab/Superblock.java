@@ -8,7 +8,6 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The first 4 KiB of the file: its format, its layout, and the seed of its hashes.
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the thread that opens or closes the slab, except for the marks.
  */
-final class Superblock {
+record Superblock(Geometry geometry, long seed0, long seed1) {
     static final int FORMAT_VERSION = 3;
 
     /** "NEUROSLB" read as a little-endian long. */
@@ -43,47 +42,42 @@ final class Superblock {
 
     private static final long MARKS = 512;
 
-    /** The result of reading the superblock. */
-    sealed interface Reading {
-        /** A slab that can be recovered. */
-        record Valid(Geometry geometry, long seed0, long seed1) implements Reading {
-            /** Returns the same for another size; null if that needs another layout. */
-            @Nullable Valid resized(long sizeBytes) {
-                Geometry next = Geometry.of(sizeBytes, geometry.layoutMib);
-                return next == null ? null : new Valid(next, seed0, seed1);
-            }
-        }
+    /** Thrown for a slab that must be recreated. Its message is empty if it was never finished. */
+    static final class UnusableException extends Exception {
+        private static final long serialVersionUID = 1;
 
-        /**
-         * A slab that must be recreated, with the reason; empty if its creation was interrupted.
-         */
-        record Unusable(String reason) implements Reading {}
+        UnusableException(String reason) {
+            super(reason);
+        }
     }
 
-    private Superblock() {}
-
-    /** Reads and validates the start of a file that is not empty. */
-    static Reading read(SlabFile file) throws IOException {
+    /** Reads and validates the start of a file. Returns its superblock for a wanted size. */
+    static Superblock read(SlabFile file, long wantedBytes) throws IOException, UnusableException {
         ByteBuffer bytes = ByteBuffer.allocate(CRC_OFFSET + 4).order(ByteOrder.LITTLE_ENDIAN);
         FileChannel channel = file.channel();
         while (bytes.hasRemaining() && channel.read(bytes, bytes.position()) > 0) {}
         if (bytes.getLong(0) == 0 && isZeroAfterMagic(channel)) {
-            return new Reading.Unusable("");
+            throw new UnusableException("");
         }
         if (bytes.getLong(0) != MAGIC) {
             throw new SlabException(file.path() + " is not a slab file; it was not changed");
         }
         checkVersion(file.path(), bytes);
         if (bytes.getInt(CRC_OFFSET) != Crc32c.of(bytes.slice(0, CRC_OFFSET))) {
-            return new Reading.Unusable("the superblock has a wrong checksum");
+            throw new UnusableException("the superblock has a wrong checksum");
         }
         long size = bytes.getLong(16);
         Geometry geometry = channel.size() == size ? Geometry.of(size, bytes.getInt(40)) : null;
         if (geometry == null || bytes.getInt(12) != geometry.pageBytes) {
-            return new Reading.Unusable(
+            throw new UnusableException(
                     "the length or layout of the file does not match its superblock");
         }
-        return new Reading.Valid(geometry, bytes.getLong(24), bytes.getLong(32));
+        Geometry resized = Geometry.of(wantedBytes, geometry.layoutMib);
+        if (resized == null) {
+            throw new UnusableException(
+                    "the size changed too much for its pages, from " + size + " bytes");
+        }
+        return new Superblock(resized, bytes.getLong(24), bytes.getLong(32));
     }
 
     /** Throws if these first bytes of a file are those of a slab in another format. */
@@ -107,32 +101,20 @@ final class Superblock {
         ByteBuffer bytes = ByteBuffer.allocate(UNFINISHED_BYTES);
         int from = CRC_OFFSET + 4;
         while (bytes.hasRemaining() && channel.read(bytes, from + bytes.position()) > 0) {}
-        bytes.flip();
-        while (bytes.hasRemaining()) {
-            if (bytes.get() != 0) {
-                return false;
-            }
-        }
-        return true;
+        return bytes.flip().equals(ByteBuffer.allocate(bytes.limit()));
     }
 
     /** Returns a superblock with a new seed. */
-    static Reading.Valid create(Geometry geometry) {
+    static Superblock create(Geometry geometry) {
         SecureRandom random = new SecureRandom();
-        return new Reading.Valid(geometry, random.nextLong(), random.nextLong());
+        return new Superblock(geometry, random.nextLong(), random.nextLong());
     }
 
     /** Writes the fields that describe the file. The magic is written last. */
-    static void write(MappedMemory mappedMemory, Reading.Valid superblock) {
-        Geometry geometry = superblock.geometry();
+    void write(MappedMemory mappedMemory) {
         ByteBuffer bytes = ByteBuffer.allocate(CRC_OFFSET + 4).order(ByteOrder.LITTLE_ENDIAN);
-        bytes.putLong(0, MAGIC);
-        bytes.putInt(8, FORMAT_VERSION);
-        bytes.putInt(12, geometry.pageBytes);
-        bytes.putLong(16, geometry.sizeBytes);
-        bytes.putLong(24, superblock.seed0());
-        bytes.putLong(32, superblock.seed1());
-        bytes.putInt(40, geometry.layoutMib);
+        bytes.putLong(MAGIC).putInt(FORMAT_VERSION).putInt(geometry.pageBytes);
+        bytes.putLong(geometry.sizeBytes).putLong(seed0).putLong(seed1).putInt(geometry.layoutMib);
         bytes.putInt(CRC_OFFSET, Crc32c.of(bytes.slice(0, CRC_OFFSET)));
         for (int i = 8; i < CRC_OFFSET + 4; i += 8) {
             mappedMemory.putLong(i, bytes.getLong(i));

@@ -46,9 +46,7 @@ public final class Volume {
         this.replacement = new Replacement(store, space);
 
         Recovery found = new Recovery(store);
-        RecoveryReport report = found.run();
-        boolean kept = open.report().outcome() == RecoveryReport.Outcome.RECOVERED;
-        this.recovery = kept ? report : open.report();
+        this.recovery = found.run(open.outcome(), open.detail());
         long epochOfObjects = found.highestSequence() >>> EPOCH_SHIFT;
         store.startSequence(
                 Superblock.startEpoch(store.mappedMemory, epochOfObjects) << EPOCH_SHIFT);
