@@ -2,6 +2,7 @@ package io.neurocache.slab;
 
 import io.neurocache.base.Check;
 import java.nio.ByteBuffer;
+import java.util.function.LongPredicate;
 import java.util.zip.CRC32C;
 
 /**
@@ -31,13 +32,11 @@ final class HeadSlots {
     private static final int LENGTH_MASK = (1 << LENGTH_BITS) - 1;
 
     private final MappedMemory mappedMemory;
-
     private final Descriptors descriptors;
     private final SizeClasses classes;
 
     HeadSlots(MappedMemory mappedMemory, Descriptors descriptors, SizeClasses classes) {
         this.mappedMemory = mappedMemory;
-
         this.descriptors = descriptors;
         this.classes = classes;
     }
@@ -48,14 +47,10 @@ final class HeadSlots {
 
     /** Returns the class of an object's head slot. */
     int headClass(long descriptor) {
-        int extents = descriptors.extents(descriptor);
-        long inlineBody = extents == 0 ? descriptors.bodyLength(descriptor) : 0;
-        long bytes =
-                (long) tableBytes(extents)
-                        + descriptors.keyLength(descriptor)
-                        + descriptors.metaLength(descriptor)
-                        + inlineBody;
-        return classes.classFor(Math.toIntExact(bytes));
+        long bytes = inlineBodyOffset(descriptor) - descriptors.head(descriptor) - HEADER;
+        long inlineBody =
+                descriptors.extents(descriptor) == 0 ? descriptors.bodyLength(descriptor) : 0;
+        return classes.classFor(Math.toIntExact(bytes + inlineBody));
     }
 
     /** Returns the total size of an object's slots in bytes, including its descriptor. */
@@ -226,15 +221,21 @@ final class HeadSlots {
     }
 
     /**
+     * Returns whether the head slot of a written object passes a test, and each slot of its body.
+     */
+    boolean allSlots(long descriptor, LongPredicate test) {
+        boolean passes = test.test(descriptors.head(descriptor));
+        for (int i = 0; passes && i < descriptors.extents(descriptor); i++) {
+            passes = test.test(runOffset(descriptor, i) - HEADER);
+        }
+        return passes;
+    }
+
+    /**
      * Returns whether all slots of a published object name it as their owner, or did a moment ago.
      */
     boolean isNamedByItsSlots(long descriptor) {
-        int id = (int) (descriptor / Descriptors.BYTES);
-        boolean named = mappedMemory.getLong(descriptors.head(descriptor)) == id;
-        for (int i = 0; named && i < descriptors.extents(descriptor); i++) {
-            named = mappedMemory.getLong(runOffset(descriptor, i) - HEADER) == id;
-        }
-        return named;
+        return allSlots(descriptor, slot -> owner(slot) == Descriptors.idAt(descriptor));
     }
 
     /**
@@ -243,7 +244,7 @@ final class HeadSlots {
      * method has run.
      */
     void repairOwners(long descriptor) {
-        int id = (int) (descriptor / Descriptors.BYTES);
+        int id = Descriptors.idAt(descriptor);
         repairOwner(descriptors.head(descriptor), id);
         for (int i = 0; i < descriptors.extents(descriptor); i++) {
             repairOwner(runOffset(descriptor, i) - HEADER, id);

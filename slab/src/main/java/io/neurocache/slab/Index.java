@@ -1,7 +1,6 @@
 package io.neurocache.slab;
 
 import io.neurocache.base.Check;
-import io.neurocache.base.InvariantViolation;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
@@ -168,20 +167,12 @@ final class Index {
 
     /** Overwrites the entry of a live object, and returns its bucket's distance from home. */
     private int exchange(long hashLow, int id, long replacement) {
-        long entry = entry(hashLow, id);
-        long bucket = home(hashLow);
-        for (int probe = 0; probe < MAX_PROBES; probe++) {
-            for (int i = 0; i < Geometry.BUCKET_ENTRIES; i++) {
-                long at = address(bucket) + 8L * i;
-                if (tables.getLongAcquire(at) == entry) {
-                    Check.invariant(
-                            tables.casLong(at, entry, replacement), "two writers of one key");
-                    return probe;
-                }
-            }
-            bucket = after(bucket);
-        }
-        throw new InvariantViolation("a live object has no index entry");
+        long at = find(hashLow, each -> each == id);
+        Check.invariant(at >= 0, "a live object has no index entry");
+        Check.invariant(
+                tables.casLong(at, entry(hashLow, id), replacement), "two writers of one key");
+        long bucket = (at - geometry.index) / Geometry.BUCKET_BYTES;
+        return (int) Math.floorMod(bucket - home(hashLow), geometry.buckets);
     }
 
     private void decrementCounts(long hashLow, int buckets) {
@@ -195,26 +186,35 @@ final class Index {
 
     /** Recovery: returns the id of the object with this 128-bit hash, or 0. */
     int findByHash(long hashLow, long hashHigh) {
-        int tag = tag(hashLow);
+        long at =
+                find(
+                        hashLow,
+                        id ->
+                                descriptors.hashLow(Descriptors.offset(id)) == hashLow
+                                        && descriptors.hashHigh(Descriptors.offset(id))
+                                                == hashHigh);
+        return at < 0 ? 0 : (int) tables.getLong(at);
+    }
+
+    /** Returns the address of the entry with a hash's tag and a wanted id, or -1. */
+    private long find(long hashLow, IntPredicate isWanted) {
         long bucket = home(hashLow);
         for (int probe = 0; probe < MAX_PROBES; probe++) {
             long address = address(bucket);
-            for (int i = 0; i < Geometry.BUCKET_ENTRIES; i++) {
-                long entry = tables.getLong(address + 8L * i);
-                if (entry != 0 && (int) (entry >>> 32) == tag) {
-                    long descriptor = Descriptors.offset((int) entry);
-                    if (descriptors.hashLow(descriptor) == hashLow
-                            && descriptors.hashHigh(descriptor) == hashHigh) {
-                        return (int) entry;
-                    }
+            for (long at = address; at < address + CONTROL; at += Long.BYTES) {
+                long entry = tables.getLongAcquire(at);
+                if (entry != 0
+                        && (int) (entry >>> 32) == tag(hashLow)
+                        && isWanted.test((int) entry)) {
+                    return at;
                 }
             }
-            if (tables.getLong(address + CONTROL) == 0) {
-                return 0;
+            if (tables.getLongAcquire(address + CONTROL) == 0) {
+                return -1;
             }
             bucket = after(bucket);
         }
-        return 0;
+        return -1;
     }
 
     private static long entry(long hashLow, int id) {

@@ -2,11 +2,13 @@ package io.neurocache.slab;
 
 import io.neurocache.base.Check;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -47,13 +49,12 @@ final class ObjectStore {
     final HeadSlots headSlots;
     final Index index;
     final SipHash hash;
+    final List<ObjectListener> listeners = new CopyOnWriteArrayList<>();
+    final List<KeyListener> keyListeners = new CopyOnWriteArrayList<>();
+    final AtomicLong sequence = new AtomicLong();
 
     private final Object[] stripes = Stream.generate(Object::new).limit(STRIPES).toArray();
-    private final CopyOnWriteArrayList<ObjectListener> listeners = new CopyOnWriteArrayList<>();
-    private final CopyOnWriteArrayList<KeyListener> keyListeners = new CopyOnWriteArrayList<>();
-    private final AtomicLong sequence = new AtomicLong();
     private final AtomicLong generation = new AtomicLong();
-
     private final LongAdder keptBytes = new LongAdder();
 
     ObjectStore(
@@ -80,14 +81,6 @@ final class ObjectStore {
         this.index = new Index(tables, geometry, descriptors, headSlots, this::release);
     }
 
-    void addListener(ObjectListener listener) {
-        listeners.add(listener);
-    }
-
-    void addKeyListener(KeyListener listener) {
-        keyListeners.add(listener);
-    }
-
     /** Counts an object that was added (1) or removed (-1). */
     void count(long descriptor, int sign) {
         if (descriptors.isKept(descriptor)) {
@@ -101,10 +94,6 @@ final class ObjectStore {
     boolean isSpared(long handle) {
         return descriptors.isKept(descriptors.offset(handle))
                 && keptBytes.sum() <= geometry.dataBytes() / 2;
-    }
-
-    void startSequence(long first) {
-        sequence.set(first);
     }
 
     long nextGeneration() {
@@ -139,6 +128,18 @@ final class ObjectStore {
         long next = handle;
         while (next != Slab.NONE && descriptors.release(next)) {
             next = free(next);
+        }
+    }
+
+    /** See {@link Slab#testAndRelease}. */
+    boolean testAndRelease(long handle, LongPredicate test) {
+        if (handle == Slab.NONE) {
+            return false;
+        }
+        try {
+            return test.test(handle);
+        } finally {
+            release(handle);
         }
     }
 
@@ -245,22 +246,26 @@ final class ObjectStore {
                 return false;
             }
         }
-        count(descriptors.offset(handle), 1);
-        try {
-            notifyKeyAdded(handle);
-        } finally {
-            if (old != Slab.NONE) {
-                afterUnlinkOfAcquired(old);
-            }
-        }
+        afterPublish(handle, Slab.NONE, old);
         return true;
     }
 
-    private void afterUnlinkOfAcquired(long old) {
+    /**
+     * Reports a new object and those that it has unlinked, even if a listener throws.
+     *
+     * @param old one that the caller references, or {@link Slab#NONE}
+     * @param replaced the same for one that was acquired under the lock, and is released here
+     */
+    private void afterPublish(long handle, long old, long replaced) {
+        count(descriptors.offset(handle), 1);
         try {
-            afterUnlink(old);
+            keyListeners.forEach(listener -> listener.added(handle));
         } finally {
-            release(old);
+            try {
+                afterUnlink(old);
+            } finally {
+                testAndRelease(replaced, this::afterUnlink);
+            }
         }
     }
 
@@ -308,18 +313,7 @@ final class ObjectStore {
                 }
             }
         }
-        count(descriptors.offset(handle), 1);
-        try {
-            notifyKeyAdded(handle);
-        } finally {
-            try {
-                afterUnlink(old);
-            } finally {
-                if (replaced != Slab.NONE) {
-                    afterUnlinkOfAcquired(replaced);
-                }
-            }
-        }
+        afterPublish(handle, old, replaced);
         return true;
     }
 
@@ -376,8 +370,7 @@ final class ObjectStore {
             index.remove(low, Descriptors.id(old));
             descriptors.unlink(old);
         }
-        afterUnlinkOfAcquired(old);
-        return true;
+        return testAndRelease(old, this::afterUnlink);
     }
 
     /** Removes an object that the caller references; returns false if it is no longer current. */
@@ -390,8 +383,7 @@ final class ObjectStore {
             index.remove(low, Descriptors.id(handle));
             descriptors.unlink(handle);
         }
-        afterUnlink(handle);
-        return true;
+        return afterUnlink(handle);
     }
 
     /**
@@ -432,7 +424,7 @@ final class ObjectStore {
             long at = Math.max(start, Descriptors.offset(from));
             for (; at < end && !disk.isFailed(); at += Descriptors.BYTES) {
                 if (left == 0) {
-                    return (int) (at / Descriptors.BYTES);
+                    return Descriptors.idAt(at);
                 }
                 left -= visit(at, visitor) ? 1 : 0;
             }
@@ -456,34 +448,24 @@ final class ObjectStore {
     }
 
     private boolean visit(long descriptor, LongConsumer visitor) {
-        long handle = descriptors.tryRetainLive((int) (descriptor / Descriptors.BYTES));
-        if (handle == Slab.NONE) {
-            return false;
-        }
-        try {
-            visitor.accept(handle);
-        } finally {
-            release(handle);
-        }
-        return true;
+        return testAndRelease(
+                descriptors.tryRetainLive(Descriptors.idAt(descriptor)),
+                handle -> {
+                    visitor.accept(handle);
+                    return true;
+                });
     }
 
-    private void afterUnlink(long handle) {
-        count(descriptors.offset(handle), -1);
-        try {
-            for (KeyListener listener : keyListeners) {
-                listener.removed(handle);
-            }
-            notifyRemoved(Descriptors.id(handle));
-        } finally {
-            release(handle);
-        }
-    }
-
-    private void notifyKeyAdded(long handle) {
-        for (KeyListener listener : keyListeners) {
-            listener.added(handle);
-        }
+    /** Reports an unlinked object, and drops the index's reference. Returns false for none. */
+    private boolean afterUnlink(long unlinked) {
+        return testAndRelease(
+                unlinked,
+                handle -> {
+                    count(descriptors.offset(handle), -1);
+                    keyListeners.forEach(listener -> listener.removed(handle));
+                    notifyRemoved(Descriptors.id(handle));
+                    return true;
+                });
     }
 
     void notifyAdded(int id, long keyHash, long bytes) {

@@ -313,17 +313,6 @@ final class PageAllocator {
         return true;
     }
 
-    /** Reverts {@link #tryClaim}. */
-    void unclaim(long offset, int sizeClass) {
-        int page = geometry.pageOf(offset);
-        int slot = slotIndex(offset, sizeClass);
-        long address = geometry.bitmapWord(page, slot / Long.SIZE);
-        tables.putLong(address, tables.getLong(address) & ~(1L << slot));
-        int used = usedOf(state(page)) - 1;
-        boolean empty = used == 0 && sizeClass != SizeClasses.DESCRIPTOR;
-        tables.putLong(entry(page), empty ? 0 : word(sizeClass, used));
-    }
-
     /** Completes recovery: unassigns empty descriptor pages and sets the hints. */
     void rebuildHints() {
         for (int page = geometry.firstDataPage; page < geometry.pages; page++) {

@@ -2,6 +2,7 @@ package io.neurocache.slab;
 
 import io.neurocache.base.Hashes;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 
 /**
  * Empties a page by removing its objects, so that another size class can use it.
@@ -72,46 +73,26 @@ final class PageDrain {
     }
 
     private boolean isDrainable(int page, boolean spares) {
+        // An object that is not being read has only the index's reference and this one.
+        LongPredicate mayRemove =
+                handle ->
+                        descriptors.references(handle) <= 2 && !(spares && store.isSpared(handle));
         boolean[] drainable = {true};
         pages.forEachUsed(
                 page,
-                slot -> {
-                    long handle = drainable[0] ? retainOwner(slot) : Slab.NONE;
-                    drainable[0] &=
-                            handle != Slab.NONE
-                                    && isUnread(handle)
-                                    && !(spares && store.isSpared(handle));
-                    if (handle != Slab.NONE) {
-                        store.release(handle);
-                    }
-                });
+                slot ->
+                        drainable[0] =
+                                drainable[0] && store.testAndRelease(retainOwner(slot), mayRemove));
         return drainable[0];
-    }
-
-    /** Returns whether only the index and the caller hold references. */
-    private boolean isUnread(long handle) {
-        return descriptors.references(handle) <= 2;
     }
 
     private void drain(int page) {
         pages.hide(page, pages.classOfPage(page));
         try {
-            pages.forEachUsed(page, this::removeOwner);
+            pages.forEachUsed(page, slot -> store.testAndRelease(retainOwner(slot), store::remove));
         } finally {
             // The page may have been emptied and reassigned before it was hidden.
             pages.show(page);
-        }
-    }
-
-    private void removeOwner(long slot) {
-        long handle = retainOwner(slot);
-        if (handle == Slab.NONE) {
-            return;
-        }
-        try {
-            store.remove(handle);
-        } finally {
-            store.release(handle);
         }
     }
 
@@ -122,23 +103,11 @@ final class PageDrain {
             return Slab.NONE;
         }
         long handle = descriptors.tryRetainLive(id);
-        if (handle != Slab.NONE && !owns(handle, slot)) {
+        if (handle != Slab.NONE
+                && store.headSlots.allSlots(descriptors.offset(handle), each -> each != slot)) {
             store.release(handle);
             return Slab.NONE;
         }
         return handle;
-    }
-
-    private boolean owns(long handle, long slot) {
-        long descriptor = descriptors.offset(handle);
-        if (descriptors.head(descriptor) == slot) {
-            return true;
-        }
-        for (Extent extent : store.headSlots.table(descriptor)) {
-            if (extent.slot() == slot) {
-                return true;
-            }
-        }
-        return false;
     }
 }

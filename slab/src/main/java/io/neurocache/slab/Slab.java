@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -257,12 +258,12 @@ public final class Slab implements AutoCloseable {
 
     /** Adds a listener. Use {@link #forEach} for objects that already exist. */
     public void addListener(ObjectListener listener) {
-        volumes().forEach(each -> each.store.addListener(listener));
+        volumes().forEach(each -> each.store.listeners.add(listener));
     }
 
     /** Adds a listener for future changes. */
     public void addKeyListener(KeyListener listener) {
-        volumes().forEach(each -> each.store.addKeyListener(listener));
+        volumes().forEach(each -> each.store.keyListeners.add(listener));
     }
 
     /**
@@ -352,6 +353,23 @@ public final class Slab implements AutoCloseable {
     public void release(long handle) {
         if (!isLost(handle)) {
             store(handle).release(handle);
+        }
+    }
+
+    /** Releases the result of a lookup or a commit. Returns false if that is {@link #NONE}. */
+    public boolean releaseIfAny(long handle) {
+        return testAndRelease(handle, _ -> true);
+    }
+
+    /** Tests the result of a lookup and releases it. Returns false if that is {@link #NONE}. */
+    public boolean testAndRelease(long handle, LongPredicate test) {
+        if (handle == NONE) {
+            return false;
+        }
+        try {
+            return test.test(handle);
+        } finally {
+            release(handle);
         }
     }
 
@@ -552,15 +570,7 @@ public final class Slab implements AutoCloseable {
 
     /** Removes the object with this id; returns false if it is not in the index. */
     public boolean removeById(int id) {
-        long handle = acquireById(id);
-        if (handle == NONE) {
-            return false;
-        }
-        try {
-            return remove(handle);
-        } finally {
-            release(handle);
-        }
+        return testAndRelease(acquireById(id), this::remove);
     }
 
     /**

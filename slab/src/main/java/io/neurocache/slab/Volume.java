@@ -48,7 +48,7 @@ public final class Volume {
         Recovery found = new Recovery(store);
         this.recovery = found.run(open.outcome(), open.detail());
         long epochOfObjects = found.highestSequence() >>> EPOCH_SHIFT;
-        store.startSequence(
+        store.sequence.set(
                 Superblock.startEpoch(store.mappedMemory, epochOfObjects) << EPOCH_SHIFT);
         for (int i = 0; i < MARKS; i++) {
             marks.set(i, Superblock.mark(store.mappedMemory, i));

@@ -89,9 +89,7 @@ public final class Compressor implements AutoCloseable {
                 compress(handle, head);
             }
         } finally {
-            if (handle != Slab.NONE) {
-                slab.release(handle);
-            }
+            slab.releaseIfAny(handle);
             waiting.remove(id);
         }
     }

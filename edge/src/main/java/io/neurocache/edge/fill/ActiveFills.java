@@ -31,7 +31,6 @@ import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.edge.upstream.FetchPath.Hop;
 import io.neurocache.edge.upstream.UpstreamSelector;
-import io.neurocache.slab.Slab;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -283,11 +282,7 @@ public final class ActiveFills {
         long handle =
                 shared.variants()
                         .acquire(request.key(), request.routeIdentity(), request.head().fields());
-        if (handle == Slab.NONE) {
-            return false;
-        }
-        shared.store().slab().release(handle);
-        return true;
+        return shared.store().slab().releaseIfAny(handle);
     }
 
     /**

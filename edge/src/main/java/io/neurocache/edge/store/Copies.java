@@ -118,15 +118,14 @@ final class Copies implements KeyListener {
 
     /** Forgets a copy whose key this edge has taken over. */
     private boolean isOwnedByNow(int id) {
-        long handle = slab.acquireById(id);
-        if (handle == Slab.NONE) {
-            return false;
-        }
-        boolean isOwned = !isCopy(handle);
-        if (isOwned) {
-            removed(handle);
-        }
-        slab.release(handle);
-        return isOwned;
+        return slab.testAndRelease(
+                slab.acquireById(id),
+                handle -> {
+                    boolean isOwned = !isCopy(handle);
+                    if (isOwned) {
+                        remove(handle);
+                    }
+                    return isOwned;
+                });
     }
 }

@@ -94,7 +94,7 @@ public final class ResponseStore implements AutoCloseable {
 
     /** Returns the keys in the slab of the PUTs that were staged when it was opened. */
     List<byte[]> stagedKeys() {
-        return List.copyOf(evictor.foundAside);
+        return List.copyOf(evictor.stagedKeys);
     }
 
     /** Returns what clients pin in the slab. */
@@ -161,12 +161,7 @@ public final class ResponseStore implements AutoCloseable {
 
     /** Returns whether a referenced object can still be found by its key. */
     public boolean isCurrent(long handle) {
-        long current = slab.acquireById(slab.id(handle));
-        if (current == Slab.NONE) {
-            return false;
-        }
-        slab.release(current);
-        return true;
+        return slab.releaseIfAny(slab.acquireById(slab.id(handle)));
     }
 
     /** Records a hit, for the slab and the eviction policy. */
@@ -326,7 +321,7 @@ public final class ResponseStore implements AutoCloseable {
 
         private final EvictionListener listener;
         private final EdgeCounters counters;
-        private final List<byte[]> foundAside = new ArrayList<>();
+        private final List<byte[]> stagedKeys = new ArrayList<>();
         private final RemovedKeys removedKeys = new RemovedKeys();
         private volatile IntUnaryOperator copyInstead = IntUnaryOperator.identity();
         private final AtomicBoolean isEvictingCold = new AtomicBoolean();
@@ -345,12 +340,12 @@ public final class ResponseStore implements AutoCloseable {
             int[] oldestAndNewest = {Integer.MAX_VALUE, Integer.MIN_VALUE};
             slab.forEach(handle -> {
                 int seconds = slab.lastAccessSeconds(handle);
-                if (seconds == 0) {
-                    noteAside(slab, handle);
-                    return;
+                if (seconds != 0) {
+                    oldestAndNewest[0] = Math.min(oldestAndNewest[0], seconds);
+                    oldestAndNewest[1] = Math.max(oldestAndNewest[1], seconds);
+                } else if (StoredKey.isPut(slab.key(handle))) {
+                    stagedKeys.add(slab.key(handle));
                 }
-                oldestAndNewest[0] = Math.min(oldestAndNewest[0], seconds);
-                oldestAndNewest[1] = Math.max(oldestAndNewest[1], seconds);
             });
             long oldest = oldestAndNewest[0];
             long span = Math.max(1, oldestAndNewest[1] - oldest + 1);
@@ -379,13 +374,6 @@ public final class ResponseStore implements AutoCloseable {
             if (handle != Slab.NONE) {
                 policy.added(id, slab.keyHash(handle), slab.slotBytes(handle));
                 slab.release(handle);
-            }
-        }
-
-        private void noteAside(Slab slab, long handle) {
-            byte[] key = slab.key(handle);
-            if (StoredKey.isPut(key)) {
-                foundAside.add(key);
             }
         }
 
@@ -432,13 +420,9 @@ public final class ResponseStore implements AutoCloseable {
         }
 
         private static boolean isSpared(Slab slab, int id) {
-            long handle = slab.acquireById(id);
-            if (handle == Slab.NONE) {
-                return false;
-            }
-            boolean isSpared = slab.isSpared(handle) || StoredKey.isPut(slab.key(handle));
-            slab.release(handle);
-            return isSpared;
+            return slab.testAndRelease(
+                    slab.acquireById(id),
+                    handle -> slab.isSpared(handle) || StoredKey.isPut(slab.key(handle)));
         }
 
         /**
@@ -491,26 +475,27 @@ public final class ResponseStore implements AutoCloseable {
         }
 
         private boolean evict(Slab slab, int victim) {
-            long named = slab.acquireById(victim);
-            boolean isRemoved = slab.removeById(victim);
-            if (named != Slab.NONE) {
-                if (isRemoved) {
-                    String key = StoredKey.cacheKey(slab.key(named));
-                    removedKeys.evicted(slab.keyHash(CacheKey.bytes(key)));
-                    if (listener.isWanted()) {
-                        listener.evicted(key, slab.bodyLength(named));
-                    }
-                }
-                slab.release(named);
-            }
-            if (isRemoved) {
-                counters.evictions.increment();
-            } else {
+            boolean isRemoved =
+                    slab.testAndRelease(slab.acquireById(victim), handle -> remove(slab, handle));
+            if (!isRemoved) {
                 // Another thread is adding or removing it. As a hit, it is not chosen again at
                 // once.
                 policy.hit(victim);
             }
             return isRemoved;
+        }
+
+        private boolean remove(Slab slab, long handle) {
+            if (!slab.remove(handle)) {
+                return false;
+            }
+            String key = StoredKey.cacheKey(slab.key(handle));
+            removedKeys.evicted(slab.keyHash(CacheKey.bytes(key)));
+            if (listener.isWanted()) {
+                listener.evicted(key, slab.bodyLength(handle));
+            }
+            counters.evictions.increment();
+            return true;
         }
 
         @Override

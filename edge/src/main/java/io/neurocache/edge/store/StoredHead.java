@@ -267,6 +267,10 @@ public final class StoredHead {
         return provenance;
     }
 
+    public boolean isUpload() {
+        return provenance == Provenance.UPLOAD;
+    }
+
     /** Returns whether the origin sent a Cache-Status, which must precede ours. */
     public boolean hasCacheStatus() {
         return hasCacheStatus;

@@ -44,6 +44,7 @@ public final class Variants {
     private static final byte LIST = 2;
 
     private final ResponseStore store;
+    private final Slab slab;
     private final int maxVariants;
     private final EdgeEnvironment environment;
     private final Object[] stripes = Stream.generate(Object::new).limit(STRIPES).toArray();
@@ -52,6 +53,7 @@ public final class Variants {
 
     Variants(ResponseStore store, int maxVariants, EdgeEnvironment environment) {
         this.store = store;
+        this.slab = store.slab();
         this.maxVariants = Math.min(maxVariants, VariantSet.MAX_VARIANTS);
         this.environment = environment;
     }
@@ -106,24 +108,18 @@ public final class Variants {
 
     /** Reads a response on another thread. Runs {@code again} on the loop, to repeat the lookup. */
     public void load(String cacheKey, long route, Fields request, EventLoop loop, Runnable again) {
-        Runnable read =
-                () -> {
-                    long handle = find(cacheKey, route, request, Slab::load);
-                    if (handle != Slab.NONE) {
-                        store.slab().release(handle);
-                    }
-                };
-        store.disks().read(store.slab().volumeFor(CacheKey.bytes(cacheKey)), read, loop, again);
+        Runnable read = () -> slab.releaseIfAny(find(cacheKey, route, request, Slab::load));
+        store.disks().read(slab.volumeFor(CacheKey.bytes(cacheKey)), read, loop, again);
     }
 
     private long find(
             String cacheKey, long route, Fields request, ToLongBiFunction<Slab, byte[]> lookup) {
         byte[] key = CacheKey.bytes(cacheKey);
-        long handle = store.ifIntact(lookup.applyAsLong(store.slab(), key));
+        long handle = store.ifIntact(lookup.applyAsLong(slab, key));
         if (handle == Slab.NONE || handle == Slab.COLD) {
             return handle;
         }
-        MemorySegment meta = store.slab().meta(handle);
+        MemorySegment meta = slab.meta(handle);
         boolean isList = isList(meta);
         if (!isList && (route == VariantSet.ANY_ROUTE || StoredHead.isOf(meta, route))) {
             return handle;
@@ -133,12 +129,11 @@ public final class Variants {
             // Using a variant counts as using its list.
             store.served(handle);
         }
-        store.slab().release(handle);
+        slab.release(handle);
         return chosen == null
                 ? Slab.NONE
                 : store.ifIntact(
-                        lookup.applyAsLong(
-                                store.slab(), StoredKey.ofVariant(key, chosen.variantId())));
+                        lookup.applyAsLong(slab, StoredKey.ofVariant(key, chosen.variantId())));
     }
 
     /**
@@ -182,17 +177,12 @@ public final class Variants {
 
     /** Returns whether anything is stored under a key. */
     public boolean exists(byte[] key) {
-        long handle = store.acquire(key);
-        if (handle == Slab.NONE) {
-            return false;
-        }
-        store.slab().release(handle);
-        return true;
+        return slab.releaseIfAny(slab.acquire(key));
     }
 
     /** Returns whether an object is a list of variants and not a response. */
     boolean isList(long handle) {
-        return isList(store.slab().meta(handle));
+        return isList(slab.meta(handle));
     }
 
     /** Returns the counts of changes by which fetches detect a purge or PUT of their key. */
@@ -227,7 +217,7 @@ public final class Variants {
     public long renew(long handle, byte[] meta, String cacheKey, PurgeGuard purgeGuard) {
         // Under the lock, so that a purge of the key finds the old object or the new one.
         synchronized (lock(cacheKey)) {
-            return purgeGuard.isCurrent() ? store.slab().replaceMeta(handle, meta) : Slab.NONE;
+            return purgeGuard.isCurrent() ? slab.replaceMeta(handle, meta) : Slab.NONE;
         }
     }
 
@@ -242,17 +232,10 @@ public final class Variants {
             long handle, String cacheKey, ActivePurges activePurges, LongSupplier publish) {
         synchronized (lock(cacheKey)) {
             StoredHead head = store.head(handle);
-            if (head == null
-                    || head.verdict(activePurges, cacheKey) != Verdict.CURRENT
-                    || !store.isCurrent(handle)) {
-                return false;
-            }
-            long replaced = publish.getAsLong();
-            if (replaced == Slab.NONE) {
-                return false;
-            }
-            store.slab().release(replaced);
-            return true;
+            return head != null
+                    && head.verdict(activePurges, cacheKey) == Verdict.CURRENT
+                    && store.isCurrent(handle)
+                    && slab.releaseIfAny(publish.getAsLong());
         }
     }
 
@@ -266,12 +249,7 @@ public final class Variants {
             return true;
         }
         synchronized (lock(cacheKey)) {
-            long renewed = store.slab().replaceMeta(handle, head.withIndex(stale, index));
-            if (renewed == Slab.NONE) {
-                return false;
-            }
-            store.slab().release(renewed);
-            return true;
+            return slab.releaseIfAny(slab.replaceMeta(handle, head.withIndex(stale, index)));
         }
     }
 
@@ -303,32 +281,25 @@ public final class Variants {
             if (!isCurrent.getAsBoolean() || hasUploadAfter(key, StoredHead.of(meta).asOfIndex())) {
                 return StagedPuts.Result.SUPERSEDED;
             }
-
             list(key).variants().forEach(variant -> remove(key, variant));
-
-            long handle = store.slab().rename(staged, key, meta);
+            long handle = slab.rename(staged, key, meta);
             if (handle == Slab.NONE) {
                 return StagedPuts.Result.STAGED;
             }
             changes.changed(cacheKey);
-            store.slab().release(handle);
+            slab.release(handle);
             return StagedPuts.Result.PUBLISHED;
         }
     }
 
     /** Returns whether an upload of a later log entry is stored, which may not be applied yet. */
     private boolean hasUploadAfter(byte[] key, long index) {
-        long handle = store.acquire(key);
-        if (handle == Slab.NONE) {
-            return false;
-        }
-        StoredHead head = store.head(handle);
-        boolean isLater =
-                head != null
-                        && head.provenance() == StoredHead.Provenance.UPLOAD
-                        && head.asOfIndex() > index;
-        store.slab().release(handle);
-        return isLater;
+        return slab.testAndRelease(
+                slab.acquire(key),
+                handle -> {
+                    StoredHead head = store.head(handle);
+                    return head != null && head.isUpload() && head.asOfIndex() > index;
+                });
     }
 
     private Object lock(String cacheKey) {
@@ -363,14 +334,13 @@ public final class Variants {
                         VariantName.covers(name, cacheKey, route, vary) ? index : Long.MIN_VALUE;
         synchronized (lock(cacheKey)) {
             boolean isRemoved =
-                    store.slab()
-                            .volumeFor(key)
+                    slab.volumeFor(key)
                             .guard(() -> !isSpared(key, name) && removeOlder(key, before));
             // After the removal: a fetch that does not see this change sees that the object is
             // gone.
             changes.changed(cacheKey);
             if (isRemoved) {
-                store.removedKeys().purged(store.slab().keyHash(key));
+                store.removedKeys().purged(slab.keyHash(key));
             }
             return isRemoved;
         }
@@ -384,16 +354,12 @@ public final class Variants {
     /** Removes variants from a list that are no longer stored, and the list if it is empty. */
     void prune(byte[] key) {
         synchronized (lock(CacheKey.text(key))) {
-            long handle = store.acquire(key);
-            if (handle == Slab.NONE) {
-                return;
-            }
-            if (isList(handle)) {
-                // No object is older than the start of the log, so only missing variants are
-                // removed.
-                removeOlder(key, read(handle), (_, _) -> Long.MIN_VALUE);
-            }
-            store.slab().release(handle);
+            // No object is older than the start of the log, so only missing variants are removed.
+            slab.testAndRelease(
+                    slab.acquire(key),
+                    handle ->
+                            isList(handle)
+                                    && removeOlder(key, read(handle), (_, _) -> Long.MIN_VALUE));
         }
     }
 
@@ -404,19 +370,19 @@ public final class Variants {
     }
 
     private VariantSet read(long handle) {
-        byte[] meta = store.slab().meta(handle).asSlice(1).toArray(ValueLayout.JAVA_BYTE);
+        byte[] meta = slab.meta(handle).asSlice(1).toArray(ValueLayout.JAVA_BYTE);
         // An unreadable list counts as empty: the next response replaces it.
         return Objects.requireNonNullElse(VariantSet.decode(meta), VariantSet.EMPTY);
     }
 
     /** Returns the list under a key; empty if the key has no list. */
     private VariantSet list(byte[] key) {
-        long handle = store.acquire(key);
+        long handle = slab.acquire(key);
         if (handle == Slab.NONE) {
             return VariantSet.EMPTY;
         }
         VariantSet set = isList(handle) ? read(handle) : VariantSet.EMPTY;
-        store.slab().release(handle);
+        slab.release(handle);
         return set;
     }
 
@@ -440,30 +406,25 @@ public final class Variants {
     private void write(byte[] key, VariantSet set) {
         byte[] encoded = set.encode();
         byte[] meta = ByteBuffer.allocate(1 + encoded.length).put(LIST).put(encoded).array();
-        ObjectWriter writer = store.writer(key, meta, 0);
-        long handle = writer.commit();
-        if (handle != Slab.NONE) {
-            store.slab().release(handle);
-        }
+        slab.releaseIfAny(slab.writer(key, meta, 0).commit());
     }
 
     private void remove(byte[] key, VariantSet.Variant variant) {
-        store.slab().remove(StoredKey.ofVariant(key, variant.variantId()));
+        slab.remove(StoredKey.ofVariant(key, variant.variantId()));
     }
 
     /** Removes each response under a key that is older than its index. Returns false for none. */
     private boolean removeOlder(byte[] key, ToLongBiFunction<Long, VaryKey> index) {
-        long handle = store.acquire(key);
-        if (handle == Slab.NONE) {
-            return false;
-        }
-        boolean removed =
-                isList(handle)
-                        ? removeOlder(key, read(handle), index)
-                        : isOlder(handle, index.applyAsLong(VariantSet.ANY_ROUTE, VaryKey.ANY))
-                                && store.slab().remove(handle);
-        store.slab().release(handle);
-        return removed;
+        return slab.testAndRelease(
+                slab.acquire(key),
+                handle ->
+                        isList(handle)
+                                ? removeOlder(key, read(handle), index)
+                                : isOlder(
+                                                handle,
+                                                index.applyAsLong(
+                                                        VariantSet.ANY_ROUTE, VaryKey.ANY))
+                                        && slab.remove(handle));
     }
 
     private boolean isOlder(long handle, long index) {
@@ -475,18 +436,16 @@ public final class Variants {
         boolean removed = false;
         VariantSet kept = set;
         for (VariantSet.Variant variant : set.variants()) {
-            long handle = store.acquire(StoredKey.ofVariant(key, variant.variantId()));
+            long handle = slab.acquire(StoredKey.ofVariant(key, variant.variantId()));
             boolean lives = handle != Slab.NONE;
             if (!lives || isOlder(handle, index.applyAsLong(variant.route(), variant.key()))) {
                 kept = kept.without(variant.variantId());
-                removed |= lives && store.slab().remove(handle);
+                removed |= lives && slab.remove(handle);
             }
-            if (lives) {
-                store.slab().release(handle);
-            }
+            slab.releaseIfAny(handle);
         }
         if (kept.variants().isEmpty()) {
-            store.slab().remove(key);
+            slab.remove(key);
         } else if (kept.variants().size() < set.variants().size()) {
             write(key, kept);
         }

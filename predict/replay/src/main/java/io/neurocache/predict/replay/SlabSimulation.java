@@ -66,10 +66,7 @@ final class SlabSimulation implements Simulation, ObjectListener {
             writer.abort();
             return;
         }
-        long handle = writer.commit();
-        if (handle != Slab.NONE) {
-            slab.release(handle);
-        }
+        slab.releaseIfAny(writer.commit());
     }
 
     private boolean admits(int key) {
@@ -90,11 +87,7 @@ final class SlabSimulation implements Simulation, ObjectListener {
 
     @Override
     public boolean holds(int key) {
-        long handle = slab.acquire(name(key));
-        if (handle != Slab.NONE) {
-            slab.release(handle);
-        }
-        return handle != Slab.NONE;
+        return slab.releaseIfAny(slab.acquire(name(key)));
     }
 
     @Override
