@@ -43,12 +43,10 @@ class UnusedMethodsTest {
                     "Driver.isBehind",
                     // The simulations run the log writer without its thread.
                     "Disk$Writer.idleNanos",
-                    // Audits walk the internal structures, and crash tests skip the clean close.
+                    // Audits walk the internal structures.
                     "BPlusTree.pages",
                     "BPlusTree.root",
                     "Pages.inUse",
-                    "Slab.abandon",
-                    "Slab.store",
                     // Limits on memory, which have no other visible effect.
 
                     "LogTail.capacity",

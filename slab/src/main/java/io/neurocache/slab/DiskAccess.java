@@ -163,7 +163,17 @@ final class DiskAccess {
         }
     }
 
-    /** Does the same for work that returns a handle or a slot; 0 if it met a lost page. */
+    /** See {@link Volume#runUnlessFailed}. */
+    void runUnlessFailed(Runnable work) {
+        var _ =
+                !isFailed()
+                        && guard(() -> {
+                            work.run();
+                            return true;
+                        });
+    }
+
+    /** Like {@link #guard}, for work that returns a handle or a slot; 0 if it met a lost page. */
     long guardedOrNone(LongSupplier work) {
         long[] result = {0};
         return guard(() -> (result[0] = work.getAsLong()) != 0) ? result[0] : 0;

@@ -1,6 +1,7 @@
 package io.neurocache.slab;
 
 import io.neurocache.base.Check;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.function.LongPredicate;
 import java.util.zip.CRC32C;
@@ -145,6 +146,11 @@ final class HeadSlots {
 
     byte[] key(long descriptor) {
         return mappedMemory.copyOut(keyOffset(descriptor), descriptors.keyLength(descriptor));
+    }
+
+    MemorySegment meta(long descriptor) {
+        int length = descriptors.metaLength(descriptor);
+        return mappedMemory.segment().asSlice(metaOffset(descriptor), length).asReadOnly();
     }
 
     /**

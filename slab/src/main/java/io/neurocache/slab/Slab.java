@@ -17,7 +17,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
@@ -80,7 +79,8 @@ public final class Slab implements AutoCloseable {
     private final InstantSource clock;
     private final long verifyIntervalSeconds;
     private final int openedSeconds;
-    private final AtomicBoolean closed = new AtomicBoolean();
+    private final long maxBodyBytes;
+    private final int maxHeadBytes;
 
     private interface Opener {
         SlabFile open(Path file) throws IOException;
@@ -109,6 +109,11 @@ public final class Slab implements AutoCloseable {
             }
         }
         this.volumes = opened.toArray(Volume[]::new);
+        List<Geometry> layouts = opened.stream().map(each -> each.store.geometry).toList();
+        this.maxBodyBytes = layouts.stream().mapToLong(Geometry::maxBodyBytes).min().orElseThrow();
+        this.maxHeadBytes =
+                layouts.stream().mapToInt(each -> each.pageBytes).min().orElseThrow()
+                        - HEAD_RESERVE_BYTES;
         if (volumes.length > 1) {
             opened.forEach(this::removeStrays);
         }
@@ -405,14 +410,7 @@ public final class Slab implements AutoCloseable {
 
     /** Returns the mapped meta bytes, valid while the reference is held. Allocates. */
     public MemorySegment meta(long handle) {
-        ObjectStore store = store(handle);
-        long descriptor = at(handle);
-        return store.mappedMemory
-                .segment()
-                .asSlice(
-                        store.headSlots.metaOffset(descriptor),
-                        store.descriptors.metaLength(descriptor))
-                .asReadOnly();
+        return store(handle).headSlots.meta(at(handle));
     }
 
     /**
@@ -580,9 +578,7 @@ public final class Slab implements AutoCloseable {
      * @param expectedBodyLength the probable length, which avoids copies, or -1
      */
     public SlabWriter writer(byte[] key, long expectedBodyLength) {
-        Volume volume = volumeFor(key);
-        return new SlabWriter(
-                volume.store, volume.space, key, null, expectedBodyLength, clock.millis());
+        return new SlabWriter(volumeFor(key), key, null, expectedBodyLength, clock.millis());
     }
 
     /**
@@ -591,8 +587,7 @@ public final class Slab implements AutoCloseable {
      */
     public SlabWriter writer(byte[] key, byte[] meta, long bodyLength) {
         Check.argument(bodyLength >= 0, "body length", bodyLength);
-        Volume volume = volumeFor(key);
-        return new SlabWriter(volume.store, volume.space, key, meta, bodyLength, clock.millis());
+        return new SlabWriter(volumeFor(key), key, meta.clone(), bodyLength, clock.millis());
     }
 
     /** Marks a referenced object as staged: its last access is 0, also after a crash. */
@@ -621,10 +616,14 @@ public final class Slab implements AutoCloseable {
      * @return as for {@link #replaceMeta}
      */
     public long rename(long handle, byte[] key, byte[] meta) {
-        Check.argument(key.length > 0 && key.length <= MAX_KEY_BYTES, "key length", key.length);
         return volumeOf(handle)
                 .replacement
-                .replace(handle, key.clone(), meta.clone(), clock.millis());
+                .replace(handle, checkedCopy(key), meta.clone(), clock.millis());
+    }
+
+    static byte[] checkedCopy(byte[] key) {
+        Check.argument(key.length > 0 && key.length <= MAX_KEY_BYTES, "key length", key.length);
+        return key.clone();
     }
 
     /**
@@ -676,20 +675,12 @@ public final class Slab implements AutoCloseable {
 
     /** Returns the maximum length of a body: a quarter of the smallest volume. */
     public long maxBodyBytes() {
-        long bytes = Long.MAX_VALUE;
-        for (Volume volume : volumes) {
-            bytes = Math.min(bytes, volume.store.geometry.maxBodyBytes());
-        }
-        return bytes;
+        return maxBodyBytes;
     }
 
     /** Returns the maximum length of key and meta bytes together, for a body with few extents. */
     public int maxHeadBytes() {
-        int bytes = Integer.MAX_VALUE;
-        for (Volume volume : volumes) {
-            bytes = Math.min(bytes, volume.store.geometry.pageBytes);
-        }
-        return bytes - HEAD_RESERVE_BYTES;
+        return maxHeadBytes;
     }
 
     /** Returns how full the slab is. Reads the page table. */
@@ -729,32 +720,10 @@ public final class Slab implements AutoCloseable {
      *     slab is then still open, and close can be called again
      */
     @Override
-    public void close() throws IOException {
-        if (!closed.compareAndSet(false, true)) {
-            return;
+    public synchronized void close() throws IOException {
+        for (Volume volume : volumes) {
+            volume.close(openedSeconds);
         }
-        try {
-            for (Volume volume : volumes) {
-                volume.close(openedSeconds);
-            }
-        } catch (IllegalStateException e) {
-            closed.set(false);
-            throw e;
-        }
-    }
-
-    /** Leaves the file as if the process had been killed, for tests. */
-    void abandon() throws IOException {
-        if (closed.compareAndSet(false, true)) {
-            for (Volume volume : volumes) {
-                volume.abandon();
-            }
-        }
-    }
-
-    /** Returns the first object store, for tests in this package. */
-    ObjectStore store() {
-        return volumes[0].store;
     }
 
     long at(long handle) {

@@ -2,7 +2,6 @@ package io.neurocache.slab;
 
 import io.neurocache.base.Check;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -85,7 +84,6 @@ public record SlabMap(
                         new SizeClass(geometry.classes.slotBytes(c), pagesOf[c], slots, usedOf[c]));
             }
         }
-        classes.sort(Comparator.comparingInt(SizeClass::slotBytes));
         return List.copyOf(classes);
     }
 }

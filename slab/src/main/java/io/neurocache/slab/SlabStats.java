@@ -7,19 +7,13 @@ package io.neurocache.slab;
  * @param slabBytes the size of the files that work
  * @param dataBytes the size of the pages for descriptors and objects
  * @param usedBytes the size of all used slots, including descriptors
- * @param freeBytes the data bytes outside used slots
  * @param unassignedBytes the free bytes in pages without a size class, which every class can use
  * @param objects the number of objects in the index
  */
 public record SlabStats(
-        long slabBytes,
-        long dataBytes,
-        long usedBytes,
-        long freeBytes,
-        long unassignedBytes,
-        long objects) {
+        long slabBytes, long dataBytes, long usedBytes, long unassignedBytes, long objects) {
 
-    static final SlabStats EMPTY = new SlabStats(0, 0, 0, 0, 0, 0);
+    static final SlabStats EMPTY = new SlabStats(0, 0, 0, 0, 0);
 
     /** Adds the page table of a volume. */
     SlabStats plus(Volume volume) {
@@ -38,9 +32,12 @@ public record SlabStats(
                 slabBytes + geometry.sizeBytes,
                 dataBytes + geometry.dataBytes(),
                 usedBytes + used,
-                freeBytes + geometry.dataBytes() - used,
                 unassignedBytes + unassigned,
                 objects + store.index.size());
+    }
+
+    public long freeBytes() {
+        return dataBytes - usedBytes;
     }
 
     /**

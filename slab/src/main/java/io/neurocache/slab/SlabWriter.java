@@ -3,6 +3,7 @@ package io.neurocache.slab;
 import io.neurocache.base.Check;
 import io.neurocache.slab.ObjectStore.Description;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,19 +44,11 @@ public final class SlabWriter {
     private boolean isKept;
     private Phase phase = Phase.WRITING;
 
-    SlabWriter(
-            ObjectStore store,
-            EvictingAllocator space,
-            byte[] key,
-            byte @Nullable [] exactMeta,
-            long expected,
-            long millis) {
-        Check.argument(
-                key.length > 0 && key.length <= Slab.MAX_KEY_BYTES, "key length", key.length);
-        this.store = store;
-        this.space = space;
-        this.key = key.clone();
-        this.exactMeta = exactMeta == null ? null : exactMeta.clone();
+    SlabWriter(Volume volume, byte[] key, byte @Nullable [] exactMeta, long expected, long millis) {
+        this.key = Slab.checkedCopy(key);
+        this.store = volume.store;
+        this.space = volume.space;
+        this.exactMeta = exactMeta;
         this.expected = expected;
         this.millis = millis;
         this.handle = store.disk.guardedOrNone(space::allocateDescriptor);
@@ -108,8 +101,7 @@ public final class SlabWriter {
      *     the declared length
      */
     public WriteResult write(ByteBuffer source) {
-        Check.state(phase != Phase.ENDED, "the writer has ended");
-        Check.state(phase != Phase.REFUSED, "an earlier write was rejected");
+        Check.state(phase == Phase.WRITING, "the writer has ended, or a write was rejected");
         long total = body.written() + source.remaining();
         Check.state(exactMeta == null || total <= expected, "more bytes than declared");
         if (total > store.geometry.maxBodyBytes()) {
@@ -172,10 +164,9 @@ public final class SlabWriter {
      * @throws IllegalStateException if the body is shorter than declared
      */
     public long commit() {
-        byte[] meta = exactMeta;
-        Check.state(meta != null, "the meta bytes were not given at the start");
+        Check.state(exactMeta != null, "the meta bytes were not given at the start");
         Check.state(body.written() == expected, "fewer bytes than declared");
-        return end(meta == null ? new byte[0] : meta);
+        return end(Objects.requireNonNull(exactMeta));
     }
 
     /**
@@ -199,20 +190,15 @@ public final class SlabWriter {
      * @param meta as for {@link #commit(byte[])}, which also describes the result
      */
     public long commit(byte[] finalKey, byte[] meta) {
-        Check.argument(
-                finalKey.length > 0 && finalKey.length <= Slab.MAX_KEY_BYTES,
-                "key length",
-                finalKey.length);
         // Readers of an object in progress see only its body, so they cannot observe the change of
         // the key.
         Check.state(exactMeta == null, "the slot was allocated for the original key");
-        key = finalKey.clone();
+        key = Slab.checkedCopy(finalKey);
         return end(meta.clone());
     }
 
     private long end(byte[] meta) {
-        Check.state(phase != Phase.ENDED, "the writer has ended");
-        Check.state(phase != Phase.REFUSED, "an earlier write was rejected");
+        Check.state(phase == Phase.WRITING, "the writer has ended, or a write was rejected");
         phase = Phase.ENDED;
         if (handle == Slab.NONE || store.disk.isFailed()) {
             return Slab.NONE;
@@ -302,12 +288,8 @@ public final class SlabWriter {
     public void abort() {
         if (phase != Phase.ENDED) {
             phase = Phase.ENDED;
-            if (handle != Slab.NONE && !store.disk.isFailed()) {
-                var _ =
-                        store.disk.guard(() -> {
-                            discard();
-                            return true;
-                        });
+            if (handle != Slab.NONE) {
+                store.disk.runUnlessFailed(this::discard);
             }
         }
     }

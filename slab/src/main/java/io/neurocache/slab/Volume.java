@@ -21,6 +21,7 @@ public final class Volume {
 
     private static final int EPOCH_SHIFT = 40;
 
+    final SlabFile file;
     final ObjectStore store;
     final DiskAccess disk;
     final EvictingAllocator space;
@@ -28,12 +29,10 @@ public final class Volume {
     final RecoveryReport recovery;
 
     /** Never waits: whether the descriptor with an id, its head and a small body are in memory. */
-    final IntPredicate isLoaded = this::isObjectLoaded;
+    final IntPredicate isLoaded;
 
     /** Reads the descriptor with an id and its head; false if the disk has failed. */
-    final IntPredicate loadHead = this::loadHead;
-
-    private final SlabFile file;
+    final IntPredicate loadHead;
 
     private final AtomicLongArray marks = new AtomicLongArray(MARKS);
 
@@ -44,6 +43,8 @@ public final class Volume {
         this.disk = store.disk;
         this.space = new EvictingAllocator(slab, store, reclaimer);
         this.replacement = new Replacement(store, space);
+        this.isLoaded = id -> test(id, Slab.SMALL_BODY_BYTES, disk::isLoaded);
+        this.loadHead = id -> test(id, 0, disk::load);
 
         Recovery found = new Recovery(store);
         this.recovery = found.run(open.outcome(), open.detail());
@@ -61,16 +62,8 @@ public final class Volume {
         return store.geometry.sizeBytes / -Math.log(uniform);
     }
 
-    private boolean isObjectLoaded(int id) {
-        return test(id, Slab.SMALL_BODY_BYTES, disk::isLoaded);
-    }
-
     boolean isHeadLoaded(int id) {
         return test(id, 0, disk::isLoaded);
-    }
-
-    private boolean loadHead(int id) {
-        return test(id, 0, disk::load);
     }
 
     boolean loadObject(int id) {
@@ -100,6 +93,11 @@ public final class Volume {
      */
     public boolean guard(BooleanSupplier work) {
         return disk.guard(work);
+    }
+
+    /** Does the same for work without a result, which a failed volume skips. */
+    public void runUnlessFailed(Runnable work) {
+        disk.runUnlessFailed(work);
     }
 
     /** Returns the file. */
@@ -148,12 +146,7 @@ public final class Volume {
      */
     public void setMark(int number, long value) {
         marks.set(number, value);
-        var _ =
-                !disk.isFailed()
-                        && guard(() -> {
-                            Superblock.setMark(store.mappedMemory, number, value);
-                            return true;
-                        });
+        runUnlessFailed(() -> Superblock.setMark(store.mappedMemory, number, value));
     }
 
     /** Writes the marks to disk. Blocks. */
@@ -170,11 +163,7 @@ public final class Volume {
     void close(int sinceSeconds) throws IOException {
         if (file.channel().isOpen()) {
             check();
-            var _ =
-                    guard(() -> {
-                        forEach(handle -> saveLastAccess(handle, sinceSeconds));
-                        return true;
-                    });
+            runUnlessFailed(() -> forEach(handle -> saveLastAccess(handle, sinceSeconds)));
             force();
             file.close();
         }
@@ -186,9 +175,5 @@ public final class Volume {
         if (seconds >= sinceSeconds) {
             store.descriptors.lastAccessSeconds(descriptor, seconds);
         }
-    }
-
-    void abandon() throws IOException {
-        file.close();
     }
 }

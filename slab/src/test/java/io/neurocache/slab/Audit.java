@@ -15,7 +15,7 @@ final class Audit {
      * match.
      */
     static void check(Slab slab) {
-        ObjectStore store = slab.store();
+        ObjectStore store = TestSlab.store(slab);
         Set<Long> claimed = new HashSet<>();
         slab.forEach(handle -> claim(store, handle, claimed));
         Set<Long> used = new HashSet<>();

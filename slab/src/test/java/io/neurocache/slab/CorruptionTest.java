@@ -60,7 +60,7 @@ class CorruptionTest {
         assertTrue(offsets.size() > 30_000);
         try (Slab slab = TestSlab.open(file);
                 RandomAccessFile raw = new RandomAccessFile(file.toFile(), "rw")) {
-            ObjectStore store = slab.store();
+            ObjectStore store = TestSlab.store(slab);
             long small = slab.acquire(bytes("small"));
             long large = slab.acquire(bytes("large"));
             for (long offset : offsets) {
@@ -124,7 +124,7 @@ class CorruptionTest {
             Audit.check(slab);
             return served;
         } finally {
-            slab.abandon();
+            TestSlab.abandon(slab);
         }
     }
 
@@ -135,7 +135,7 @@ class CorruptionTest {
     private List<Long> offsets(boolean closed) throws IOException {
         List<Long> offsets = new ArrayList<>();
         try (Slab slab = TestSlab.open(file)) {
-            ObjectStore store = slab.store();
+            ObjectStore store = TestSlab.store(slab);
 
             slab.forEach(handle -> {
                 long descriptor = store.descriptors.offset(handle);

@@ -195,7 +195,7 @@ class CrashPointsTest {
             assertTrue(TestSlab.put(slab, KEY, NEW_META, body(7, 10_000)), when);
             Audit.check(slab);
         } finally {
-            slab.abandon();
+            TestSlab.abandon(slab);
         }
     }
 

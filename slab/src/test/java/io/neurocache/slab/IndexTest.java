@@ -28,7 +28,7 @@ class IndexTest {
                 Slab.open(
                         SlabConfig.of(directory.resolve("slab"), TestSlab.SMALL_BYTES),
                         this::evictNext);
-        store = slab.store();
+        store = TestSlab.store(slab);
     }
 
     @AfterEach

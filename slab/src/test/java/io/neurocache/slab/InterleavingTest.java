@@ -34,7 +34,7 @@ class InterleavingTest {
                         SlabConfig.of(directory.resolve("slab"), TestSlab.SMALL_BYTES),
                         Reclaimer.NEVER,
                         InterposedMemory::new);
-        store = slab.store();
+        store = TestSlab.store(slab);
         pages = store.pages;
         tables = (InterposedMemory) store.tables;
     }

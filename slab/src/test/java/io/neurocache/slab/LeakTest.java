@@ -60,8 +60,8 @@ class LeakTest {
 
     /** Leaves space only for descriptors. */
     private void fillUp() {
-        PageAllocator pages = slab.store().pages;
-        SizeClasses classes = slab.store().geometry.classes;
+        PageAllocator pages = TestSlab.store(slab).pages;
+        SizeClasses classes = TestSlab.store(slab).geometry.classes;
         for (int c = classes.wholePage(); c >= SizeClasses.FIRST_DATA; c--) {
             while (pages.allocate(c) != PageAllocator.NONE) {}
         }

@@ -33,8 +33,8 @@ class PageAllocatorTest {
     @BeforeEach
     void open() throws IOException {
         slab = TestSlab.open(directory.resolve("slab"));
-        pages = slab.store().pages;
-        geometry = slab.store().geometry;
+        pages = TestSlab.store(slab).pages;
+        geometry = TestSlab.store(slab).geometry;
     }
 
     @AfterEach

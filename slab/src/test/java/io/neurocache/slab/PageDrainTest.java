@@ -30,8 +30,8 @@ class PageDrainTest {
                         SlabConfig.of(directory.resolve("slab"), TestSlab.SMALL_BYTES),
                         Reclaimer.NEVER,
                         InterposedMemory::new);
-        memory = (InterposedMemory) slab.store().tables;
-        drain = new PageDrain(slab.store());
+        memory = (InterposedMemory) TestSlab.store(slab).tables;
+        drain = new PageDrain(TestSlab.store(slab));
     }
 
     @AfterEach
@@ -41,7 +41,7 @@ class PageDrainTest {
 
     private long descriptorOf(String key) {
         long handle = slab.acquire(bytes(key));
-        long descriptor = slab.store().descriptors.offset(handle);
+        long descriptor = TestSlab.store(slab).descriptors.offset(handle);
         slab.release(handle);
         return descriptor;
     }
@@ -56,8 +56,8 @@ class PageDrainTest {
 
     /** Checks that every page can be allocated, except the one with the descriptors. */
     private void assertNoPageIsLost() {
-        PageAllocator pages = slab.store().pages;
-        Geometry geometry = slab.store().geometry;
+        PageAllocator pages = TestSlab.store(slab).pages;
+        Geometry geometry = TestSlab.store(slab).geometry;
         int found = 0;
         while (pages.allocate(geometry.classes.wholePage()) != PageAllocator.NONE) {
             found++;
@@ -77,7 +77,8 @@ class PageDrainTest {
     void pageEmptiedJustBeforeADrainIsNotLost() {
         assertTrue(TestSlab.put(slab, "k", body(1, 100)));
         memory.afterNextChange(
-                slab.store().descriptors.line2(descriptorOf("k")), () -> slab.remove(bytes("k")));
+                TestSlab.store(slab).descriptors.line2(descriptorOf("k")),
+                () -> slab.remove(bytes("k")));
         assertTrue(drainUntilDone());
         assertNoPageIsLost();
     }
@@ -86,7 +87,7 @@ class PageDrainTest {
     void pagePinnedDuringADrainStaysAvailable() {
         assertTrue(TestSlab.put(slab, "k", body(1, 100)));
         long[] reader = {Slab.NONE};
-        long state = slab.store().descriptors.line2(descriptorOf("k"));
+        long state = TestSlab.store(slab).descriptors.line2(descriptorOf("k"));
         // The first CAS retains the object, the second releases it, and the third starts the
         // removal.
         memory.afterNextChange(
@@ -95,10 +96,10 @@ class PageDrainTest {
         assertTrue(drainUntilDone());
         assertNotEquals(Slab.NONE, reader[0]);
         assertArrayEquals(body(1, 100), TestSlab.read(slab, reader[0]));
-        int headPage = slab.store().geometry.pageOf(TestSlab.metaOffset(slab, reader[0]));
-        int sizeClass = slab.store().pages.classOfPage(headPage);
-        long next = slab.store().pages.allocate(sizeClass);
-        assertEquals(headPage, slab.store().geometry.pageOf(next), "the room is found");
+        int headPage = TestSlab.store(slab).geometry.pageOf(TestSlab.metaOffset(slab, reader[0]));
+        int sizeClass = TestSlab.store(slab).pages.classOfPage(headPage);
+        long next = TestSlab.store(slab).pages.allocate(sizeClass);
+        assertEquals(headPage, TestSlab.store(slab).geometry.pageOf(next), "the room is found");
         slab.release(reader[0]);
     }
 

@@ -87,7 +87,7 @@ class RecoveryTest {
     void slotsThatNameAnotherOwnerAreRepairedAtVerification() throws IOException {
         try (Slab slab = TestSlab.open(file)) {
             long handle = slab.acquire(bytes("k400000"));
-            HeadSlots headSlots = slab.store().headSlots;
+            HeadSlots headSlots = TestSlab.store(slab).headSlots;
             long slot = slab.extentOffset(handle, 1) - SizeClasses.SLOT_HEADER_BYTES;
             headSlots.writeOwner(slot, 1);
             assertTrue(slab.verify(handle));
@@ -221,7 +221,7 @@ class RecoveryTest {
                 }
                 Audit.check(slab);
             } finally {
-                slab.abandon();
+                TestSlab.abandon(slab);
             }
         }
     }
@@ -253,16 +253,16 @@ class RecoveryTest {
             assertTrue(TestSlab.put(slab, "keeper", body(1, 500)));
             assertTrue(TestSlab.put(slab, "old", body(2, 500)));
             long old = slab.acquire(bytes("old"));
-            descriptor = slab.store().descriptors.offset(old);
-            head = slab.store().descriptors.head(descriptor);
+            descriptor = TestSlab.store(slab).descriptors.offset(old);
+            head = TestSlab.store(slab).descriptors.head(descriptor);
             slab.buffer(descriptor, line.length).get(line);
             slab.remove(bytes("first"));
             slab.remove(old);
             slab.release(old);
             assertTrue(TestSlab.put(slab, "new", body(3, 500)));
             long handle = slab.acquire(bytes("new"));
-            long newDescriptor = slab.store().descriptors.offset(handle);
-            assertEquals(head, slab.store().descriptors.head(newDescriptor));
+            long newDescriptor = TestSlab.store(slab).descriptors.offset(handle);
+            assertEquals(head, TestSlab.store(slab).descriptors.head(newDescriptor));
             assertTrue(newDescriptor < descriptor, "scanned first");
             slab.release(handle);
         }

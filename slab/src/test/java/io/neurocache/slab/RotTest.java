@@ -37,7 +37,7 @@ class RotTest {
 
     private void reopen() throws IOException {
         slab = TestSlab.open(directory.resolve("slab"));
-        store = slab.store();
+        store = TestSlab.store(slab);
     }
 
     @AfterEach

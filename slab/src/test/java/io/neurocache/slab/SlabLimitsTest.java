@@ -109,12 +109,12 @@ class SlabLimitsTest {
         try (Slab slab = TestSlab.open(file())) {
             assertTrue(TestSlab.put(slab, "k", body(1, 10)));
             long handle = slab.acquire(bytes("k"));
-            long state = slab.store().descriptors.line2(slab.at(handle));
-            long normal = slab.store().tables.getLong(state);
-            slab.store().tables.putLong(state, normal - 2 + (1L << 31));
+            long state = TestSlab.store(slab).descriptors.line2(slab.at(handle));
+            long normal = TestSlab.store(slab).tables.getLong(state);
+            TestSlab.store(slab).tables.putLong(state, normal - 2 + (1L << 31));
             assertThrows(InvariantViolation.class, () -> slab.retain(handle));
             assertThrows(InvariantViolation.class, () -> slab.acquire(bytes("k")));
-            slab.store().tables.putLong(state, normal);
+            TestSlab.store(slab).tables.putLong(state, normal);
             slab.release(handle);
         }
     }

@@ -115,4 +115,16 @@ final class TestSlab {
             throw new UncheckedIOException(e);
         }
     }
+
+    /** Returns the objects of the first volume. */
+    static ObjectStore store(Slab slab) {
+        return slab.volumes().getFirst().store;
+    }
+
+    /** Leaves the files as if the process had been killed. */
+    static void abandon(Slab slab) throws IOException {
+        for (Volume volume : slab.volumes()) {
+            volume.file.close();
+        }
+    }
 }

@@ -415,12 +415,12 @@ class VolumesTest {
     void aTerabyteHasItsDescriptorsAtTheStartAndASmallIndex() throws IOException {
         Disk large = disk("a", 1L << 40);
         try (Slab slab = open(large)) {
-            Geometry geometry = slab.store().geometry;
+            Geometry geometry = TestSlab.store(slab).geometry;
             assertTrue(geometry.descriptorStates - geometry.index < 500 * MIB);
             // All pages but the last get a slot, which is never written.
             for (int i = geometry.reservedPages; i < geometry.pages - 1; i++) {
                 assertTrue(
-                        slab.store()
+                        TestSlab.store(slab)
                                 .pages
                                 .tryClaim(geometry.pageStart(i), geometry.classes.wholePage()));
             }

@@ -69,11 +69,7 @@ final class DiskThreads implements AutoCloseable {
         counters.diskReads.increment();
         lane.execute(() -> {
             try {
-                var _ =
-                        volume.guard(() -> {
-                            read.run();
-                            return true;
-                        });
+                volume.runUnlessFailed(read);
             } finally {
                 if (!loop.isShuttingDown()) {
                     loop.execute(again);
