@@ -582,11 +582,12 @@ public final class Slab implements AutoCloseable {
     }
 
     /**
-     * Starts to write an object with known meta bytes and exact body length. Small objects are then
-     * not copied.
+     * Starts to write an object with known meta bytes.
+     *
+     * @param bodyLength the exact length, with which small objects are not copied, or -1
      */
     public SlabWriter writer(byte[] key, byte[] meta, long bodyLength) {
-        Check.argument(bodyLength >= 0, "body length", bodyLength);
+        Check.argument(bodyLength >= -1, "body length", bodyLength);
         return new SlabWriter(volumeFor(key), key, meta.clone(), bodyLength, clock.millis());
     }
 

@@ -34,7 +34,7 @@ public final class SlabWriter {
     private final ObjectStore store;
     private final EvictingAllocator space;
     private byte[] key;
-    private final byte @Nullable [] exactMeta;
+    private final byte @Nullable [] givenMeta;
     private final long expected;
     private final long handle;
     private final long millis;
@@ -44,19 +44,20 @@ public final class SlabWriter {
     private boolean isKept;
     private Phase phase = Phase.WRITING;
 
-    SlabWriter(Volume volume, byte[] key, byte @Nullable [] exactMeta, long expected, long millis) {
+    SlabWriter(Volume volume, byte[] key, byte @Nullable [] givenMeta, long expected, long millis) {
         this.key = Slab.checkedCopy(key);
         this.store = volume.store;
         this.space = volume.space;
-        this.exactMeta = exactMeta;
+        this.givenMeta = givenMeta;
         this.expected = expected;
         this.millis = millis;
         this.handle = store.disk.guardedOrNone(space::allocateDescriptor);
         this.body = new Body(store, space, handle, expected);
-        if (exactMeta != null && handle != Slab.NONE && expected <= store.geometry.maxBodyBytes()) {
-            long bytes = (long) key.length + exactMeta.length + expected;
+        if (isExact() && handle != Slab.NONE && expected <= store.geometry.maxBodyBytes()) {
+            int metaLength = Objects.requireNonNull(givenMeta).length;
+            long bytes = (long) key.length + metaLength + expected;
             if (isInline(bytes)) {
-                var _ = store.disk.guard(() -> openInline(exactMeta.length, bytes));
+                var _ = store.disk.guard(() -> openInline(metaLength, bytes));
             }
         }
     }
@@ -86,6 +87,11 @@ public final class SlabWriter {
         return headBytes <= classes.capacity(classes.largestFine());
     }
 
+    /** Returns whether the size of the whole object was declared. */
+    private boolean isExact() {
+        return givenMeta != null && expected >= 0;
+    }
+
     /**
      * Returns the object in progress; {@link Slab#NONE} if there was no space for a descriptor. The
      * writer holds a reference until it ends.
@@ -103,7 +109,7 @@ public final class SlabWriter {
     public WriteResult write(ByteBuffer source) {
         Check.state(phase == Phase.WRITING, "the writer has ended, or a write was rejected");
         long total = body.written() + source.remaining();
-        Check.state(exactMeta == null || total <= expected, "more bytes than declared");
+        Check.state(!isExact() || total <= expected, "more bytes than declared");
         if (total > store.geometry.maxBodyBytes()) {
             phase = Phase.REFUSED;
             return WriteResult.TOO_LARGE;
@@ -158,15 +164,18 @@ public final class SlabWriter {
     }
 
     /**
-     * Publishes an object whose meta bytes and exact length were given at the start.
+     * Publishes an object whose meta bytes were given at the start.
      *
-     * @return as for {@link #commit(byte[])}
-     * @throws IllegalStateException if the body is shorter than declared
+     * @return as for {@link #commit(byte[])}; also {@link Slab#NONE} if the body is shorter than
+     *     declared
      */
     public long commit() {
-        Check.state(exactMeta != null, "the meta bytes were not given at the start");
-        Check.state(body.written() == expected, "fewer bytes than declared");
-        return end(Objects.requireNonNull(exactMeta));
+        Check.state(givenMeta != null, "the meta bytes were not given at the start");
+        if (body.written() < expected) {
+            abort();
+            return Slab.NONE;
+        }
+        return end(Objects.requireNonNull(givenMeta));
     }
 
     /**
@@ -179,7 +188,7 @@ public final class SlabWriter {
      *     released as by {@link #abort}
      */
     public long commit(byte[] meta) {
-        Check.state(exactMeta == null, "the meta bytes were given at the start");
+        Check.state(givenMeta == null, "the meta bytes were given at the start");
         return end(meta.clone());
     }
 
@@ -192,7 +201,7 @@ public final class SlabWriter {
     public long commit(byte[] finalKey, byte[] meta) {
         // Readers of an object in progress see only its body, so they cannot observe the change of
         // the key.
-        Check.state(exactMeta == null, "the slot was allocated for the original key");
+        Check.state(givenMeta == null, "the slot was allocated for the original key");
         key = Slab.checkedCopy(finalKey);
         return end(meta.clone());
     }

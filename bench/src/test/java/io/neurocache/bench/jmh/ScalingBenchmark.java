@@ -8,13 +8,13 @@ import io.neurocache.base.Check;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.EvictionListener;
-import io.neurocache.edge.store.ObjectWriter;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.eviction.PolicyEviction;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
+import io.neurocache.slab.SlabWriter;
 import io.neurocache.slab.WriteResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -114,8 +114,8 @@ public class ScalingBenchmark extends Measured {
     }
 
     private void store(ResponseStore store, long object) {
-        ObjectWriter writer = store.writer(key(object), meta, BODY_BYTES);
-        if (writer.write(body.readerIndex(0)) == WriteResult.OK
+        SlabWriter writer = store.slab().writer(key(object), meta, BODY_BYTES);
+        if (ResponseStore.write(writer, body.readerIndex(0)) == WriteResult.OK
                 && store.admits(key.array(), BODY_BYTES, 1, OriginCost.NONE)) {
             long handle = writer.commit();
             Check.state(handle != Slab.NONE, "the slab did not take a complete object");

@@ -1,6 +1,5 @@
 package io.neurocache.edge.compression;
 
-import io.netty.buffer.Unpooled;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.compression.Dictionaries.Delta;
 import io.neurocache.edge.environment.EdgeContext;
@@ -11,16 +10,17 @@ import io.neurocache.edge.rules.ContentCoding;
 import io.neurocache.edge.rules.DictionaryRules;
 import io.neurocache.edge.store.CompressedCopies;
 import io.neurocache.edge.store.CompressedCopies.Copy;
-import io.neurocache.edge.store.ObjectWriter;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredKey;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.Slab;
+import io.neurocache.slab.SlabWriter;
 import io.neurocache.slab.WriteResult;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -98,7 +98,7 @@ public final class Compressor implements AutoCloseable {
         byte[] slabKey = slab.key(handle);
         String key = StoredKey.cacheKey(slabKey);
         long length = slab.bodyLength(handle);
-        ObjectWriter writer = store.headlessWriter(slabKey, length + (long) (length * USUAL_RATIO));
+        SlabWriter writer = slab.writer(slabKey, length + (long) (length * USUAL_RATIO));
         try {
             List<Copy> copies = write(handle, key, head, writer);
             if (copies.isEmpty()) {
@@ -130,7 +130,7 @@ public final class Compressor implements AutoCloseable {
     }
 
     /** Writes a body and its copies. Returns none if they are not worth their space. */
-    private List<Copy> write(long handle, String key, StoredHead head, ObjectWriter writer)
+    private List<Copy> write(long handle, String key, StoredHead head, SlabWriter writer)
             throws IOException {
         SlabOutput output = new SlabOutput(writer);
         store.copyBody(handle, output::write);
@@ -165,10 +165,10 @@ public final class Compressor implements AutoCloseable {
 
     /** Appends to an object. Fails when the slab is full; closing it has no effect. */
     private static final class SlabOutput extends OutputStream {
-        private final ObjectWriter writer;
+        private final SlabWriter writer;
         private boolean failed;
 
-        SlabOutput(ObjectWriter writer) {
+        SlabOutput(SlabWriter writer) {
             this.writer = writer;
         }
 
@@ -179,9 +179,9 @@ public final class Compressor implements AutoCloseable {
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
-            failed |=
+            failed =
                     failed
-                            || writer.write(Unpooled.wrappedBuffer(bytes, offset, length))
+                            || writer.write(ByteBuffer.wrap(bytes, offset, length))
                                     != WriteResult.OK;
             if (failed) {
                 throw new IOException("the slab is full");

@@ -23,7 +23,6 @@ import io.neurocache.edge.rules.Slices;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.BodyReader;
-import io.neurocache.edge.store.ObjectWriter;
 import io.neurocache.edge.store.PurgeGuard;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
@@ -32,6 +31,7 @@ import io.neurocache.edge.upstream.FetchPath.Hop;
 import io.neurocache.edge.upstream.FetchRequest;
 import io.neurocache.edge.upstream.UpstreamCall;
 import io.neurocache.slab.Slab;
+import io.neurocache.slab.SlabWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -560,9 +560,9 @@ final class Fill implements OriginListener {
             return;
         }
         long bytes = Math.max(bodyLength, 1);
-        ObjectWriter writer =
+        SlabWriter writer =
                 shared.store().pins().makeRoom(client, bytes, bytes)
-                        ? shared.store().writer(placement.key(), meta, bodyLength)
+                        ? shared.store().slab().writer(placement.key(), meta, bodyLength)
                         : null;
         if (writer == null || writer.handle() == Slab.NONE) {
             if (writer != null) {

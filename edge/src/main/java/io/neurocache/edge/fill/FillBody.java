@@ -3,10 +3,9 @@ package io.neurocache.edge.fill;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.store.BodyReader;
-import io.neurocache.edge.store.ObjectWriter;
 import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.ResponseStore;
-import io.neurocache.slab.Slab;
+import io.neurocache.slab.SlabWriter;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -33,9 +32,8 @@ final class FillBody {
     private static final int PACE_SECONDS = 5;
     private static final int MIN_PACE_BYTES = PACE_SECONDS * 100_000;
 
-    private final Slab slab;
-    private final Pins pins;
-    private final ObjectWriter writer;
+    private final ResponseStore store;
+    private final SlabWriter writer;
     private final long length;
     private final EventLoop loop;
     private final Runnable onReaderProgress;
@@ -55,12 +53,11 @@ final class FillBody {
      */
     FillBody(
             ResponseStore store,
-            ObjectWriter writer,
+            SlabWriter writer,
             long length,
             EventLoop loop,
             Runnable onReaderProgress) {
-        this.slab = store.slab();
-        this.pins = store.pins();
+        this.store = store;
         this.writer = writer;
         this.length = length;
         this.loop = loop;
@@ -134,7 +131,7 @@ final class FillBody {
      * while the fill holds the writer's reference.
      */
     Reader open(EventLoop readersLoop) {
-        slab.retain(writer.handle());
+        store.slab().retain(writer.handle());
         Reader reader = new Reader(readersLoop);
         readers.add(reader);
         // Before the head's flush is queued, so that a body from the same read is sent with it.
@@ -219,7 +216,7 @@ final class FillBody {
         public @Nullable ByteBuf read(long position, int maxBytes) {
             long written = writer.written();
             if (position < written) {
-                return writer.read(position, (int) Math.min(maxBytes, written - position));
+                return store.buffer(writer, position, (int) Math.min(maxBytes, written - position));
             }
             OverflowTail current = tail;
             if (current == null) {
@@ -235,7 +232,8 @@ final class FillBody {
         @Override
         public Pins.Pin pin(Object client, Runnable onRevoked) {
             revoke = onRevoked;
-            return pins.pin(writer.handle(), Math.max(length, writer.written()), client, onRevoked);
+            long bytes = Math.max(length, writer.written());
+            return store.pins().pin(writer.handle(), bytes, client, onRevoked);
         }
 
         @Override
@@ -248,7 +246,7 @@ final class FillBody {
                         if (current != null && current.removeReader(this)) {
                             current.close();
                         }
-                        slab.release(writer.handle());
+                        store.slab().release(writer.handle());
                         onReaderProgress.run();
                     });
         }

@@ -8,13 +8,14 @@ import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.store.BodyReader;
-import io.neurocache.edge.store.ObjectWriter;
 import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.PurgeGuard;
+import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.Slab;
+import io.neurocache.slab.SlabWriter;
 import io.neurocache.slab.WriteResult;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ final class FillResponse {
     private final ActiveFills.Shared shared;
     private final PurgeGuard purgeGuard;
     private final Variants.Placement placement;
-    private final ObjectWriter writer;
+    private final SlabWriter writer;
     private final FillBody body;
     private final StoredHead head;
     private final byte[] meta;
@@ -45,7 +46,7 @@ final class FillResponse {
             ActiveFills.Shared shared,
             PurgeGuard purgeGuard,
             Variants.Placement placement,
-            ObjectWriter writer,
+            SlabWriter writer,
             byte[] meta,
             FillBody body) {
         this.shared = shared;
@@ -131,7 +132,7 @@ final class FillResponse {
         if (written != WriteResult.OK) {
             return false;
         }
-        written = writer.write(data);
+        written = ResponseStore.write(writer, data);
         if (written != WriteResult.OK) {
             return false;
         }

@@ -15,6 +15,8 @@ import io.neurocache.slab.Reclaimer;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.SlabException;
+import io.neurocache.slab.SlabWriter;
+import io.neurocache.slab.WriteResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -247,23 +249,24 @@ public final class ResponseStore implements AutoCloseable {
         return new SlabBuffer(this, handle, slab.bodyLength(handle), slab.buffer(offset, length));
     }
 
-    /**
-     * Starts to write an object.
-     *
-     * @param meta the head, encoded by {@link StoredHead#encode}
-     * @param length of the body in bytes, or {@link ObjectWriter#UNKNOWN_LENGTH}
-     */
-    public ObjectWriter writer(byte[] key, byte[] meta, long length) {
-        return new ObjectWriter(this, key, meta, length);
+    /** Like {@link SlabWriter#buffer}, as a buffer that keeps the object alive. */
+    public ByteBuf buffer(SlabWriter writer, long position, int maxBytes) {
+        ByteBuffer window = writer.buffer(position, maxBytes);
+        slab.retain(writer.handle());
+        return new SlabBuffer(this, writer.handle(), writer.written(), window);
     }
 
-    /**
-     * Starts to write an object whose head is given at the end.
-     *
-     * @param expectedLength of the body in bytes, a hint; or {@link ObjectWriter#UNKNOWN_LENGTH}
-     */
-    public ObjectWriter headlessWriter(byte[] key, long expectedLength) {
-        return new ObjectWriter(this, key, null, expectedLength);
+    /** Writes a buffer, which remains the caller's. Consumes only the bytes that were written. */
+    public static WriteResult write(SlabWriter writer, ByteBuf data) {
+        for (ByteBuffer piece : data.nioBuffers()) {
+            long before = writer.written();
+            WriteResult result = writer.write(piece);
+            data.skipBytes((int) (writer.written() - before));
+            if (result != WriteResult.OK) {
+                return result;
+            }
+        }
+        return WriteResult.OK;
     }
 
     /** Returns whether an object of this size can be stored. */

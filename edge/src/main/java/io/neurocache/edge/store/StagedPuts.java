@@ -4,6 +4,7 @@ import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.slab.Slab;
+import io.neurocache.slab.SlabWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -117,10 +118,11 @@ public final class StagedPuts {
      * @param meta its head, as of the applied log index
      * @return null if there is no space, or too many uploads are staged
      */
-    public @Nullable Staged stage(String key, long version, ObjectWriter writer, byte[] meta) {
+    public @Nullable Staged stage(String key, long version, SlabWriter writer, byte[] meta) {
         Staged staged = new Staged(key, version, false);
         boolean fits = store.fits(staged.slabKey(), meta, writer.written()) && hasRoom();
-        long handle = fits ? writer.commitUpload(staged.slabKey(), meta) : Slab.NONE;
+        writer.keep();
+        long handle = fits ? writer.commit(staged.slabKey(), meta) : Slab.NONE;
         if (handle == Slab.NONE) {
             writer.abort();
             return null;

@@ -12,6 +12,7 @@ import io.neurocache.edge.rules.VariantName;
 import io.neurocache.edge.rules.VariantSet;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.slab.Slab;
+import io.neurocache.slab.SlabWriter;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
@@ -196,7 +197,7 @@ public final class Variants {
      *
      * @return a handle with a reference; {@link Slab#NONE} if it was not published
      */
-    public long publish(ObjectWriter writer, Placement placement, PurgeGuard purgeGuard) {
+    public long publish(SlabWriter writer, Placement placement, PurgeGuard purgeGuard) {
         synchronized (lock(placement.cacheKey())) {
             if (!purgeGuard.isCurrent()) {
                 return Slab.NONE;

@@ -16,20 +16,19 @@ import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.MediaTypes;
 import io.neurocache.edge.rules.ResponseTimes;
-import io.neurocache.edge.store.ObjectWriter;
+import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StagedPutResolver;
 import io.neurocache.edge.store.StagedPuts;
 import io.neurocache.edge.store.StagedPuts.Staged;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.upstream.PeerSet.Peer;
 import io.neurocache.edge.write.UploadCopies.Result;
+import io.neurocache.slab.SlabWriter;
 import io.neurocache.slab.WriteResult;
-import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,8 +68,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     private final Exchange exchange;
     private final String key;
     private final Fields storedFields;
-    private final ObjectWriter writer;
-    private final CRC32C checksum = new CRC32C();
+    private final SlabWriter writer;
     private final long startNanos;
     private final long version;
     private final UploadCopies copies;
@@ -89,7 +87,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         this.version = api.environment.random().nextLong(1, UploadStep.MAX_VERSION);
         this.copies = new UploadCopies(api, exchange.eventLoop(), key, version);
         this.storedFields = storedFields(exchange.request().fields(), key);
-        this.writer = api.store.headlessWriter(CacheKey.bytes(key), exchange.requestBodyLength());
+        this.writer = api.store.slab().writer(CacheKey.bytes(key), exchange.requestBodyLength());
     }
 
     /** Handles a PUT, or rejects it before the body is sent. */
@@ -149,13 +147,9 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     }
 
     private WriteResult write(ByteBuf data) {
-        if (writer.written() + data.readableBytes() > api.maxBodyBytes) {
-            return WriteResult.TOO_LARGE;
-        }
-        for (ByteBuffer each : data.nioBuffers()) {
-            checksum.update(each);
-        }
-        return writer.write(data);
+        return writer.written() + data.readableBytes() > api.maxBodyBytes
+                ? WriteResult.TOO_LARGE
+                : ResponseStore.write(writer, data);
     }
 
     @Override
@@ -205,7 +199,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         }
         staged.setAttended(true);
         long expires = Math.max(0, now / 1000 + freshness.ttlSeconds(now));
-        Held held = new Held(key, writer.written(), (int) checksum.getValue(), expires);
+        Held held = new Held(key, writer.written(), writer.checksum(), expires);
         copies.copy(result -> {
             switch (result) {
                 case Result.Copied(Peer peer) -> commit(staged, held, peer);

@@ -18,10 +18,11 @@ import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.store.CompressedCopies;
-import io.neurocache.edge.store.ObjectWriter;
+import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StagedPuts.Staged;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.upstream.PeerSet.Peer;
+import io.neurocache.slab.SlabWriter;
 import io.neurocache.slab.WriteResult;
 import java.time.Duration;
 import java.util.List;
@@ -184,7 +185,7 @@ final class UploadCopies {
     private final class Download implements OriginListener {
         private final Exchange exchange;
         private @Nullable OriginCall call;
-        private @Nullable ObjectWriter writer;
+        private @Nullable SlabWriter writer;
         private byte[] meta = {};
         private OptionalInt checksum = OptionalInt.empty();
 
@@ -231,15 +232,15 @@ final class UploadCopies {
                                 CompressedCopies.NONE,
                                 TagHashes.ofPeer(head.fields()));
                 checksum = info.checksum();
-                writer = api.store.headlessWriter(CacheKey.bytes(key), bodyLength);
+                writer = api.store.slab().writer(CacheKey.bytes(key), bodyLength);
             }
         }
 
         @Override
         public void data(ByteBuf data) {
-            ObjectWriter open = Objects.requireNonNull(writer);
+            SlabWriter open = Objects.requireNonNull(writer);
             long before = open.written();
-            WriteResult result = open.write(data);
+            WriteResult result = ResponseStore.write(open, data);
             data.release();
             if (result != WriteResult.OK) {
                 finish(FULL);
@@ -252,7 +253,7 @@ final class UploadCopies {
 
         @Override
         public void end(Fields trailers) {
-            ObjectWriter open = Objects.requireNonNull(writer);
+            SlabWriter open = Objects.requireNonNull(writer);
             if (checksum.equals(OptionalInt.of(open.checksum()))) {
                 finish(api.stagedPuts.stage(key, version, open, meta) == null ? FULL : STAGED);
             } else {

@@ -2,19 +2,19 @@ package io.neurocache.edge.fill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.BodyReader.State;
-import io.neurocache.edge.store.ObjectWriter;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.slab.SlabConfig;
+import io.neurocache.slab.SlabWriter;
 import io.neurocache.slab.WriteResult;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ class FillBodyTest {
     @Test
     void allOtherBytesAreAvailableAtOnce() throws IOException {
         assertEquals(3, available(5, 3, State.GROWING));
-        assertEquals(3, available(ObjectWriter.UNKNOWN_LENGTH, 3, State.GROWING));
+        assertEquals(3, available(-1, 3, State.GROWING));
         assertEquals(0, available(0, 0, State.GROWING));
     }
 
@@ -48,14 +48,14 @@ class FillBodyTest {
         try (ResponseStore store = openStore()) {
             var channel = new EmbeddedChannel();
             EventLoop loop = channel.eventLoop();
-            ObjectWriter writer = store.writer(new byte[] {'k'}, new byte[0], 5);
+            SlabWriter writer = store.slab().writer(new byte[] {'k'}, new byte[0], 5);
             FillBody body = new FillBody(store, writer, 5, loop, () -> {});
             List<String> events = new ArrayList<>();
 
             BodyReader reader = body.open(loop);
             loop.execute(() -> events.add("flush"));
             reader.follow(() -> events.add(reader.available() + " bytes"));
-            assertEquals(WriteResult.OK, writer.write(Unpooled.wrappedBuffer(new byte[5])));
+            assertEquals(WriteResult.OK, writer.write(ByteBuffer.wrap(new byte[5])));
             body.end(State.COMPLETE);
             channel.runPendingTasks();
 
@@ -76,10 +76,10 @@ class FillBodyTest {
     private long available(long length, int received, State state) throws IOException {
         try (ResponseStore store = openStore()) {
             EventLoop loop = new EmbeddedChannel().eventLoop();
-            ObjectWriter writer = store.writer(new byte[] {'k'}, new byte[0], length);
+            SlabWriter writer = store.slab().writer(new byte[] {'k'}, new byte[0], length);
             FillBody body = new FillBody(store, writer, length, loop, () -> {});
             BodyReader reader = body.open(loop);
-            assertEquals(WriteResult.OK, writer.write(Unpooled.wrappedBuffer(new byte[received])));
+            assertEquals(WriteResult.OK, writer.write(ByteBuffer.wrap(new byte[received])));
             if (state != State.GROWING) {
                 body.end(state);
             }

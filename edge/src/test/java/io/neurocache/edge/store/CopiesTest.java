@@ -4,14 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.netty.buffer.Unpooled;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
+import io.neurocache.slab.SlabWriter;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -58,9 +59,9 @@ class CopiesTest {
     private void put(String prefix, int count) {
         for (int i = 0; i < count; i++) {
             seconds++;
-            ObjectWriter writer =
-                    store.writer(CacheKey.bytes(prefix + i), new byte[1], BODY.length);
-            writer.write(Unpooled.wrappedBuffer(BODY));
+            SlabWriter writer =
+                    store.slab().writer(CacheKey.bytes(prefix + i), new byte[1], BODY.length);
+            writer.write(ByteBuffer.wrap(BODY));
             long handle = writer.commit();
             assertNotEquals(Slab.NONE, handle);
             store.slab().release(handle);

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.testing.LoopEnvironment;
@@ -16,6 +15,7 @@ import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
+import io.neurocache.slab.SlabWriter;
 import io.neurocache.slab.WriteResult;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -181,8 +181,8 @@ class ScrubberTest {
     }
 
     private void put(String key, int length) {
-        ObjectWriter writer = store.writer(bytes(key), new byte[1], length);
-        assertEquals(WriteResult.OK, writer.write(Unpooled.wrappedBuffer(new byte[length])));
+        SlabWriter writer = store.slab().writer(bytes(key), new byte[1], length);
+        assertEquals(WriteResult.OK, writer.write(ByteBuffer.wrap(new byte[length])));
         slab.release(writer.commit());
     }
 

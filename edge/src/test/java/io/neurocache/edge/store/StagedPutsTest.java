@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.edge.coherence.Cluster.PendingNode;
 import io.neurocache.edge.coherence.ObjectCatalog;
@@ -28,9 +27,11 @@ import io.neurocache.edge.testing.SharedCatalog;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
+import io.neurocache.slab.SlabWriter;
 import io.neurocache.slab.WriteResult;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -224,7 +225,7 @@ class StagedPutsTest {
         restart();
 
         for (int i = 0; i < 400; i++) {
-            ObjectWriter writer = write("fetched" + i, "x".repeat(100_000));
+            SlabWriter writer = write("fetched" + i, "x".repeat(100_000));
             store.slab().release(writer.commit(meta()));
         }
 
@@ -251,10 +252,9 @@ class StagedPutsTest {
         return objects.stagedPuts().stage(key, version, write(key, body), meta());
     }
 
-    private ObjectWriter write(String key, String body) {
-        ObjectWriter writer = store.headlessWriter(key.getBytes(ISO_8859_1), body.length());
-        assertEquals(
-                WriteResult.OK, writer.write(Unpooled.wrappedBuffer(body.getBytes(ISO_8859_1))));
+    private SlabWriter write(String key, String body) {
+        SlabWriter writer = store.slab().writer(key.getBytes(ISO_8859_1), body.length());
+        assertEquals(WriteResult.OK, writer.write(ByteBuffer.wrap(body.getBytes(ISO_8859_1))));
         return writer;
     }
 

@@ -104,7 +104,7 @@ final class PurgedNode implements LocalCache, AutoCloseable {
     void store(String key, String tag, Provenance provenance) {
         Fields fields = Fields.of("Cache-Tag", tag);
         byte[] meta = StoredHead.encode(provenance, 0, 200, FRESH, cluster.appliedIndex(), fields);
-        long handle = store.writer(CacheKey.bytes(key), meta, 0).commit();
+        long handle = store.slab().writer(CacheKey.bytes(key), meta, 0).commit();
         assertNotEquals(Slab.NONE, handle);
         store.slab().release(handle);
     }

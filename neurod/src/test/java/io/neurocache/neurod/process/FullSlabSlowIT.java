@@ -9,7 +9,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.store.ObjectWriter;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Unobserved;
@@ -18,6 +17,7 @@ import io.neurocache.neurod.config.Eviction;
 import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
+import io.neurocache.slab.SlabWriter;
 import java.io.IOException;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
@@ -107,8 +107,8 @@ class FullSlabSlowIT {
             for (int i = 0; counters.evictions.sum() == 0; i++) {
                 byte[] key = ("o" + i).getBytes(US_ASCII);
                 if (store.admits(key, BODY.length(), 1, OriginCost.NONE)) {
-                    ObjectWriter writer = store.writer(key, head, BODY.length());
-                    writer.write(body.resetReaderIndex());
+                    SlabWriter writer = store.slab().writer(key, head, BODY.length());
+                    ResponseStore.write(writer, body.resetReaderIndex());
                     long stored = writer.commit();
                     assertNotEquals(Slab.NONE, stored);
                     slab.release(stored);
