@@ -101,7 +101,7 @@ public final class CacheInspector {
                 key,
                 store.objectLength(handle),
                 store.checksum(handle, head),
-                head.provenance() == StoredHead.Provenance.UPLOAD,
+                head.isUpload(),
                 verdict == Verdict.CURRENT && head.freshness().isServable(now),
                 store.slab().storedAtMillis(handle),
                 Math.max(0, now + head.freshness().ttlSeconds(now) * 1000));
@@ -119,7 +119,7 @@ public final class CacheInspector {
                     @Override
                     public void added(long handle) {
                         StoredHead head = store.head(handle);
-                        if (head != null && head.provenance() == StoredHead.Provenance.UPLOAD) {
+                        if (head != null && head.isUpload()) {
                             listener.accept(StoredKey.cacheKey(store.slab().key(handle)));
                         }
                     }
@@ -240,7 +240,7 @@ public final class CacheInspector {
                         head.status(),
                         OriginResponse.shown(head.response()),
                         freshness,
-                        head.provenance() == StoredHead.Provenance.UPLOAD,
+                        head.isUpload(),
                         store.objectLength(handle),
                         objects.variants().count(key));
     }

@@ -164,7 +164,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         Check.state(!isServing, "the edge is already serving");
         upstreams.replaceKey(key);
 
-        objects.startScrubber();
+        objects.scrubber().start();
         resolver.start();
         isServing = true;
         return handler(accessControl, operations);

@@ -170,7 +170,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         Route route = request.route();
         // No origin knows an object that a client PUT.
         HitDecision.Source source =
-                route == null || head.provenance() == StoredHead.Provenance.UPLOAD
+                route == null || head.isUpload()
                         ? HitDecision.Source.NONE
                         : HitDecision.Source.ORIGIN;
         long staleNanos =

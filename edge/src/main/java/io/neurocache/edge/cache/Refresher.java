@@ -98,7 +98,7 @@ public final class Refresher implements CacheRefresher {
     static long lifetimeMillis(StoredHead head, long bodyBytes) {
         Freshness freshness = head.freshness();
         return head.status() != 200
-                        || head.provenance() != StoredHead.Provenance.ORIGIN
+                        || head.isUpload()
                         || freshness.alwaysValidate()
                         || head.isSliced()
                         || bodyBytes > MAX_BODY_BYTES
@@ -262,7 +262,7 @@ public final class Refresher implements CacheRefresher {
     }
 
     private State state(String key, StoredHead head) {
-        if (head.provenance() != StoredHead.Provenance.ORIGIN) {
+        if (head.isUpload()) {
             return State.FORBIDDEN;
         }
         return switch (head.verdict(cache.cluster.activePurges(), key)) {

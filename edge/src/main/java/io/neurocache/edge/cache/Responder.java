@@ -94,7 +94,7 @@ final class Responder {
                 Slice.isKey(cacheRequest.key()) ? PeerResponseInfo.NOW : head.asOfIndex(),
                 status instanceof CacheStatus.Forwarded fetch
                         && fetch.sharing() != CacheStatus.Sharing.COLLAPSED,
-                head.provenance() == StoredHead.Provenance.UPLOAD,
+                head.isUpload(),
                 selected.body().checksum());
     }
 
@@ -159,7 +159,7 @@ final class Responder {
     private Conditional.Outcome preconditions(long now) {
         // For an object that a client PUT, this edge is the origin. Otherwise only the real origin
         // evaluates If-Match.
-        boolean isUpload = selected.head().provenance() == StoredHead.Provenance.UPLOAD;
+        boolean isUpload = selected.head().isUpload();
         Conditional.Role role = isUpload ? Conditional.Role.ORIGIN : Conditional.Role.CACHE;
         return Conditional.isConditional(exchange.request().fields())
                 ? Conditional.evaluate(exchange.request(), selected.head().response(), role, now)

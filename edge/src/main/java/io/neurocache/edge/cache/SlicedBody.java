@@ -347,11 +347,6 @@ final class SlicedBody implements BodyReader {
     }
 
     @Override
-    public @Nullable ByteBuf takeWhole(int maxBytes) {
-        return null;
-    }
-
-    @Override
     public void follow(Runnable action) {
         onProgress = action;
         action.run();

@@ -157,11 +157,6 @@ final class FillBody {
         }
 
         @Override
-        public @Nullable ByteBuf takeWhole(int maxBytes) {
-            return null;
-        }
-
-        @Override
         public void follow(Runnable action) {
             onProgress = action;
             action.run();

@@ -50,7 +50,9 @@ public interface BodyReader {
      * #release}. Returns null, and changes nothing, if the body is incomplete, not contiguous or
      * longer than the maximum.
      */
-    @Nullable ByteBuf takeWhole(int maxBytes);
+    default @Nullable ByteBuf takeWhole(int maxBytes) {
+        return null;
+    }
 
     /** Sets the action that is run when there are more bytes, and runs it for the first time. */
     void follow(Runnable onProgress);

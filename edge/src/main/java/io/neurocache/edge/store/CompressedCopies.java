@@ -39,17 +39,13 @@ public record CompressedCopies(boolean isPending, List<Copy> list, int checksum)
         list = List.copyOf(list);
     }
 
-    /** Returns the encoded field lines of a response, then those of each copy. */
-    List<byte[]> fieldBlocks(Fields fields) {
-        Fields original = equals(NONE) ? fields : CompressionRules.ofOriginal(fields);
-        List<byte[]> blocks = new ArrayList<>(1 + list.size());
-        blocks.add(FieldBlock.encode(original));
-        for (Copy copy : list) {
-            blocks.add(
-                    FieldBlock.encode(
-                            CompressionRules.ofCopy(original, copy.coding(), copy.dictionary())));
-        }
-        return blocks;
+    /** Returns the fields of a response, then those of each copy. */
+    List<Fields> fields(Fields response) {
+        Fields original = equals(NONE) ? response : CompressionRules.ofOriginal(response);
+        List<Fields> all = new ArrayList<>(List.of(original));
+        list.forEach(copy ->
+                all.add(CompressionRules.ofCopy(original, copy.coding(), copy.dictionary())));
+        return all;
     }
 
     /**

@@ -47,11 +47,7 @@ final class DiskThreads implements AutoCloseable {
     }
 
     /** Returns the threads of a volume, for callers that limit their own tasks. */
-    Executor of(Volume volume) {
-        return lane(volume);
-    }
-
-    private Lane lane(Volume volume) {
+    Lane of(Volume volume) {
         return Objects.requireNonNull(lanes.get(volume));
     }
 
@@ -60,7 +56,7 @@ final class DiskThreads implements AutoCloseable {
      * the event loop, and has to check whether its bytes are in memory.
      */
     void read(Volume volume, Runnable read, EventLoop loop, Runnable again) {
-        Lane lane = lane(volume);
+        Lane lane = of(volume);
         if (lane.isFull()) {
             counters.diskReadsDelayed.increment();
             var _ = loop.schedule(again, RETRY_MILLIS, TimeUnit.MILLISECONDS);
@@ -95,7 +91,7 @@ final class DiskThreads implements AutoCloseable {
     }
 
     /** Gives each task to the worker that has the fewest. */
-    private final class Lane implements Executor {
+    final class Lane implements Executor {
         // Guarded by this.
         private final List<Worker> workers = new ArrayList<>();
         private final int[] tasks = new int[THREADS];

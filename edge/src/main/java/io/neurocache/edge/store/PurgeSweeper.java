@@ -247,16 +247,14 @@ final class PurgeSweeper implements AutoCloseable {
         byte[] slabKey = slab.key(handle);
         String key = StoredKey.cacheKey(slabKey);
         Verdict verdict = head.verdict(activePurges, key);
-        if (StoredKey.isPut(slabKey)) {
-            if (verdict != Verdict.CURRENT && !isUrgent) {
-                // It is not known yet whether the purge is before or after the PUT's own.
-                return false;
-            }
+        if (StoredKey.isPut(slabKey) && verdict != Verdict.CURRENT && !isUrgent) {
+            // It is not known yet whether the purge is before or after the PUT's own.
+            return false;
         }
         boolean isKept =
                 verdict == Verdict.CURRENT
                         || (verdict == Verdict.SOFT_PURGED
-                                && head.provenance() == StoredHead.Provenance.ORIGIN
+                                && !head.isUpload()
                                 && store.isIntact(handle)
                                 && variants.markStale(
                                         handle,

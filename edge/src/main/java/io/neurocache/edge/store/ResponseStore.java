@@ -1,7 +1,6 @@
 package io.neurocache.edge.store;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.insight.EdgeCounters;
@@ -130,8 +129,8 @@ public final class ResponseStore implements AutoCloseable {
     /**
      * Returns whether an object may be served or copied. One from before the start may have been
      * torn by a power loss, so a small one is verified at its first use. A large one has an intact
-     * head, and {@link ExtentReader} verifies what it reads of it until the {@link Scrubber} has
-     * read all.
+     * head, and {@link StoredBody} verifies what it reads of it until the {@link Scrubber} has read
+     * all.
      */
     boolean isIntact(long handle) {
         return slab.isVerified(handle)
@@ -233,20 +232,6 @@ public final class ResponseStore implements AutoCloseable {
                 sink.write(buffer, 0, count);
             }
         }
-    }
-
-    /** Returns bytes of an object as a buffer that keeps the object alive until it is released. */
-    public ByteBuf buffer(long handle, long offset, int length) {
-        if (length == 0) {
-            return Unpooled.EMPTY_BUFFER;
-        }
-        slab.retain(handle);
-        return lastBuffer(handle, offset, length);
-    }
-
-    /** Returns at least one byte as a buffer that takes over the caller's reference. */
-    public ByteBuf lastBuffer(long handle, long offset, int length) {
-        return new SlabBuffer(this, handle, slab.bodyLength(handle), slab.buffer(offset, length));
     }
 
     /** Like {@link SlabWriter#buffer}, as a buffer that keeps the object alive. */

@@ -72,7 +72,8 @@ public final class Scrubber implements AutoCloseable {
         this.worker = worker;
     }
 
-    void start() {
+    /** Starts the walks. */
+    public void start() {
         var _ = worker.schedule(() -> walk(1), WALK_PAUSE.toNanos());
     }
 

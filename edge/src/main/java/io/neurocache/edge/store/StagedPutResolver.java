@@ -80,7 +80,7 @@ public final class StagedPutResolver implements AutoCloseable {
     /** Publishes an upload whose entry, as the node that submitted it says, is confirmed. */
     public StagedPuts.Result publish(Staged staged, long index) {
         confirmedIndex.accumulateAndGet(index, Math::max);
-        return staged.isRecovered()
+        return staged.isRecovered
                 ? StagedPuts.Result.STAGED
                 : stagedPuts.publish(staged, index, cluster.activePurges());
     }
@@ -113,7 +113,7 @@ public final class StagedPutResolver implements AutoCloseable {
         boolean isLeased = cluster.isLeased(seenIndex);
         long nowNanos = clock.nanoTime();
         catalog.locate(
-                batch.stream().map(Staged::key).distinct().toList(),
+                batch.stream().map(each -> each.key).distinct().toList(),
                 found ->
                         worker.execute(() -> {
                             Map<String, Long> versions = new HashMap<>();
@@ -123,12 +123,12 @@ public final class StagedPutResolver implements AutoCloseable {
                                     .sorted(Comparator.comparingLong(Known::putIndex).reversed())
                                     .forEach(this::publish);
                             for (Staged staged : batch) {
-                                if (!staged.isAttended()
-                                        && versions.getOrDefault(staged.key(), 0L)
-                                                != staged.version()) {
+                                if (!staged.isAttended
+                                        && versions.getOrDefault(staged.key, 0L)
+                                                != staged.version) {
                                     long since = unlistedNanos.getOrDefault(staged, nowNanos);
                                     unlisted.put(staged, since);
-                                    staged.setUnlistedIndex(isLeased ? seenIndex : -1);
+                                    staged.unlistedIndex = isLeased ? seenIndex : -1;
                                     if (isLeased && nowNanos - since >= DROP_AFTER.toNanos()) {
                                         stagedPuts.drop(staged);
                                     }

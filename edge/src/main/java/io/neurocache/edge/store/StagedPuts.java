@@ -39,11 +39,11 @@ public final class StagedPuts {
 
     /** One upload. Its monitor is held while it is published or dropped. */
     public static final class Staged {
-        private final String key;
-        private final long version;
+        final String key;
+        final long version;
 
         /** Whether it is from before the start, so that only the catalog knows later purges. */
-        private final boolean isRecovered;
+        final boolean isRecovered;
 
         /** The index of the last hard purge of its key since it was staged. */
         private volatile long lastPurge;
@@ -52,35 +52,15 @@ public final class StagedPuts {
         private volatile boolean wasRead;
 
         /** An applied index as of which the catalog did not list it; -1 if none is known. */
-        private volatile long unlistedIndex = -1;
+        volatile long unlistedIndex = -1;
 
-        private volatile boolean isAttended;
+        volatile boolean isAttended;
         private Result result = Result.STAGED;
 
         private Staged(String key, long version, boolean isRecovered) {
             this.key = key;
             this.version = version;
             this.isRecovered = isRecovered;
-        }
-
-        String key() {
-            return key;
-        }
-
-        long version() {
-            return version;
-        }
-
-        boolean isRecovered() {
-            return isRecovered;
-        }
-
-        boolean isAttended() {
-            return isAttended;
-        }
-
-        void setUnlistedIndex(long index) {
-            unlistedIndex = index;
         }
 
         /** Sets whether a running PUT may still submit its entry, so that it must not time out. */

@@ -3,6 +3,7 @@ package io.neurocache.edge.store;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.neurocache.slab.Slab;
+import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -10,18 +11,32 @@ import org.jspecify.annotations.Nullable;
  * The body of a published response or of a compressed copy. Takes over a reference to it. Confined
  * to one event loop.
  */
-public final class StoredBody implements BodyReader {
+final class StoredBody implements BodyReader {
+    /** One read from the disk. An extent is divided into such windows. */
+    private static final int WINDOW_BYTES = 256 << 10;
+
     private final ResponseStore store;
+    private final Slab slab;
     private final long handle;
     private final StoredHead head;
     private final long offset;
     private final long length;
-    private @Nullable ExtentReader reader;
+    private boolean isWaiting;
+
+    /** The extent that was read last, so that a long body is not searched for each chunk. */
+    private int index;
+
+    /** The offset in the slab's body of its first byte. */
+    private long start;
+
+    /** The extent that this reader has verified last. */
+    private int verified = -1;
 
     /** Creates one for the part of the body in the slab that a head describes. */
     StoredBody(ResponseStore store, long handle, StoredHead head) {
         long stored = store.slab().bodyLength(handle);
         this.store = store;
+        this.slab = store.slab();
         this.handle = handle;
         this.head = head;
         this.offset = head.bodyOffset(stored);
@@ -45,26 +60,73 @@ public final class StoredBody implements BodyReader {
 
     @Override
     public @Nullable ByteBuf read(long position, int maxBytes) {
-        return reader().read(offset + position, maxBytes);
+        if (slab.isLost(handle)) {
+            return null;
+        }
+        int skip = moveTo(position);
+        if (needsVerification()) {
+            if (!store.verifyExtent(handle, index)) {
+                return null;
+            }
+            verified = index;
+        }
+        int rest =
+                Math.min(
+                        slab.extentLength(handle, index) - skip,
+                        WINDOW_BYTES - skip % WINDOW_BYTES);
+        slab.retain(handle);
+        return buffer(skip, Math.min(maxBytes, rest));
     }
 
     @Override
     public boolean isLoading(long position, EventLoop loop, Runnable again) {
-        return reader().isLoading(offset + position, loop, again);
+        if (isWaiting || slab.isLost(handle)) {
+            return isWaiting;
+        }
+        int within = moveTo(position);
+        int extentBytes = slab.extentLength(handle, index);
+        // A verification reads the whole extent.
+        int window = needsVerification() ? extentBytes : WINDOW_BYTES;
+        int skip = within / window * window;
+        long from = slab.extentOffset(handle, index) + skip;
+        int bytes = Math.min(window, extentBytes - skip);
+        if (!slab.isLoaded(from, bytes)) {
+            isWaiting = true;
+            Runnable loaded =
+                    () -> {
+                        isWaiting = false;
+                        again.run();
+                    };
+            store.disks().read(slab.volumeOf(handle), () -> slab.load(from, bytes), loop, loaded);
+        }
+        return isWaiting;
     }
 
-    private ExtentReader reader() {
-        ExtentReader opened = reader;
-        if (opened == null) {
-            opened = new ExtentReader(store, handle);
-            reader = opened;
+    private boolean needsVerification() {
+        return index != verified && !slab.isVerified(handle);
+    }
+
+    /** Moves to the extent of a position, and returns where in it that is. */
+    private int moveTo(long position) {
+        long stored = offset + position;
+        if (stored < start) {
+            index = 0;
+            start = 0;
         }
-        return opened;
+        while (stored >= start + slab.extentLength(handle, index)) {
+            start += slab.extentLength(handle, index++);
+        }
+        return (int) (stored - start);
+    }
+
+    /** Returns bytes of that extent as a buffer that takes over a reference. */
+    private ByteBuf buffer(int skip, int bytes) {
+        ByteBuffer window = slab.buffer(slab.extentOffset(handle, index) + skip, bytes);
+        return new SlabBuffer(store, handle, slab.bodyLength(handle), window);
     }
 
     @Override
     public @Nullable ByteBuf takeWhole(int maxBytes) {
-        Slab slab = store.slab();
         // Only a small object was loaded with its head.
         if (length == 0
                 || length > maxBytes
@@ -72,15 +134,8 @@ public final class StoredBody implements BodyReader {
                 || !slab.isVerified(handle)) {
             return null;
         }
-        long start = offset;
-        int extent = 0;
-        while (start >= slab.extentLength(handle, extent)) {
-            start -= slab.extentLength(handle, extent);
-            extent++;
-        }
-        return start + length > slab.extentLength(handle, extent)
-                ? null
-                : store.lastBuffer(handle, slab.extentOffset(handle, extent) + start, (int) length);
+        int skip = moveTo(0);
+        return skip + length > slab.extentLength(handle, index) ? null : buffer(skip, (int) length);
     }
 
     @Override
@@ -90,11 +145,11 @@ public final class StoredBody implements BodyReader {
 
     @Override
     public Pins.Pin pin(Object client, Runnable onRevoked) {
-        return store.pins().pin(handle, store.slab().bodyLength(handle), client, onRevoked);
+        return store.pins().pin(handle, slab.bodyLength(handle), client, onRevoked);
     }
 
     @Override
     public void release() {
-        store.slab().release(handle);
+        slab.release(handle);
     }
 }

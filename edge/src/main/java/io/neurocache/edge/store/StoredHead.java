@@ -17,6 +17,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * byte  0      layout: {@value #LAYOUT}
- * byte  1      provenance; bit 7: the field lines contain a Cache-Status; bit 6: they name slices
+ * byte  1      1 for an upload; bit 7: the field lines contain a Cache-Status; bit 6: they name slices
  * bytes 2-3    status
  * bytes 4-45   freshness (see Freshness.writeTo)
  * bytes 46-53  the log index that was applied when the response was requested
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The body in the slab is that of the response, followed by its copies. So they are stored,
- * replaced, purged and evicted together. An instance represents the response or for one copy.
+ * replaced, purged and evicted together. An instance represents the response or one copy.
  *
  * <p>The lines do not include Content-Length, which is derived from the body and differs for
  * ranges, and Age and Cache-Status, which are new in every response.
@@ -50,10 +51,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable; valid as long as the memory it was read from.
  */
 public final class StoredHead {
-    /**
-     * 1 had neither index nor tags, 3 no origins, 4 no copies, 5 no dictionaries, 6 took all
-     * lifetimes of a route for public, 7 had no checksum, 8 few tags. 2 marks a list of variants.
-     */
+    /** Changes with the format. 2 marks a list of variants. */
     private static final byte LAYOUT = 9;
 
     private static final int PENDING = 255;
@@ -67,6 +65,7 @@ public final class StoredHead {
     private static final int CACHE_STATUS_BIT = 0x80;
     private static final int SLICED_BIT = 0x40;
     private static final int PROVENANCE_BITS = 0x3F;
+    private static final int UPLOAD_CODE = 1;
     private static final int STATUS_AT = 2;
     private static final int FRESHNESS_AT = 4;
     private static final int INDEX_AT = FRESHNESS_AT + Freshness.ENCODED_BYTES;
@@ -81,8 +80,7 @@ public final class StoredHead {
     private static final int ORIGINAL = -1;
 
     private final MemorySegment meta;
-    private final Provenance provenance;
-    private final boolean hasCacheStatus;
+    private final int flags;
     private final int status;
     private final Freshness freshness;
 
@@ -91,16 +89,9 @@ public final class StoredHead {
 
     private @Nullable Fields fields;
 
-    private StoredHead(
-            MemorySegment meta,
-            Provenance provenance,
-            boolean hasCacheStatus,
-            int status,
-            Freshness freshness,
-            int copy) {
+    private StoredHead(MemorySegment meta, int flags, int status, Freshness freshness, int copy) {
         this.meta = meta;
-        this.provenance = provenance;
-        this.hasCacheStatus = hasCacheStatus;
+        this.flags = flags;
         this.status = status;
         this.freshness = freshness;
         this.copy = copy;
@@ -109,20 +100,9 @@ public final class StoredHead {
     /** Who created a stored response. */
     public enum Provenance {
         /** An origin. */
-        ORIGIN(0),
+        ORIGIN,
         /** A client, with a PUT. */
-        UPLOAD(1);
-
-        /** The code in the slab. Never change or reuse one. */
-        private final int code;
-
-        Provenance(int code) {
-            this.code = code;
-        }
-
-        private static @Nullable Provenance ofCode(int code) {
-            return code == ORIGIN.code ? ORIGIN : code == UPLOAD.code ? UPLOAD : null;
-        }
+        UPLOAD
     }
 
     /** Encodes a head without compressed copies. The tags are taken from the fields. */
@@ -162,7 +142,10 @@ public final class StoredHead {
             Fields fields,
             CompressedCopies copies,
             long[] tagHashes) {
-        List<byte[]> blocks = copies.fieldBlocks(CacheTag.withoutLongLists(fields));
+        List<byte[]> blocks =
+                copies.fields(CacheTag.withoutLongLists(fields)).stream()
+                        .map(StoredHead::encodeLines)
+                        .toList();
         byte[] tags = TagHashes.encode(tagHashes);
         int count = copies.list().size();
         int length = TAGS_AT + tags.length + count * COPY_BYTES;
@@ -172,9 +155,8 @@ public final class StoredHead {
         ByteBuffer meta = ByteBuffer.allocate(length);
         int cacheStatus = fields.contains("Cache-Status") ? CACHE_STATUS_BIT : 0;
         int sliced = Slices.of(fields) == null ? 0 : SLICED_BIT;
-        meta.put(LAYOUT)
-                .put((byte) (provenance.code | cacheStatus | sliced))
-                .putShort((short) status);
+        int upload = provenance == Provenance.UPLOAD ? UPLOAD_CODE : 0;
+        meta.put(LAYOUT).put((byte) (upload | cacheStatus | sliced)).putShort((short) status);
         freshness.writeTo(meta);
         meta.putLong(asOfIndex).putLong(routeIdentity);
         meta.put((byte) (copies.isPending() ? PENDING : count)).putInt(copies.checksum());
@@ -203,8 +185,30 @@ public final class StoredHead {
         return with(freshness, asOfIndex(), shown, copies());
     }
 
+    /** Encodes field lines. Their values contain no CR or LF; every head has been checked. */
+    private static byte[] encodeLines(Fields fields) {
+        StringBuilder text = new StringBuilder(512);
+        for (int i = 0; i < fields.count(); i++) {
+            text.append(fields.name(i)).append(": ").append(fields.value(i)).append("\r\n");
+        }
+        return text.toString().getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    private static Fields decodeLines(MemorySegment block) {
+        String lines =
+                new String(block.toArray(ValueLayout.JAVA_BYTE), StandardCharsets.ISO_8859_1);
+        Fields.Builder fields = Fields.builder();
+        int end;
+        for (int start = 0; start < lines.length(); start = end + 2) {
+            int colon = lines.indexOf(':', start);
+            end = lines.indexOf('\r', colon);
+            fields.add(lines.substring(start, colon), lines.substring(colon + 2, end));
+        }
+        return fields.build();
+    }
+
     private byte[] with(Freshness fresh, long index, Fields lines, CompressedCopies copies) {
-        return encode(provenance, routeIdentity(), status, fresh, index, lines, copies, tags());
+        return encode(provenance(), routeIdentity(), status, fresh, index, lines, copies, tags());
     }
 
     /** Decodes a head. Returns null if the bytes are invalid, as after a change of layout. */
@@ -212,27 +216,17 @@ public final class StoredHead {
         if (meta.byteSize() < TAGS_AT || meta.get(ValueLayout.JAVA_BYTE, 0) != LAYOUT) {
             return null;
         }
-        int code = meta.get(ValueLayout.JAVA_BYTE, 1);
-        boolean hasCacheStatus = (code & CACHE_STATUS_BIT) != 0;
-        Provenance provenance = Provenance.ofCode(code & PROVENANCE_BITS);
-        int tags = tagCount(meta);
+        int flags = meta.get(ValueLayout.JAVA_BYTE, 1);
         int copies = copyCount(meta);
-        if (provenance == null
+        if ((flags & PROVENANCE_BITS) > UPLOAD_CODE
                 || copies > CompressedCopies.MAX_COPIES
-                || meta.byteSize()
-                        < TAGS_AT + (long) tags * Long.BYTES + (long) copies * COPY_BYTES) {
+                || meta.byteSize() < copyAt(meta, copies)) {
             return null;
         }
         Freshness freshness = Freshness.readFrom(meta, FRESHNESS_AT);
         return freshness == null
                 ? null
-                : new StoredHead(
-                        meta,
-                        provenance,
-                        hasCacheStatus,
-                        meta.get(SHORT, STATUS_AT),
-                        freshness,
-                        ORIGINAL);
+                : new StoredHead(meta, flags, meta.get(SHORT, STATUS_AT), freshness, ORIGINAL);
     }
 
     /**
@@ -242,8 +236,7 @@ public final class StoredHead {
     static boolean isOf(MemorySegment meta, long route) {
         return meta.byteSize() >= TAGS_AT
                 && (meta.get(LONG, ROUTE_AT) == route
-                        || (meta.get(ValueLayout.JAVA_BYTE, 1) & PROVENANCE_BITS)
-                                == Provenance.UPLOAD.code);
+                        || (meta.get(ValueLayout.JAVA_BYTE, 1) & PROVENANCE_BITS) == UPLOAD_CODE);
     }
 
     private static int tagCount(MemorySegment meta) {
@@ -262,23 +255,22 @@ public final class StoredHead {
         return Objects.requireNonNull(head);
     }
 
-    /** Returns who created the response. */
-    public Provenance provenance() {
-        return provenance;
+    Provenance provenance() {
+        return isUpload() ? Provenance.UPLOAD : Provenance.ORIGIN;
     }
 
     public boolean isUpload() {
-        return provenance == Provenance.UPLOAD;
+        return (flags & UPLOAD_CODE) != 0;
     }
 
     /** Returns whether the origin sent a Cache-Status, which must precede ours. */
     public boolean hasCacheStatus() {
-        return hasCacheStatus;
+        return (flags & CACHE_STATUS_BIT) != 0;
     }
 
     /** Returns whether the body is stored in {@link Slices}, and not with this head. */
     public boolean isSliced() {
-        return (meta.get(ValueLayout.JAVA_BYTE, 1) & SLICED_BIT) != 0;
+        return (flags & SLICED_BIT) != 0;
     }
 
     /** Returns those slices; null if it is not sliced. */
@@ -332,7 +324,7 @@ public final class StoredHead {
     public Fields fields() {
         Fields read = fields;
         if (read == null) {
-            read = FieldBlock.decode(meta.asSlice(blockOffset(), blockLength()));
+            read = decodeLines(meta.asSlice(blockOffset(), blockLength()));
             fields = read;
         }
         return read;
@@ -365,7 +357,7 @@ public final class StoredHead {
 
     /** Returns the offset of the field lines in the encoded head. */
     int blockOffset() {
-        int offset = copyAt(copyCount(meta));
+        int offset = copyAt(meta, copyCount(meta));
         if (copy != ORIGINAL) {
             offset += originalBlockLength();
             for (int i = 0; i < copy; i++) {
@@ -382,7 +374,7 @@ public final class StoredHead {
 
     private int originalBlockLength() {
         int count = copyCount(meta);
-        int length = (int) meta.byteSize() - copyAt(count);
+        int length = (int) meta.byteSize() - copyAt(meta, count);
         for (int i = 0; i < count; i++) {
             length -= copyBlockLength(i);
         }
@@ -392,16 +384,16 @@ public final class StoredHead {
 
     // ---- Compressed copies.
 
-    private int copyAt(int i) {
+    private static int copyAt(MemorySegment meta, int i) {
         return TAGS_AT + tagCount(meta) * Long.BYTES + i * COPY_BYTES;
     }
 
     private int copyLength(int i) {
-        return meta.get(INT, copyAt(i) + 1);
+        return meta.get(INT, copyAt(meta, i) + 1);
     }
 
     private int copyBlockLength(int i) {
-        return meta.get(INT, copyAt(i) + 1 + Integer.BYTES);
+        return meta.get(INT, copyAt(meta, i) + 1 + Integer.BYTES);
     }
 
     /** Returns whether the response is to be compressed but has not been yet. */
@@ -414,18 +406,19 @@ public final class StoredHead {
     }
 
     ContentCoding coding(int i) {
-        ContentCoding coding = ContentCoding.ofCode(meta.get(ValueLayout.JAVA_BYTE, copyAt(i)));
+        ContentCoding coding =
+                ContentCoding.ofCode(meta.get(ValueLayout.JAVA_BYTE, copyAt(meta, i)));
         Check.invariant(coding != null, "a copy has an unknown coding");
         return Objects.requireNonNull(coding);
     }
 
     /** Returns the ID of a copy's dictionary, or {@link DictionaryRules#NONE}. */
     long dictionary(int i) {
-        return meta.get(LONG, copyAt(i) + 1 + 2 * Integer.BYTES);
+        return meta.get(LONG, copyAt(meta, i) + 1 + 2 * Integer.BYTES);
     }
 
     StoredHead copy(int i) {
-        return new StoredHead(meta, provenance, hasCacheStatus, status, freshness, i);
+        return new StoredHead(meta, flags, status, freshness, i);
     }
 
     /** Returns the copies, which belong to the body: a caller that keeps it must keep them. */

@@ -68,11 +68,6 @@ public final class StoredObjects implements AutoCloseable {
         return stagedPuts;
     }
 
-    /** Starts to verify all objects, in the background. */
-    public void startScrubber() {
-        scrubber.start();
-    }
-
     /** See {@link LocalCache#attach}. */
     public long attach(long owner, long appliedIndex, long lastIndex, long droppedIndex) {
         return position.attach(owner, appliedIndex, lastIndex, droppedIndex);

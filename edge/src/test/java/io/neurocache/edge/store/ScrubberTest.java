@@ -9,7 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.rules.Freshness;
+import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.Unobserved;
@@ -171,7 +175,11 @@ class ScrubberTest {
         open();
 
         long handle = store.acquireIntact(bytes("torn"));
-        ExtentReader reader = new ExtentReader(store, handle);
+        Freshness fresh =
+                Freshness.ofUpload(new ResponseHead(200, Fields.EMPTY), new ResponseTimes(0, 0));
+        byte[] head =
+                StoredHead.encode(StoredHead.Provenance.UPLOAD, 0, 200, fresh, 0, Fields.EMPTY);
+        BodyReader reader = new StoredBody(store, handle, StoredHead.of(head));
         ByteBuf start = reader.read(0, 1000);
         assertNotNull(start, "a range does not wait for the rest of the object");
         start.release();
