@@ -2,22 +2,18 @@ package io.neurocache.edge.fill;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Budget;
-import io.neurocache.base.Check;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.compression.Compressor;
 import io.neurocache.edge.config.Limit;
-import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
-import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.OriginError;
 import io.neurocache.edge.insight.OriginResponse;
@@ -63,117 +59,39 @@ public final class ActiveFills {
     /** A fill without an initiator counts once more for each such part of its request. */
     private static final int HEAD_BYTES_PER_PLACE = 4096;
 
-    private final Shared shared;
-    private final PrivateKeys privateKeys;
+    // The parts that all fills share.
+    final ResponseStore store;
+    final Variants variants;
+    final Cluster cluster;
+    final UpstreamSelector upstreams;
+    final RequestHistory history;
+    final Compressor compressor;
+    final EdgeContext context;
+    final EdgeCounters counters;
+    final EdgeClock clock;
+    final RecentFills recent = new RecentFills();
+    final AtomicInteger running = new AtomicInteger();
+    final AtomicInteger waiting = new AtomicInteger();
+
+    /** Keys whose last response was not stored. */
+    final UncacheableKeys uncacheable = new UncacheableKeys();
+
+    /** Keys whose body, of unknown length, turned out too large for the slab. */
+    final UncacheableKeys tooLarge = new UncacheableKeys();
+
+    /** Keys whose fill was stopped because no client read it. */
+    final UncacheableKeys unread = new UncacheableKeys();
+
+    /** Keys whose origin does not send the slices of its response. */
+    private final UncacheableKeys unsliced = new UncacheableKeys();
+
+    private final PrivateKeys privateKeys = new PrivateKeys(uncacheable);
     private final ConcurrentHashMap<String, Fill> joinable = new ConcurrentHashMap<>();
 
     /** Guarded by itself. */
     private final Budget unattended;
 
-    private final AtomicInteger running = new AtomicInteger();
-    private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicLong lastNumber = new AtomicLong();
-
-    /**
-     * The parts that all fills share.
-     *
-     * @param uncacheable keys whose last response was not stored
-     * @param tooLarge keys whose body, of unknown length, turned out too large for the slab
-     * @param unsliced keys whose origin does not send the slices of its response
-     * @param unread keys whose fill was stopped because no client read it
-     */
-    record Shared(
-            ResponseStore store,
-            Variants variants,
-            Cluster cluster,
-            UpstreamSelector upstreams,
-            CacheObserver observer,
-            RequestHistory history,
-            Compressor compressor,
-            EdgeCounters counters,
-            Limits limits,
-            EdgeClock clock,
-            EdgeEnvironment environment,
-            UncacheableKeys uncacheable,
-            UncacheableKeys tooLarge,
-            UncacheableKeys unsliced,
-            UncacheableKeys unread,
-            RecentFills recent) {
-        /**
-         * Returns whether peers are asked. Without a lease they are probably out of reach. An edge
-         * that serves stale responses because an origin has failed only learns from the origin that
-         * it is back.
-         */
-        boolean usesPeers(FillRequest request, @Nullable Validation validation) {
-            OriginGroup origins = request.origins();
-            return !isKeptWhole(request.key())
-                    && cluster.isLeased(cluster.appliedIndex())
-                    && (validation == null
-                            || origins == null
-                            || !upstreams.origins().isFailing(origins));
-        }
-
-        /** Reports a request to the origin to the observer, unless it was a prefetch. */
-        void reportForwarded(FillRequest request, long startMillis, boolean isCacheable) {
-            Route route = request.client().route();
-            if (route != null && !request.isPrefetch()) {
-                long tookMillis = Math.max(0, clock.millis() - startMillis);
-                if (request.firstHop() == Hop.OWNER) {
-                    observer.forwarded(request.key(), route, tookMillis, isCacheable);
-                } else {
-                    observer.forwardedForPeer(request.key());
-                }
-            }
-        }
-
-        boolean isKeptWhole(String key) {
-            return unsliced.contains(key, clock.nanoTime());
-        }
-
-        /**
-         * Stops requests for the key from collapsing. What a prefetch got says nothing about them.
-         */
-        void markUncacheable(FillRequest request, int status) {
-            if (!request.isPrefetch()) {
-                uncacheable.add(request.key(), status, clock.nanoTime());
-            }
-        }
-
-        /** Records a response that is not stored, although the client gets only a part of it. */
-        void recordWhole(
-                FillRequest request,
-                ResponseHead head,
-                Storability.Reason reason,
-                String upstream,
-                long startMillis) {
-            ResponseTimes times =
-                    new ResponseTimes(startMillis, Math.max(startMillis, clock.millis()));
-            Fields fields = request.storePolicy().keyFields().removeFrom(request.head().fields());
-            history.responded(
-                    request.key(),
-                    OriginResponse.notStored(times, upstream, reason, fields, head),
-                    true);
-        }
-
-        /**
-         * Counts a failure, and records it if a response had begun. Otherwise the requests that
-         * wait for one record it.
-         */
-        void recordFailure(String key, OriginFailure failure, boolean hasBegun) {
-            if (failure.kind() != OriginFailure.Kind.ABSENT) {
-                counters.originFailures.increment();
-            }
-            if (hasBegun) {
-                history.failed(
-                        key,
-                        new OriginError(
-                                clock.millis(),
-                                failure.origin(),
-                                failure.detail(),
-                                OriginError.Stage.BODY));
-            }
-        }
-    }
 
     /**
      * Creates an empty table.
@@ -187,32 +105,22 @@ public final class ActiveFills {
             RequestHistory history,
             Compressor compressor) {
         this.unattended = new Budget(context.limits().getInt(Limit.MAX_FILLS));
-        this.shared =
-                new Shared(
-                        objects.store(),
-                        objects.variants(),
-                        context.cluster(),
-                        upstreams,
-                        context.observer(),
-                        history,
-                        compressor,
-                        context.counters(),
-                        context.limits(),
-                        context.clock(),
-                        context.environment(),
-                        new UncacheableKeys(),
-                        new UncacheableKeys(),
-                        new UncacheableKeys(),
-                        new UncacheableKeys(),
-                        new RecentFills());
-        this.privateKeys = new PrivateKeys(shared.uncacheable());
+        this.store = objects.store();
+        this.variants = objects.variants();
+        this.cluster = context.cluster();
+        this.upstreams = upstreams;
+        this.history = history;
+        this.compressor = compressor;
+        this.context = context;
+        this.counters = context.counters();
+        this.clock = context.clock();
     }
 
     // ---- Requests that need a fill.
 
     /** Joins a running fill or starts one. Called on the request's event loop. */
     public void fetch(WaitingRequest request) {
-        fetch(request, shared.variants().vary(request.key()));
+        fetch(request, variants.vary(request.key()));
     }
 
     /** Does the same if the selecting fields are known from a response that is not stored yet. */
@@ -229,8 +137,6 @@ public final class ActiveFills {
         }
         FillRequest toFetch = request.toFetch();
         // Before the lookup: a fill that a purge has superseded is then recognized as such.
-
-        Cluster cluster = shared.cluster();
         long seenIndex = cluster.appliedIndex();
         boolean mayJoin = cluster.isLeased(seenIndex) || toFetch.mayReuse(cluster, seenIndex);
         Joined joined =
@@ -249,7 +155,7 @@ public final class ActiveFills {
                                                 request.stale()));
         Fill fill = joined.fill();
         if (fill == null) {
-            shared.counters().collapsed.increment();
+            counters.collapsed.increment();
             request.retry();
             return;
         }
@@ -258,7 +164,7 @@ public final class ActiveFills {
             fill.start(request);
             return;
         }
-        shared.counters().collapsed.increment();
+        counters.collapsed.increment();
         if (mayJoin || fill.number() > request.fillsAtArrival()) {
             fill.join(request);
         } else {
@@ -277,12 +183,11 @@ public final class ActiveFills {
         }
         StaleResponse stale = request.stale();
         if (stale != null) {
-            return !shared.store().isCurrent(stale.handle());
+            return !store.isCurrent(stale.handle());
         }
         long handle =
-                shared.variants()
-                        .acquire(request.key(), request.routeIdentity(), request.head().fields());
-        return shared.store().slab().releaseIfAny(handle);
+                variants.acquire(request.key(), request.routeIdentity(), request.head().fields());
+        return store.slab().releaseIfAny(handle);
     }
 
     /**
@@ -304,7 +209,7 @@ public final class ActiveFills {
                 sharedKey(
                         request.key(),
                         request.routeIdentity(),
-                        shared.variants().vary(request.key()),
+                        variants.vary(request.key()),
                         request.head());
         Supplier<@Nullable Fill> newFill = () -> newFill(key, request, loop, stale);
         Joined joined =
@@ -367,10 +272,6 @@ public final class ActiveFills {
 
     // ---- For the fills.
 
-    Shared shared() {
-        return shared;
-    }
-
     /** Removes a fill that no other request can join anymore. */
     void remove(String key, Fill fill) {
         joinable.remove(key, fill);
@@ -400,18 +301,76 @@ public final class ActiveFills {
         }
     }
 
-    /** Counts a fill that is starting, until {@link #ended}. */
-    void started() {
-        running.incrementAndGet();
+    /**
+     * Returns whether peers are asked. Without a lease they are probably out of reach. An edge that
+     * serves stale responses because an origin has failed only learns from the origin that it is
+     * back.
+     */
+    boolean usesPeers(FillRequest request, @Nullable Validation validation) {
+        OriginGroup origins = request.origins();
+        return !isKeptWhole(request.key())
+                && cluster.isLeased(cluster.appliedIndex())
+                && (validation == null
+                        || origins == null
+                        || !upstreams.origins().isFailing(origins));
     }
 
-    void ended() {
-        Check.invariant(running.decrementAndGet() >= 0, "more fills ended than started");
+    /** Reports a request to the origin to the observer, unless it was a prefetch. */
+    void reportForwarded(FillRequest request, long startMillis, boolean isCacheable) {
+        Route route = request.client().route();
+        if (route != null && !request.isPrefetch()) {
+            long tookMillis = Math.max(0, clock.millis() - startMillis);
+            if (request.firstHop() == Hop.OWNER) {
+                context.observer().forwarded(request.key(), route, tookMillis, isCacheable);
+            } else {
+                context.observer().forwardedForPeer(request.key());
+            }
+        }
     }
 
-    /** Returns the counter of waiting requests. */
-    AtomicInteger waitingCounter() {
-        return waiting;
+    boolean isKeptWhole(String key) {
+        return unsliced.contains(key, clock.nanoTime());
+    }
+
+    /** Stops requests for the key from collapsing. What a prefetch got says nothing about them. */
+    void markUncacheable(FillRequest request, int status) {
+        if (!request.isPrefetch()) {
+            uncacheable.add(request.key(), status, clock.nanoTime());
+        }
+    }
+
+    /** Records a response that is not stored, although the client gets only a part of it. */
+    void recordWhole(
+            FillRequest request,
+            ResponseHead head,
+            Storability.Reason reason,
+            String upstream,
+            long startMillis) {
+        ResponseTimes times = new ResponseTimes(startMillis, Math.max(startMillis, clock.millis()));
+        Fields fields = request.storePolicy().keyFields().removeFrom(request.head().fields());
+        history.responded(
+                request.key(),
+                OriginResponse.notStored(times, upstream, reason, fields, head),
+                true);
+    }
+
+    /**
+     * Counts a failure, and records it if a response had begun. Otherwise the requests that wait
+     * for one record it.
+     */
+    void recordFailure(String key, OriginFailure failure, boolean hasBegun) {
+        if (failure.kind() != OriginFailure.Kind.ABSENT) {
+            counters.originFailures.increment();
+        }
+        if (hasBegun) {
+            history.failed(
+                    key,
+                    new OriginError(
+                            clock.millis(),
+                            failure.origin(),
+                            failure.detail(),
+                            OriginError.Stage.BODY));
+        }
     }
 
     // ---- What is known of fills.
@@ -427,12 +386,12 @@ public final class ActiveFills {
      * @param sequence of the object in the slab
      */
     public boolean isFilledSince(long sequence, long number) {
-        return shared.recent().isNewerThan(sequence, number);
+        return recent.isNewerThan(sequence, number);
     }
 
     /** Returns whether the last response for a key was not stored, so that none waits for it. */
     public boolean isUncacheable(String key) {
-        return shared.uncacheable().contains(key, shared.clock().nanoTime());
+        return uncacheable.contains(key, clock.nanoTime());
     }
 
     public PrivateKeys privateKeys() {
@@ -441,12 +400,12 @@ public final class ActiveFills {
 
     /** Returns whether the body of an object recently turned out too large for the slab. */
     public boolean isTooLarge(String key) {
-        return shared.tooLarge().contains(key, shared.clock().nanoTime());
+        return tooLarge.contains(key, clock.nanoTime());
     }
 
     /** Has the fills of the next minutes fetch an object whole, and from its origin. */
     public void keepWhole(String key) {
-        shared.unsliced().add(key, 200, shared.clock().nanoTime());
+        unsliced.add(key, 200, clock.nanoTime());
     }
 
     /** Returns the number of running fills. */

@@ -3,6 +3,7 @@ package io.neurocache.edge.fill;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Budget;
+import io.neurocache.base.Check;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
@@ -92,7 +93,6 @@ final class Fill implements OriginListener {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final ActiveFills fills;
-    private final ActiveFills.Shared shared;
     private final String fillKey;
     private final FillRequest request;
     private final EventLoop loop;
@@ -167,37 +167,32 @@ final class Fill implements OriginListener {
             long number,
             @Nullable StaleResponse stale) {
         this.fills = fills;
-        this.shared = fills.shared();
         this.fillKey = fillKey;
         this.request = request;
         this.loop = loop;
         this.client = request.caller().client();
         this.number = number;
-        this.startMillis = shared.clock().millis();
+        this.startMillis = fills.clock.millis();
         this.purgeGuard =
                 new PurgeGuard(
-                        shared.cluster(),
-                        shared.variants(),
-                        request.key(),
-                        request.routeIdentity());
-        this.waiting = new WaitingRequests(fills.waitingCounter());
+                        fills.cluster, fills.variants, request.key(), request.routeIdentity());
+        this.waiting = new WaitingRequests(fills.waiting);
         this.delivery =
                 new FillDelivery(
                         waiting,
                         purgeGuard,
                         stale == null ? CacheStatus.Reason.URI_MISS : CacheStatus.Reason.STALE,
-                        shared.clock().nanoTime());
+                        fills.clock.nanoTime());
         this.validation =
                 stale != null && mayValidate(stale)
-                        ? new Validation(shared, request, purgeGuard, number, stale)
+                        ? new Validation(fills, request, purgeGuard, number, stale)
                         : null;
-        boolean usesPeers = !fillKey.isEmpty() && shared.usesPeers(request, validation);
+        boolean usesPeers = !fillKey.isEmpty() && fills.usesPeers(request, validation);
         this.path =
-                shared.upstreams()
-                        .path(
-                                request.client(),
-                                usesPeers ? request.firstHop() : Hop.ORIGIN,
-                                validation == null ? null : validation.stored());
+                fills.upstreams.path(
+                        request.client(),
+                        usesPeers ? request.firstHop() : Hop.ORIGIN,
+                        validation == null ? null : validation.stored());
     }
 
     /**
@@ -206,9 +201,9 @@ final class Fill implements OriginListener {
      * guard.
      */
     private boolean mayValidate(StaleResponse stale) {
-        Cluster cluster = shared.cluster();
+        Cluster cluster = fills.cluster;
         return stale.head().verdict(cluster.activePurges(), request.key()) != Verdict.PURGED
-                && shared.store().isCurrent(stale.handle())
+                && fills.store.isCurrent(stale.handle())
                 && request.mayReuse(cluster, purgeGuard.index());
     }
 
@@ -233,12 +228,12 @@ final class Fill implements OriginListener {
     /** Sends the request. Called once, before anything else on the fill's event loop. */
     void start(@Nullable WaitingRequest initiator) {
         isRunning = true;
-        fills.started();
+        fills.running.incrementAndGet();
         isWanted =
                 initiator == null
                         || validation != null
                         || Slice.isKey(request.key())
-                        || shared.unread().contains(request.key(), shared.clock().nanoTime());
+                        || fills.unread.contains(request.key(), fills.clock.nanoTime());
         if (initiator == null) {
             continueUnattended();
         } else if (initiator.isGone()) {
@@ -257,8 +252,8 @@ final class Fill implements OriginListener {
                     mayWaitLonger && origins != null
                             ? origins.responseTimeout()
                             : request.timeout());
-            FetchRequest fetch = request.toFetch(shared.upstreams().requests(), path, validation);
-            call = shared.upstreams().fetch(loop, fetch, this);
+            FetchRequest fetch = request.toFetch(fills.upstreams.requests(), path, validation);
+            call = fills.upstreams.fetch(loop, fetch, this);
             isSent = true;
         } finally {
             if (!isSent) {
@@ -452,7 +447,7 @@ final class Fill implements OriginListener {
     @Override
     public void head(ResponseHead received, long bodyLength) {
         ResponseHead head = peerInfo() == null ? Slicing.withoutField(received) : received;
-        long now = Math.max(startMillis, shared.clock().millis());
+        long now = Math.max(startMillis, fills.clock.millis());
 
         Validation stale = validation;
         Route route = request.client().route();
@@ -461,7 +456,7 @@ final class Fill implements OriginListener {
         boolean isCopy = peer != null && peer.asOfIndex() != PeerResponseInfo.NOW;
         ResponseTimes responseTimes = new ResponseTimes(isCopy ? now : startMillis, now);
         if (peer != null) {
-            shared.counters().peerFills.increment();
+            fills.counters.peerFills.increment();
             if (isCopy) {
                 purgeGuard.lowerIndex(peer.asOfIndex());
             }
@@ -494,7 +489,7 @@ final class Fill implements OriginListener {
                     reportForwarded(true);
                     Storability.Store sliced =
                             peer == null && slice == null
-                                    ? Slicing.headOf(shared, request, store, bodyLength)
+                                    ? Slicing.headOf(fills, request, store, bodyLength)
                                     : null;
                     if (sliced == null) {
                         store(head, store, StoredHead.Provenance.ORIGIN, bodyLength);
@@ -510,7 +505,7 @@ final class Fill implements OriginListener {
 
     private void reportForwarded(boolean isCacheable) {
         if (!isReported && outcome() == Outcome.MISS) {
-            shared.reportForwarded(request, startMillis, isCacheable);
+            fills.reportForwarded(request, startMillis, isCacheable);
         }
         isReported = true;
     }
@@ -548,33 +543,32 @@ final class Fill implements OriginListener {
                 Validation.encode(
                         provenance, choice.head(), store.freshness(), purgeGuard, choice.copies());
         Variants.Placement placement =
-                shared.variants()
-                        .place(
-                                request.key(),
-                                request.routeIdentity(),
-                                request.head().fields(),
-                                choice.selecting());
-        if (bodyLength > shared.limits().get(Limit.MAX_BODY)
-                || !shared.store().fits(placement.key(), meta, bodyLength)) {
+                fills.variants.place(
+                        request.key(),
+                        request.routeIdentity(),
+                        request.head().fields(),
+                        choice.selecting());
+        if (bodyLength > fills.context.limits().get(Limit.MAX_BODY)
+                || !fills.store.fits(placement.key(), meta, bodyLength)) {
             relay(received, bodyLength, Storability.Reason.TOO_LARGE);
             return;
         }
         long bytes = Math.max(bodyLength, 1);
         SlabWriter writer =
-                shared.store().pins().makeRoom(client, bytes, bytes)
-                        ? shared.store().slab().writer(placement.key(), meta, bodyLength)
+                fills.store.pins().makeRoom(client, bytes, bytes)
+                        ? fills.store.slab().writer(placement.key(), meta, bodyLength)
                         : null;
         if (writer == null || writer.handle() == Slab.NONE) {
             if (writer != null) {
                 writer.abort();
             }
-            shared.counters().notStored.increment();
+            fills.counters.notStored.increment();
             relay(received, bodyLength, Storability.Reason.NO_ROOM);
             return;
         }
         FillBody body =
-                new FillBody(shared.store(), writer, bodyLength, loop, this::continueForReaders);
-        FillResponse stored = new FillResponse(shared, purgeGuard, placement, writer, meta, body);
+                new FillBody(fills.store, writer, bodyLength, loop, this::continueForReaders);
+        FillResponse stored = new FillResponse(fills, purgeGuard, placement, writer, meta, body);
         response = stored;
         state = State.STREAMING;
         stored.reserve(0, client, this::dismissLater);
@@ -608,10 +602,10 @@ final class Fill implements OriginListener {
     private void overflow(ByteBuf data, FillResponse current) {
         if (!current.isOverflowing()) {
             if (!request.isPrefetch()) {
-                shared.tooLarge().add(request.key(), current.status(), shared.clock().nanoTime());
+                fills.tooLarge.add(request.key(), current.status(), fills.clock.nanoTime());
             }
-            shared.counters().notStored.increment();
-            shared.history().notStored(request.key(), current.overflowReason());
+            fills.counters.notStored.increment();
+            fills.history.notStored(request.key(), current.overflowReason());
             detach();
         }
         if (current.overflow(data) && call != null) {
@@ -635,9 +629,9 @@ final class Fill implements OriginListener {
         } else if (isDetached) {
             close(Fill::deliverNothing);
         } else if (!isWanted && current.isFarFromComplete()) {
-            shared.unread().add(request.key(), current.status(), shared.clock().nanoTime());
-            shared.counters().notStored.increment();
-            shared.history().notStored(request.key(), Storability.Reason.NOT_READ);
+            fills.unread.add(request.key(), current.status(), fills.clock.nanoTime());
+            fills.counters.notStored.increment();
+            fills.history.notStored(request.key(), Storability.Reason.NOT_READ);
             close(Fill::deliverNothing);
         } else {
             continueUnattended();
@@ -664,7 +658,7 @@ final class Fill implements OriginListener {
 
     private void relay(ResponseHead head, long bodyLength, Storability.Reason reason) {
         if (Storability.mayCollapse(request.head())) {
-            shared.markUncacheable(request, head.status());
+            fills.markUncacheable(request, head.status());
         }
         state = State.RELAYING;
         detach();
@@ -681,7 +675,7 @@ final class Fill implements OriginListener {
                 && Conditional.mayGetPartialResponse(request.head().fields())) {
             // The upstream request was for the whole object; the origin must evaluate the original.
             // Its response to that does not say why the object is not stored.
-            shared.recordWhole(request, head, reason, running.upstream(), startMillis);
+            fills.recordWhole(request, head, reason, running.upstream(), startMillis);
             close(initiator::forward);
         } else {
             OriginListener receiver =
@@ -711,13 +705,13 @@ final class Fill implements OriginListener {
                         ? new OriginFailure(
                                 OriginFailure.Kind.ABSENT, cause.origin(), cause.detail())
                         : cause;
-        shared.recordFailure(request.key(), failure, state == State.STREAMING);
+        fills.recordFailure(request.key(), failure, state == State.STREAMING);
         OriginListener receiver = relay;
         switch (state) {
             case AWAITING_HEAD -> {
                 if (failure.kind().mayDependOnRequest()) {
                     // As after an error response: the others do not wait for such a request again.
-                    shared.markUncacheable(request, failure.kind().status());
+                    fills.markUncacheable(request, failure.kind().status());
                 }
                 close(() -> delivery.fail(failure));
             }
@@ -794,7 +788,8 @@ final class Fill implements OriginListener {
                 fills.release(account);
             }
             if (isRunning) {
-                fills.ended();
+                Check.invariant(
+                        fills.running.decrementAndGet() >= 0, "more fills ended than started");
             }
             whenClosed.forEach(Runnable::run);
         }

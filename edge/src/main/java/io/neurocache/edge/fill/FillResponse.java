@@ -24,7 +24,7 @@ final class FillResponse {
     /** Deferred requests wait for bodies up to this size, and do not wait for longer ones. */
     private static final long SHORT_BYTES = 1024 * 1024;
 
-    private final ActiveFills.Shared shared;
+    private final ActiveFills fills;
     private final PurgeGuard purgeGuard;
     private final Variants.Placement placement;
     private final SlabWriter writer;
@@ -43,13 +43,13 @@ final class FillResponse {
      * @param meta the encoded head, as passed to the writer
      */
     FillResponse(
-            ActiveFills.Shared shared,
+            ActiveFills fills,
             PurgeGuard purgeGuard,
             Variants.Placement placement,
             SlabWriter writer,
             byte[] meta,
             FillBody body) {
-        this.shared = shared;
+        this.fills = fills;
         this.purgeGuard = purgeGuard;
         this.placement = placement;
         this.writer = writer;
@@ -70,7 +70,7 @@ final class FillResponse {
     /** Returns whether a request with these fields accepts it without another validation. */
     boolean isServableTo(Fields request) {
         return Slice.isKey(placement.cacheKey())
-                || head.freshness().forRequest(request).isServable(shared.clock().millis());
+                || head.freshness().forRequest(request).isServable(fills.clock.millis());
     }
 
     /** Returns whether it is only a head. Other fills fetch its slices. */
@@ -96,7 +96,7 @@ final class FillResponse {
      */
     void reserve(int moreBytes, Object client, Runnable onRevoked) {
         long needed = Math.max(length, writer.written() + moreBytes);
-        Pins pins = shared.store().pins();
+        Pins pins = fills.store.pins();
         if (needed <= pinnedBytes || written != WriteResult.OK || pins.isNegligible(needed)) {
             return;
         }
@@ -177,30 +177,30 @@ final class FillResponse {
      *     have evicted the object by the next request
      */
     void commit(int peer, long number, long startNanos, OriginCost cost) {
-        long nanos = Math.max(0, shared.clock().nanoTime() - startNanos);
+        long nanos = Math.max(0, fills.clock.nanoTime() - startNanos);
         long bytes = writer.written();
         // Without its head, no slice could be found.
-        if (!head.isSliced() && !shared.store().admits(placement.key(), bytes, nanos, cost)) {
-            shared.counters().notAdmitted.increment();
-            shared.history().notStored(placement.cacheKey(), Storability.Reason.NOT_ADMITTED);
+        if (!head.isSliced() && !fills.store.admits(placement.key(), bytes, nanos, cost)) {
+            fills.counters.notAdmitted.increment();
+            fills.history.notStored(placement.cacheKey(), Storability.Reason.NOT_ADMITTED);
             return;
         }
-        long handle = shared.variants().publish(writer, placement, purgeGuard);
+        long handle = fills.variants.publish(writer, placement, purgeGuard);
         if (handle != Slab.NONE) {
-            shared.counters().stored.increment();
-            shared.uncacheable().remove(placement.cacheKey());
-            Slab slab = shared.store().slab();
-            shared.compressor().submit(handle, head);
-            shared.recent().record(slab.sequence(handle), number);
+            fills.counters.stored.increment();
+            fills.uncacheable.remove(placement.cacheKey());
+            Slab slab = fills.store.slab();
+            fills.compressor.submit(handle, head);
+            fills.recent.record(slab.sequence(handle), number);
             CacheObserver.FillInfo how =
                     new CacheObserver.FillInfo(slab.bodyLength(handle), peer, nanos / 1_000);
-            shared.observer().stored(placement.cacheKey(), slab.id(handle), how);
+            fills.context.observer().stored(placement.cacheKey(), slab.id(handle), how);
             slab.release(handle);
         } else if (purgeGuard.isCurrent()) {
-            shared.counters().notStored.increment();
-            shared.history().notStored(placement.cacheKey(), Storability.Reason.NO_ROOM);
+            fills.counters.notStored.increment();
+            fills.history.notStored(placement.cacheKey(), Storability.Reason.NO_ROOM);
         } else {
-            shared.counters().superseded.increment();
+            fills.counters.superseded.increment();
         }
     }
 

@@ -15,10 +15,10 @@ final class Slicing {
 
     /** Returns the head to store if the body is to be fetched in slices, and otherwise null. */
     static Storability.@Nullable Store headOf(
-            ActiveFills.Shared shared, FillRequest request, Storability.Store store, long length) {
+            ActiveFills fills, FillRequest request, Storability.Store store, long length) {
         ResponseHead head = store.head();
-        long slabMax = shared.store().maxBodyBytes();
-        long max = Math.min(slabMax, shared.limits().get(Limit.MAX_BODY));
+        long slabMax = fills.store.maxBodyBytes();
+        long max = Math.min(slabMax, fills.context.limits().get(Limit.MAX_BODY));
         // Only a whole body can be compressed, or compared with its digest.
         boolean isBetterWhole =
                 length <= Slices.MAX_WHOLE_BYTES
@@ -31,12 +31,12 @@ final class Slicing {
                 // A link with a token may work only once.
                 || (request.key().contains("?")
                         && !Storability.hasStatedLifetime(store.freshness()))
-                || shared.isKeptWhole(request.key())
-                || !Slices.areSupported(head, shared.clock().millis())) {
+                || fills.isKeptWhole(request.key())
+                || !Slices.areSupported(head, fills.clock.millis())) {
             return null;
         }
         int sliceBytes = (int) Math.min(Slices.MAX_SLICE_BYTES, Math.min(max, slabMax / 4));
-        long generation = shared.environment().random().nextLong();
+        long generation = fills.context.environment().random().nextLong();
         Slices slices = Slices.of(head.fields(), length, sliceBytes, generation);
         Fields fields = head.fields().toBuilder().set(Slices.FIELD, slices.fieldValue()).build();
         return new Storability.Store(head.withFields(fields), store.freshness());

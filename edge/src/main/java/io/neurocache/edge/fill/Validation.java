@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Holds a reference to the stored response until it is closed.
  */
 final class Validation implements AutoCloseable {
-    private final ActiveFills.Shared shared;
+    private final ActiveFills fills;
     private final FillRequest request;
     private final PurgeGuard purgeGuard;
     private final long number;
@@ -40,12 +40,12 @@ final class Validation implements AutoCloseable {
      * @param stale the caller keeps its own reference
      */
     Validation(
-            ActiveFills.Shared shared,
+            ActiveFills fills,
             FillRequest request,
             PurgeGuard purgeGuard,
             long number,
             StaleResponse stale) {
-        this.shared = shared;
+        this.fills = fills;
         this.request = request;
         this.purgeGuard = purgeGuard;
         this.number = number;
@@ -55,7 +55,7 @@ final class Validation implements AutoCloseable {
     }
 
     private Slab slab() {
-        return shared.store().slab();
+        return fills.store.slab();
     }
 
     /** Returns the stored response's status and fields. */
@@ -65,7 +65,7 @@ final class Validation implements AutoCloseable {
 
     /** Returns what identifies its body for peers. */
     CopyVersion version() {
-        ResponseStore store = shared.store();
+        ResponseStore store = fills.store;
         return CopyVersion.of(
                 stored(),
                 store.bodyLength(stale.handle()),
@@ -74,7 +74,7 @@ final class Validation implements AutoCloseable {
 
     /** Returns whether to serve it instead of a response with this status (RFC 5861 §4). */
     boolean canReplace(int status) {
-        long now = shared.clock().millis();
+        long now = fills.clock.millis();
         return stale.fallback() == StaleResponse.Fallback.ALLOWED
                 && request.staleIfError().mayReplace(status, stale.head().freshness(), now);
     }
@@ -110,7 +110,7 @@ final class Validation implements AutoCloseable {
             slab().remove(stale.handle());
             return null;
         }
-        shared.counters().revalidated.increment();
+        fills.counters.revalidated.increment();
         Freshening updated =
                 Freshening.of(
                         request.head(), stored, notModified, responseTimes, request.storePolicy());
@@ -134,12 +134,12 @@ final class Validation implements AutoCloseable {
     /** Stores the freshened head, unless a purge has covered the response. */
     private Validated freshen(ResponseHead updated, Freshness freshness, VaryKey vary) {
         byte[] meta = encode(updated, freshness);
-        long renewed = shared.variants().renew(stale.handle(), meta, request.key(), purgeGuard);
+        long renewed = fills.variants.renew(stale.handle(), meta, request.key(), purgeGuard);
         if (renewed == Slab.NONE) {
             // Purged, replaced or no space. The response is still valid for the waiting requests.
             return withNewHead(meta, vary);
         }
-        shared.recent().record(slab().sequence(renewed), number);
+        fills.recent.record(slab().sequence(renewed), number);
         return new Validated(renewed, meta, vary);
     }
 
@@ -214,7 +214,7 @@ final class Validation implements AutoCloseable {
                     StoredHead.of(meta).freshness().forRequest(joined.unkeyedFields());
             return vary != null
                     && vary.matches(joined.head().fields())
-                    && freshness.isServable(shared.clock().millis());
+                    && freshness.isServable(fills.clock.millis());
         }
 
         /**
@@ -232,7 +232,7 @@ final class Validation implements AutoCloseable {
             slab().retain(handle);
             StoredHead head = StoredHead.of(meta);
             SelectedResponse response =
-                    SelectedResponse.published(shared.store(), handle, head, request);
+                    SelectedResponse.published(fills.store, handle, head, request);
             CacheStatus status =
                     new CacheStatus.Forwarded(
                             CacheStatus.Reason.STALE, 304, sharing, source.detail());
