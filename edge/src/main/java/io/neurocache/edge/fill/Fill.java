@@ -322,7 +322,6 @@ final class Fill implements OriginListener {
             loop.execute(() -> join(waitingRequest));
             return;
         }
-        FillResponse current = response;
         isWanted = true;
         if (waitingRequest.isGone()) {
             waitingRequest.cancel();
@@ -331,8 +330,8 @@ final class Fill implements OriginListener {
             defer(waitingRequest);
         } else if (state == State.AWAITING_HEAD && !isDetached) {
             waiting.join(waitingRequest);
-        } else if (state == State.STREAMING && current != null) {
-            delivery.share(waitingRequest, current, source());
+        } else if (state == State.STREAMING && response != null) {
+            delivery.share(waitingRequest, response, source());
         } else {
             waitingRequest.retry();
         }
@@ -469,15 +468,11 @@ final class Fill implements OriginListener {
             store(head, upload, StoredHead.Provenance.UPLOAD, bodyLength);
         } else if (head.status() == 304 && stale != null) {
             reportForwarded(true);
-            try (Validation.Validated validated =
-                    peer != null && peer.checksum().isPresent()
+            boolean isValid =
+                    (peer != null && peer.checksum().isPresent())
                             ? stale.sameAsPeer(head, responseTimes)
-                            : stale.notModified(head, responseTimes)) {
-                close(
-                        validated == null
-                                ? Fill::deliverNothing
-                                : () -> delivery.serve(validated, source()));
-            }
+                            : stale.notModified(head, responseTimes);
+            close(isValid ? () -> delivery.serve(stale, source()) : Fill::deliverNothing);
         } else if (stale != null && stale.canReplace(head.status())) {
             close(() -> delivery.serveStale(head.status()));
         } else if (route != null && route.isForOneClient(head.fields())) {
@@ -600,7 +595,7 @@ final class Fill implements OriginListener {
     }
 
     private void overflow(ByteBuf data, FillResponse current) {
-        if (!current.isOverflowing()) {
+        if (!current.body.isOverflowing()) {
             if (!request.isPrefetch()) {
                 fills.tooLarge.add(request.key(), current.status(), fills.clock.nanoTime());
             }
@@ -608,7 +603,7 @@ final class Fill implements OriginListener {
             fills.history.notStored(request.key(), current.overflowReason());
             detach();
         }
-        if (current.overflow(data) && call != null) {
+        if (current.body.overflow(data) && call != null) {
             call.pause();
         }
     }
@@ -622,8 +617,8 @@ final class Fill implements OriginListener {
         if (state != State.STREAMING || isDelivering || current == null) {
             return;
         }
-        if (current.hasReaders()) {
-            if (current.isOverflowing() && current.wantsMore() && call != null) {
+        if (current.body.hasReaders()) {
+            if (current.body.isOverflowing() && current.body.wantsMore() && call != null) {
                 call.resume();
             }
         } else if (isDetached) {
@@ -644,7 +639,7 @@ final class Fill implements OriginListener {
         OriginListener receiver = relay;
         isComplete = true;
         try {
-            if (current != null && !current.isOverflowing()) {
+            if (current != null && !current.body.isOverflowing()) {
                 // Before the fill is removed: the next request then finds one or the other.
                 current.commit(source().peer(), number, delivery.startNanos(), request.cost());
             }

@@ -5,6 +5,7 @@ import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.store.PurgeGuard;
+import io.neurocache.edge.store.SelectedResponse;
 import java.util.function.Consumer;
 
 /**
@@ -48,7 +49,7 @@ final class FillDelivery {
 
     /** Streams it to one joined request, or retries that request if it may not share it. */
     void share(WaitingRequest joined, FillResponse response, ResponseSource source) {
-        if (response.isOverflowing()
+        if (response.body.isOverflowing()
                 || !response.isServableTo(joined.unkeyedFields())
                 || !purgeGuard.isCurrent()) {
             joined.retry();
@@ -79,7 +80,7 @@ final class FillDelivery {
     }
 
     /** Serves a stored response that the origin has confirmed, each with its own reference. */
-    void serve(Validation.Validated validated, ResponseSource source) {
+    void serve(Validation validated, ResponseSource source) {
         boolean isCurrent = purgeGuard.isCurrent();
         waiting.takeAll(
                 initiator -> serve(initiator, validated, source, CacheStatus.Sharing.NONE),
@@ -94,10 +95,14 @@ final class FillDelivery {
 
     private void serve(
             WaitingRequest receiver,
-            Validation.Validated validated,
+            Validation validated,
             ResponseSource source,
             CacheStatus.Sharing sharing) {
-        receiver.serve(validated.open(receiver.head().fields(), source, sharing, startNanos));
+        SelectedResponse response = validated.open(receiver.head().fields());
+        var status =
+                new CacheStatus.Forwarded(CacheStatus.Reason.STALE, 304, sharing, source.detail());
+        receiver.serve(
+                new FillResult(response, status, Outcome.REVALIDATED, source, startNanos, null));
     }
 
     /**

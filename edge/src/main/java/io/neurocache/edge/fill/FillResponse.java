@@ -24,11 +24,11 @@ final class FillResponse {
     /** Deferred requests wait for bodies up to this size, and do not wait for longer ones. */
     private static final long SHORT_BYTES = 1024 * 1024;
 
+    final FillBody body;
     private final ActiveFills fills;
     private final PurgeGuard purgeGuard;
     private final Variants.Placement placement;
     private final SlabWriter writer;
-    private final FillBody body;
     private final StoredHead head;
     private final byte[] meta;
     private final long length;
@@ -119,11 +119,6 @@ final class FillResponse {
         return new SelectedResponse(StoredHead.of(meta), body.open(readersLoop), length);
     }
 
-    /** Returns whether the body outgrew the slab and is only passed on to its readers. */
-    boolean isOverflowing() {
-        return body.isOverflowing();
-    }
-
     /**
      * Appends bytes to the stored body and takes ownership of the buffer. If the slab has no space
      * for all of them, returns false and leaves the buffer with the caller.
@@ -146,24 +141,6 @@ final class FillResponse {
         return written == WriteResult.TOO_LARGE
                 ? Storability.Reason.TOO_LARGE
                 : Storability.Reason.NO_ROOM;
-    }
-
-    /**
-     * Passes on bytes that the slab could not store; takes ownership. Returns true if the upstream
-     * should pause.
-     */
-    boolean overflow(ByteBuf data) {
-        return body.overflow(data);
-    }
-
-    /** Returns whether any client is reading it. */
-    boolean hasReaders() {
-        return body.hasReaders();
-    }
-
-    /** Returns whether the upstream may send more. */
-    boolean wantsMore() {
-        return body.wantsMore();
     }
 
     /**

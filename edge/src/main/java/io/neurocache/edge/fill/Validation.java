@@ -2,12 +2,10 @@ package io.neurocache.edge.fill;
 
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.Freshening;
@@ -28,10 +26,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class Validation implements AutoCloseable {
     private final ActiveFills fills;
+    private final Slab slab;
     private final FillRequest request;
     private final PurgeGuard purgeGuard;
     private final long number;
     private final StaleResponse stale;
+
+    /** The object with the freshened head; none if that is not stored. */
+    private long renewed = Slab.NONE;
+
+    /** The head after a 304, encoded. */
+    private byte[] meta = {};
+
+    /** Which joined requests may get it; null if none may. */
+    private @Nullable VaryKey selecting;
 
     /**
      * Takes a reference to the stored response.
@@ -46,21 +54,18 @@ final class Validation implements AutoCloseable {
             long number,
             StaleResponse stale) {
         this.fills = fills;
+        this.slab = fills.store.slab();
         this.request = request;
         this.purgeGuard = purgeGuard;
         this.number = number;
         this.stale = stale;
-        slab().retain(stale.handle());
+        slab.retain(stale.handle());
         purgeGuard.setTags(stale.head().tags());
-    }
-
-    private Slab slab() {
-        return fills.store.slab();
     }
 
     /** Returns the stored response's status and fields. */
     ResponseHead stored() {
-        return new ResponseHead(stale.head().status(), stale.head().fields());
+        return stale.head().response();
     }
 
     /** Returns what identifies its body for peers. */
@@ -81,9 +86,9 @@ final class Validation implements AutoCloseable {
 
     /**
      * Handles a 304. If it identifies another response or one for a single client, removes the
-     * stored one and returns null: the object must be fetched again, without these validators.
+     * stored one and returns false: the object must be fetched again, without these validators.
      */
-    @Nullable Validated notModified(ResponseHead notModified, ResponseTimes responseTimes) {
+    boolean notModified(ResponseHead notModified, ResponseTimes responseTimes) {
         // The body is the old one, so its old tags still describe it.
         purgeGuard.setTags(TagHashes.of(notModified.fields(), purgeGuard.tags()));
         return update(stored(), notModified, responseTimes);
@@ -93,7 +98,7 @@ final class Validation implements AutoCloseable {
      * Handles the 304 of a peer that has the same body. Its head and tags replace the stored ones,
      * so the result is a copy like any other.
      */
-    @Nullable Validated sameAsPeer(ResponseHead notModified, ResponseTimes responseTimes) {
+    boolean sameAsPeer(ResponseHead notModified, ResponseTimes responseTimes) {
         purgeGuard.setTags(TagHashes.ofPeer(notModified.fields()));
         return update(
                 new ResponseHead(stale.head().status(), notModified.fields()),
@@ -101,28 +106,30 @@ final class Validation implements AutoCloseable {
                 responseTimes);
     }
 
-    private @Nullable Validated update(
+    private boolean update(
             ResponseHead stored, ResponseHead notModified, ResponseTimes responseTimes) {
         Route route = request.client().route();
         if (!Freshening.validates(notModified, stored)
                 || (route != null && route.isForOneClient(notModified.fields()))
                 || purgeGuard.tags().length > CacheTag.MAX_TAGS) {
-            slab().remove(stale.handle());
-            return null;
+            slab.remove(stale.handle());
+            return false;
         }
         fills.counters.revalidated.increment();
         Freshening updated =
                 Freshening.of(
                         request.head(), stored, notModified, responseTimes, request.storePolicy());
+        meta =
+                encode(
+                        StoredHead.Provenance.ORIGIN,
+                        updated.head(),
+                        updated.freshness(),
+                        purgeGuard,
+                        stale.head().copies());
         if (updated.notStored() == null) {
-            VaryKey vary = vary(updated.head());
-            if (vary(stored()).names().containsAll(vary.names())) {
-                return freshen(updated.head(), updated.freshness(), vary);
-            }
-            // It depends on a field that does not select it, such as a new permission for Origin.
-            slab().remove(stale.handle());
+            store(vary(updated.head()));
         }
-        return withNewHead(encode(updated.head(), updated.freshness()), null);
+        return true;
     }
 
     /** Returns the values of this fill's request that select a response. */
@@ -132,26 +139,33 @@ final class Validation implements AutoCloseable {
     }
 
     /** Stores the freshened head, unless a purge has covered the response. */
-    private Validated freshen(ResponseHead updated, Freshness freshness, VaryKey vary) {
-        byte[] meta = encode(updated, freshness);
-        long renewed = fills.variants.renew(stale.handle(), meta, request.key(), purgeGuard);
-        if (renewed == Slab.NONE) {
-            // Purged, replaced or no space. The response is still valid for the waiting requests.
-            return withNewHead(meta, vary);
+    private void store(VaryKey vary) {
+        if (!vary(stored()).names().containsAll(vary.names())) {
+            // It depends on a field that does not select it, such as a new permission for Origin.
+            slab.remove(stale.handle());
+            return;
         }
-        fills.recent.record(slab().sequence(renewed), number);
-        return new Validated(renewed, meta, vary);
+        // Even if it was purged or replaced, or has no space, it is valid for the waiting requests.
+        selecting = vary;
+        renewed = fills.variants.renew(stale.handle(), meta, request.key(), purgeGuard);
+        if (renewed != Slab.NONE) {
+            fills.recent.record(slab.sequence(renewed), number);
+        }
     }
 
-    /** Returns the stored body with a head that is not stored. */
-    private Validated withNewHead(byte[] meta, @Nullable VaryKey vary) {
-        slab().retain(stale.handle());
-        return new Validated(stale.handle(), meta, vary);
+    /** Returns whether a joined request may get the confirmed response. */
+    boolean isServableTo(WaitingRequest joined) {
+        Freshness freshness = StoredHead.of(meta).freshness().forRequest(joined.unkeyedFields());
+        return selecting != null
+                && selecting.matches(joined.head().fields())
+                && freshness.isServable(fills.clock.millis());
     }
 
-    private byte[] encode(ResponseHead head, Freshness freshness) {
-        CompressedCopies copies = stale.head().copies();
-        return encode(StoredHead.Provenance.ORIGIN, head, freshness, purgeGuard, copies);
+    /** Opens the confirmed response for a request with these fields. */
+    SelectedResponse open(Fields fields) {
+        long handle = renewed == Slab.NONE ? stale.handle() : renewed;
+        slab.retain(handle);
+        return SelectedResponse.published(fills.store, handle, StoredHead.of(meta), fields);
     }
 
     /**
@@ -185,64 +199,7 @@ final class Validation implements AutoCloseable {
 
     @Override
     public void close() {
-        slab().release(stale.handle());
-    }
-
-    /** A stored response that an upstream has confirmed. Holds a reference until it is closed. */
-    final class Validated implements AutoCloseable {
-        private final long handle;
-        private final byte[] meta;
-
-        private final @Nullable VaryKey vary;
-
-        /**
-         * Takes over a reference.
-         *
-         * @param meta its new head, encoded
-         * @param vary which joined requests may get it; null if none may
-         */
-        private Validated(long handle, byte[] meta, @Nullable VaryKey vary) {
-            this.handle = handle;
-            this.meta = meta;
-
-            this.vary = vary;
-        }
-
-        /** Returns whether a joined request may get it. */
-        boolean isServableTo(WaitingRequest joined) {
-            Freshness freshness =
-                    StoredHead.of(meta).freshness().forRequest(joined.unkeyedFields());
-            return vary != null
-                    && vary.matches(joined.head().fields())
-                    && freshness.isServable(fills.clock.millis());
-        }
-
-        /**
-         * Opens it for one request.
-         *
-         * @param request its fields
-         * @param source where the confirmation came from
-         * @param startNanos when the fill started
-         */
-        FillResult open(
-                Fields request,
-                ResponseSource source,
-                CacheStatus.Sharing sharing,
-                long startNanos) {
-            slab().retain(handle);
-            StoredHead head = StoredHead.of(meta);
-            SelectedResponse response =
-                    SelectedResponse.published(fills.store, handle, head, request);
-            CacheStatus status =
-                    new CacheStatus.Forwarded(
-                            CacheStatus.Reason.STALE, 304, sharing, source.detail());
-
-            return new FillResult(response, status, Outcome.REVALIDATED, source, startNanos, null);
-        }
-
-        @Override
-        public void close() {
-            slab().release(handle);
-        }
+        slab.release(stale.handle());
+        slab.releaseIfAny(renewed);
     }
 }
