@@ -93,11 +93,11 @@ final class AccessHistories {
 
     void request(int node, int now, float perEvictionAge) {
         long word = word(node);
-        int count = count(word);
-        int gap = gap(word);
-        int gaps = gaps(word);
-        int shortRate = shortRate(word);
-        int longRate = longRate(word);
+        int count = field(word, COUNT, MAX_COUNT);
+        int gap = field(word, GAP, NO_GAP);
+        int gaps = field(word, GAPS, NO_GAP);
+        int shortRate = field(word, SHORT_RATE, MAX_RATE);
+        int longRate = field(word, LONG_RATE, MAX_RATE);
         long life = life(word);
         if (count > 0) {
             int age = age(node, now);
@@ -186,12 +186,12 @@ final class AccessHistories {
 
     /** Returns the number of requests, at most 127. */
     int count(int node) {
-        return count(word(node));
+        return field(word(node), COUNT, MAX_COUNT);
     }
 
     /** Returns log2(gap + 1) of the last gap, negative if there was none. */
     float gap(int node) {
-        return gapLog(gap(word(node)));
+        return gapLog(field(word(node), GAP, NO_GAP));
     }
 
     /**
@@ -201,24 +201,29 @@ final class AccessHistories {
      * @param perEvictionAge 1 / the eviction age
      */
     float longRate(int node, int age, float perEvictionAge) {
-        return decayed(longRate(word(node)), age, perEvictionAge / LONG_HALF_LIFE);
+        return decayed(
+                field(word(node), LONG_RATE, MAX_RATE), age, perEvictionAge / LONG_HALF_LIFE);
     }
 
     /** Returns the features of an object at a time, except its size and whether it is cached. */
     long features(int node, int now, float perEvictionAge, float evictionAgeLog) {
         int age = age(node, now);
         long word = word(node);
-        long features = Features.age(age, evictionAgeLog);
-        features |= (long) Features.count(count(word)) << Features.COUNT;
-        features |= (long) Features.gap(gapLog(gap(word)), evictionAgeLog) << Features.GAP;
-        features |= (long) Features.gap(gapLog(gaps(word)), evictionAgeLog) << Features.GAPS;
-        float shortRate = decayed(shortRate(word), age, perEvictionAge / SHORT_HALF_LIFE);
-        features |= (long) Features.shortRate(shortRate) << Features.SHORT_RATE;
-        float longRate = decayed(longRate(word), age, perEvictionAge / LONG_HALF_LIFE);
-        features |= (long) Features.longRate(longRate) << Features.LONG_RATE;
+        int count = field(word, COUNT, MAX_COUNT);
+        float gap = gapLog(field(word, GAP, NO_GAP));
+        float gaps = gapLog(field(word, GAPS, NO_GAP));
+        float shortRate =
+                decayed(field(word, SHORT_RATE, MAX_RATE), age, perEvictionAge / SHORT_HALF_LIFE);
+        float longRate =
+                decayed(field(word, LONG_RATE, MAX_RATE), age, perEvictionAge / LONG_HALF_LIFE);
         int sinceFirst = (int) Math.min(Integer.MAX_VALUE, life(word) + age);
-        features |= (long) Features.life(count(word), sinceFirst, evictionAgeLog) << Features.LIFE;
-        return features;
+        return Features.age(age, evictionAgeLog)
+                | (long) Features.count(count) << Features.COUNT
+                | (long) Features.gap(gap, evictionAgeLog) << Features.GAP
+                | (long) Features.gap(gaps, evictionAgeLog) << Features.GAPS
+                | (long) Features.shortRate(shortRate) << Features.SHORT_RATE
+                | (long) Features.longRate(longRate) << Features.LONG_RATE
+                | (long) Features.life(count, sinceFirst, evictionAgeLog) << Features.LIFE;
     }
 
     private static float gapLog(int gap) {
@@ -243,24 +248,8 @@ final class AccessHistories {
         return ShortFloat.decode((int) (word >>> LIFE), LIFE_MANTISSA_BITS);
     }
 
-    private static int count(long word) {
-        return (int) (word >>> COUNT) & MAX_COUNT;
-    }
-
-    private static int gap(long word) {
-        return (int) (word >>> GAP) & NO_GAP;
-    }
-
-    private static int gaps(long word) {
-        return (int) (word >>> GAPS) & NO_GAP;
-    }
-
-    private static int shortRate(long word) {
-        return (int) (word >>> SHORT_RATE) & MAX_RATE;
-    }
-
-    private static int longRate(long word) {
-        return (int) (word >>> LONG_RATE) & MAX_RATE;
+    private static int field(long word, int shift, int mask) {
+        return (int) (word >>> shift) & mask;
     }
 
     /** Returns the logarithm of a decayed count after one more request. */

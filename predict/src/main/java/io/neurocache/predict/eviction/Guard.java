@@ -14,6 +14,7 @@ import java.util.Arrays;
  * long each time. So the cost of a workload that fools it repeatedly grows only with the logarithm
  * of time.
  */
+@SuppressWarnings("EnumOrdinal") // The arrays by expert avoid boxing.
 final class Guard {
     /** In sampled requests. */
     static final int WINDOW = 250;
@@ -98,7 +99,7 @@ final class Guard {
 
     /** Records that an expert would have had a hit for the last recorded request. */
     void hit(Expert expert, double weight) {
-        hits[expert.index] += Math.min(weight, MAX_WEIGHT * meanWeight);
+        hits[expert.ordinal()] += Math.min(weight, MAX_WEIGHT * meanWeight);
     }
 
     /**
@@ -139,8 +140,8 @@ final class Guard {
         return new GuardStats(
                 live,
                 liveRatio,
-                ratio[Expert.S3FIFO.index],
-                ratio[Expert.LRU.index],
+                ratio[Expert.S3FIFO.ordinal()],
+                ratio[Expert.LRU.ordinal()],
                 fallbacks,
                 returns,
                 modelResets,
@@ -148,11 +149,11 @@ final class Guard {
     }
 
     private double lead(Expert expert) {
-        return expert == live ? 0 : lead[expert.index];
+        return expert == live ? 0 : lead[expert.ordinal()];
     }
 
     private boolean hasRequiredLead(Expert expert) {
-        int at = expert.index;
+        int at = expert.ordinal();
         // The more the weights vary, the less a lead means, so it is divided by their dispersion.
         double unit = meanSquare / meanWeight;
         double gain = (hits[at] - liveHits - margin * weights) / unit;

@@ -137,20 +137,16 @@ final class PageFiles {
 
     /** Returns the probability that a file follows a view, below 1. */
     double chance(File file, View view) {
-        return view.isReturning ? chanceOnReturn(file) : chanceWhenNew(file);
+        return view.isReturning
+                ? chance(file, file.inReturningViews, returningViews)
+                : chance(file, file.inNewViews, newViews);
     }
 
     /** Returns the highest such probability for any view. */
     double maxChance(File file) {
-        return Math.max(chanceOnReturn(file), chanceWhenNew(file));
-    }
-
-    private double chanceOnReturn(File file) {
-        return chance(file, file.inReturningViews, returningViews);
-    }
-
-    private double chanceWhenNew(File file) {
-        return chance(file, file.inNewViews, newViews);
+        return Math.max(
+                chance(file, file.inReturningViews, returningViews),
+                chance(file, file.inNewViews, newViews));
     }
 
     private static double chance(File file, float followed, float views) {

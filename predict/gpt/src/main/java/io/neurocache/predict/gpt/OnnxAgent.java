@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Values objects with GPT-2 and the PPO actor, on the caller's thread.
@@ -112,44 +113,33 @@ public final class OnnxAgent implements Agent, AutoCloseable {
     }
 
     private List<State> states(List<History> batch, double now) {
-        Forecast[] found = new Forecast[batch.size()];
-        List<Integer> missing = new ArrayList<>();
-        for (int i = 0; i < found.length; i++) {
-            Known known = forecasts.get(batch.get(i));
-            if (known != null && known.visitCount() == batch.get(i).visitCount()) {
-                found[i] = known.forecast();
-            } else {
-                missing.add(i);
+        List<History> missing = batch.stream().filter(this::needsForecast).toList();
+        try {
+            List<Forecast> computed =
+                    networks.forecast(missing.stream().map(OnnxAgent::visits).toList());
+            for (int i = 0; i < computed.size(); i++) {
+                History history = missing.get(i);
+                forecasts.put(history, new Known(history.visitCount(), computed.get(i)));
             }
+        } catch (ModelException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
         }
-        List<Forecast> computed = forecast(missing.stream().map(batch::get).toList());
-        for (int i = 0; i < missing.size(); i++) {
-            found[missing.get(i)] = computed.get(i);
-        }
-        List<State> states = new ArrayList<>(found.length);
-        for (int i = 0; i < found.length; i++) {
-            History history = batch.get(i);
-            double loadChange = history.load(now) - Fact.LOAD.value(history.visit(0));
-            states.add(new State(found[i], history.idle(now) * history.speed(), loadChange));
+        List<State> states = batch.stream().map(history -> state(history, now)).toList();
+        while (forecasts.size() > MAX_FORECASTS) {
+            forecasts.pollFirstEntry();
         }
         return states;
     }
 
-    private List<Forecast> forecast(List<History> histories) {
-        List<Forecast> computed;
-        try {
-            computed = networks.forecast(histories.stream().map(OnnxAgent::visits).toList());
-        } catch (ModelException e) {
-            throw new UncheckedIOException(e.getMessage(), e);
-        }
-        for (int i = 0; i < computed.size(); i++) {
-            History history = histories.get(i);
-            forecasts.put(history, new Known(history.visitCount(), computed.get(i)));
-            if (forecasts.size() > MAX_FORECASTS) {
-                forecasts.pollFirstEntry();
-            }
-        }
-        return computed;
+    private boolean needsForecast(History history) {
+        Known known = forecasts.get(history);
+        return known == null || known.visitCount() != history.visitCount();
+    }
+
+    private State state(History history, double now) {
+        Forecast forecast = Objects.requireNonNull(forecasts.get(history)).forecast();
+        double loadChange = history.load(now) - Fact.LOAD.value(history.visit(0));
+        return new State(forecast, history.idle(now) * history.speed(), loadChange);
     }
 
     private static long[] visits(History history) {

@@ -3,7 +3,6 @@ package io.neurocache.predict.onnx;
 import io.neurocache.base.Check;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -29,15 +28,14 @@ public final class OnnxGraph {
     private static final int FLOAT = 1;
     private static final int INT64 = 7;
 
-    private final String graphName;
-    private final List<ProtobufMessage> nodes = new ArrayList<>();
-    private final List<ProtobufMessage> constants = new ArrayList<>();
-    private final List<ProtobufMessage> inputs = new ArrayList<>();
+    /** Protobuf keeps the order of the nodes, whatever lies between them. */
+    private final ProtobufMessage graph = new ProtobufMessage();
+
     private final Set<String> names = new HashSet<>();
     private final Set<String> unused = new HashSet<>();
 
     public OnnxGraph(String name) {
-        this.graphName = name;
+        graph.text(2, name);
     }
 
     /**
@@ -48,7 +46,7 @@ public final class OnnxGraph {
      */
     public String input(String name, long... dimensions) {
         define(name);
-        inputs.add(valueInfo(name, dimensions));
+        graph.message(11, valueInfo(name, dimensions));
         return name;
     }
 
@@ -75,7 +73,7 @@ public final class OnnxGraph {
         for (long dimension : dimensions) {
             tensor.number(1, dimension);
         }
-        constants.add(tensor.number(2, type).text(8, name).bytes(9, raw));
+        graph.message(5, tensor.number(2, type).text(8, name).bytes(9, raw));
         return name;
     }
 
@@ -108,7 +106,7 @@ public final class OnnxGraph {
     }
 
     private String node(String operator, List<String> arguments, ProtobufMessage node) {
-        return node(operator, arguments, node, operator + '_' + nodes.size());
+        return node(operator, arguments, node, operator + '_' + names.size());
     }
 
     private String node(
@@ -121,7 +119,7 @@ public final class OnnxGraph {
             node.text(1, argument);
         }
         define(result);
-        nodes.add(node.text(2, result).text(3, "node_" + nodes.size()).text(4, operator));
+        graph.message(1, node.text(2, result).text(3, "node_" + names.size()).text(4, operator));
         return result;
     }
 
@@ -159,11 +157,6 @@ public final class OnnxGraph {
         if (!unused.isEmpty()) {
             throw new IllegalArgumentException("unused constants: " + unused);
         }
-        ProtobufMessage graph = new ProtobufMessage();
-        nodes.forEach(node -> graph.message(1, node));
-        graph.text(2, graphName);
-        constants.forEach(constant -> graph.message(5, constant));
-        inputs.forEach(input -> graph.message(11, input));
         graph.message(12, valueInfo(outputName, dimensions));
         return new ProtobufMessage()
                 .number(1, IR_VERSION)
