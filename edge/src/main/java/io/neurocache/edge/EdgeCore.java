@@ -302,7 +302,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return cache.fills().running();
     }
 
-    /** Returns how full the slab is. */
     public SlabStats storage() {
         return store.slab().stats();
     }

@@ -250,7 +250,6 @@ final class Body {
         return classes.capacity(store.pages.classOfSlot(slot));
     }
 
-    /** Releases the slots. */
     void retire() {
         retire(runs.toArray(), 0);
     }

@@ -192,7 +192,6 @@ final class EvictingAllocator {
         return published;
     }
 
-    /** The ready slots of one class. */
     private final class Ready {
         final Queue<Long> slots = new ConcurrentLinkedQueue<>();
         final int slotBytes;

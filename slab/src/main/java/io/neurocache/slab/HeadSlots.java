@@ -46,7 +46,6 @@ final class HeadSlots {
         return (extents * EXTENT_BYTES + 7) & -8;
     }
 
-    /** Returns the class of an object's head slot. */
     int headClass(long descriptor) {
         long bytes = inlineBodyOffset(descriptor) - descriptors.head(descriptor) - HEADER;
         long inlineBody =
@@ -182,7 +181,6 @@ final class HeadSlots {
         return (int) crc.getValue();
     }
 
-    /** A test of a range of the file. */
     interface RangeTest {
         boolean test(long offset, long length);
     }

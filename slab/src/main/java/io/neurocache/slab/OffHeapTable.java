@@ -53,35 +53,29 @@ public final class OffHeapTable {
         return TOTAL.get();
     }
 
-    /** Reads 8 bytes of a record. */
     public long getLong(int record, int offset) {
         ByteBuffer block = block(record);
         return block == null ? 0 : block.getLong(within(record) + offset);
     }
 
-    /** Reads 4 bytes of a record. */
     public int getInt(int record, int offset) {
         ByteBuffer block = block(record);
         return block == null ? 0 : block.getInt(within(record) + offset);
     }
 
-    /** Reads a byte of a record. */
     public byte getByte(int record, int offset) {
         ByteBuffer block = block(record);
         return block == null ? 0 : block.get(within(record) + offset);
     }
 
-    /** Writes 8 bytes of a record. */
     public void putLong(int record, int offset, long value) {
         writable(record).putLong(within(record) + offset, value);
     }
 
-    /** Writes 4 bytes of a record. */
     public void putInt(int record, int offset, int value) {
         writable(record).putInt(within(record) + offset, value);
     }
 
-    /** Writes a byte of a record. */
     public void putByte(int record, int offset, byte value) {
         writable(record).put(within(record) + offset, value);
     }

@@ -7,7 +7,6 @@ package io.neurocache.slab;
  */
 @FunctionalInterface
 public interface Reclaimer {
-    /** A reclaimer that never evicts. */
     Reclaimer NEVER = (slab, bytesNeeded) -> false;
 
     /**

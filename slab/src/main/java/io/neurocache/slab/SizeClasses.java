@@ -1,7 +1,6 @@
 package io.neurocache.slab;
 
 import io.neurocache.base.Check;
-import java.util.Arrays;
 
 /**
  * The size classes of a slab.
@@ -18,7 +17,6 @@ import java.util.Arrays;
  * any thread.
  */
 final class SizeClasses {
-    /** The class of an unassigned page. */
     static final int UNASSIGNED = 0;
 
     /** The class of descriptors, which have {@link Descriptors#BYTES} each. */
@@ -121,7 +119,6 @@ final class SizeClasses {
         return slotBytes[sizeClass];
     }
 
-    /** Returns the number of slots in a page of this class. */
     int slots(int sizeClass) {
         return slots[sizeClass];
     }
@@ -131,7 +128,6 @@ final class SizeClasses {
         return slotBytes[sizeClass] - SLOT_HEADER_BYTES;
     }
 
-    /** Returns the largest fine class. */
     int largestFine() {
         return largestFine;
     }
@@ -172,10 +168,5 @@ final class SizeClasses {
             c--;
         }
         return c;
-    }
-
-    @Override
-    public String toString() {
-        return Arrays.toString(slotBytes);
     }
 }

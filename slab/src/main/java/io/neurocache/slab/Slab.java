@@ -57,7 +57,6 @@ public final class Slab implements AutoCloseable {
     /** The number of longs per object that the eviction policy can use. */
     public static final int POLICY_WORDS = 2;
 
-    /** The maximum length of a key in bytes. */
     public static final int MAX_KEY_BYTES = 0xffff;
 
     /** The maximum length of the meta bytes, unless {@link #maxHeadBytes} is lower. */
@@ -199,7 +198,6 @@ public final class Slab implements AutoCloseable {
         return new Slab(config, reclaimer, MappedMemory::new, _ -> file);
     }
 
-    /** Returns the result of opening the slab. */
     public RecoveryReport recovery() {
         return Arrays.stream(volumes)
                 .map(each -> each.recovery)
@@ -425,7 +423,6 @@ public final class Slab implements AutoCloseable {
         return store(handle).headSlots.runs(at(handle));
     }
 
-    /** Returns the offset of an extent. */
     public long extentOffset(long handle, int i) {
         return inVolume(handle, store(handle).headSlots.runOffset(checked(handle, i), i));
     }

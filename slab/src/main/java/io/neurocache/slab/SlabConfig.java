@@ -37,7 +37,6 @@ public record SlabConfig(
     /** The maximum number of files, so that the id of an object is a positive int. */
     public static final int MAX_DISKS = 32;
 
-    /** The default verify interval. */
     public static final Duration DEFAULT_VERIFY_INTERVAL = Duration.ofSeconds(60);
 
     /**

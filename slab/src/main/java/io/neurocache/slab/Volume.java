@@ -100,7 +100,6 @@ public final class Volume {
         disk.runUnlessFailed(work);
     }
 
-    /** Returns the file. */
     public Path path() {
         return file.path();
     }
@@ -125,7 +124,6 @@ public final class Volume {
         space.prepareSlotsOn(threads);
     }
 
-    /** Returns the number of its objects. */
     public long objects() {
         return store.index.size();
     }

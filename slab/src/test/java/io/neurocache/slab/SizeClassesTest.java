@@ -58,7 +58,9 @@ class SizeClassesTest {
     @Test
     void partlyUsedPagesCannotTakeMuchOfTheSmallestSlab() {
         Geometry geometry = Geometry.of(SlabConfig.MIN_SIZE_BYTES);
-        assertTrue(geometry.classes.count() < geometry.pages / 5, geometry.classes.toString());
+        assertTrue(
+                geometry.classes.count() < geometry.pages / 5,
+                geometry.classes.count() + " classes");
     }
 
     @Test

@@ -408,7 +408,6 @@ public final class ActiveFills {
         unsliced.add(key, 200, clock.nanoTime());
     }
 
-    /** Returns the number of running fills. */
     public int running() {
         return running.get();
     }
@@ -420,7 +419,6 @@ public final class ActiveFills {
         }
     }
 
-    /** Returns the number of requests that wait for a fill. */
     public int waiting() {
         return waiting.get();
     }

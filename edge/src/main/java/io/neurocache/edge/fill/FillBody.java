@@ -69,7 +69,6 @@ final class FillBody {
         return length;
     }
 
-    /** Returns whether the body has outgrown the slab. */
     boolean isOverflowing() {
         return tail != null;
     }
@@ -80,7 +79,6 @@ final class FillBody {
         return current == null || current.heldBytes() <= OverflowTail.HIGH_BYTES / 2;
     }
 
-    /** Returns whether any client is reading. */
     boolean hasReaders() {
         return !readers.isEmpty();
     }

@@ -39,7 +39,6 @@ public record FillRequest(
         StorePolicy storePolicy,
         StaleIfError staleIfError,
         Duration timeout) {
-    /** Returns the cache key of the object. */
     public String key() {
         return client.key();
     }

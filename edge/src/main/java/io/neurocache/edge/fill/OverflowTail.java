@@ -52,7 +52,6 @@ final class OverflowTail {
         return end;
     }
 
-    /** Returns the number of bytes held. */
     synchronized long heldBytes() {
         return end - start;
     }

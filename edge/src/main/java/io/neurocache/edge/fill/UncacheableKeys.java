@@ -39,7 +39,6 @@ final class UncacheableKeys {
                 at + 1, nowNanos + (status < 500 ? REMEMBERED_NANOS : ERROR_REMEMBERED_NANOS));
     }
 
-    /** Removes a key. */
     void remove(String key) {
         AtomicLongArray slots = table.get();
         long hash = hash(key);

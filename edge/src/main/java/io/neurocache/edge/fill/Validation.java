@@ -63,7 +63,6 @@ final class Validation implements AutoCloseable {
         purgeGuard.setTags(stale.head().tags());
     }
 
-    /** Returns the stored response's status and fields. */
     ResponseHead stored() {
         return stale.head().response();
     }

@@ -63,7 +63,6 @@ public interface WaitingRequest {
 
     // ---- Outcomes.
 
-    /** Serves a response. */
     void serve(FillResult result);
 
     /**

@@ -18,7 +18,6 @@ public interface BodyReader {
     /** Returns the number of readable bytes, from the start of the body. */
     long available();
 
-    /** Returns whether the body is complete. */
     State state();
 
     /**
@@ -63,7 +62,6 @@ public interface BodyReader {
     /** Releases the object. Called once, unless {@link #takeWhole} returned the body. */
     void release();
 
-    /** Whether a body is complete. */
     enum State {
         /** More bytes may arrive. */
         GROWING,

@@ -19,12 +19,10 @@ public final class RemovedKeys {
 
     RemovedKeys() {}
 
-    /** Adds an object that was evicted. */
     void evicted(long keyHash) {
         slots.setOpaque(slot(keyHash), keyHash & ~PURGED);
     }
 
-    /** Adds an object that was purged. */
     void purged(long keyHash) {
         slots.setOpaque(slot(keyHash), keyHash | PURGED);
     }

@@ -214,7 +214,6 @@ public final class ResponseStore implements AutoCloseable {
 
     /** Receives bytes, which it must not keep. */
     public interface ByteSink {
-        /** Receives some bytes of the array. */
         void write(byte[] bytes, int offset, int length) throws IOException;
     }
 
@@ -261,7 +260,6 @@ public final class ResponseStore implements AutoCloseable {
                 && length <= slab.maxBodyBytes();
     }
 
-    /** Returns the maximum length of a body in bytes. */
     public long maxBodyBytes() {
         return slab.maxBodyBytes();
     }
@@ -274,7 +272,6 @@ public final class ResponseStore implements AutoCloseable {
         slab.close();
     }
 
-    /** The words of the slab, for the policy. */
     private record SlabWords(Slab slab) implements ObjectWords {
         @Override
         public long word(int id, int n) {

@@ -10,7 +10,6 @@ import io.neurocache.edge.http.Fields;
  * @param length of the body in bytes; -1 if unknown
  */
 public record SelectedResponse(StoredHead head, BodyReader body, long length) {
-    static final long UNKNOWN_LENGTH = -1;
 
     /**
      * Creates one for a published response, or for the compressed copy that suits a request best.
@@ -25,7 +24,6 @@ public record SelectedResponse(StoredHead head, BodyReader body, long length) {
 
     /** Releases an unused response. */
     public void release() {
-
         body.release();
     }
 }

@@ -141,7 +141,6 @@ public final class StagedPuts {
         return byKey.values().stream().flatMap(List::stream).toList();
     }
 
-    /** Returns whether any upload of a key is staged. */
     public boolean isStaged(String key) {
         return byKey.containsKey(key);
     }

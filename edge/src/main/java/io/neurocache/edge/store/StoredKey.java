@@ -13,13 +13,11 @@ public final class StoredKey {
 
     private StoredKey() {}
 
-    /** Returns the key of a staged PUT. */
     public static byte[] ofPut(byte[] cacheKey, long version) {
         Check.argument(version >= 0, "the version of a PUT is negative", version);
         return numbered(cacheKey, version);
     }
 
-    /** Returns whether a key in the slab is that of a staged PUT. */
     public static boolean isPut(byte[] slabKey) {
         return isVariant(slabKey) && number(slabKey) >= 0;
     }
@@ -29,7 +27,6 @@ public final class StoredKey {
         return ByteBuffer.wrap(slabKey).getLong(slabKey.length - Long.BYTES);
     }
 
-    /** Returns the key of a variant. */
     public static byte[] ofVariant(byte[] cacheKey, long variantId) {
         Check.argument(variantId < 0, "the ID of a variant is reserved for PUTs", variantId);
         return numbered(cacheKey, variantId);

@@ -68,13 +68,11 @@ public final class Variants {
      * @param variantId identifies the variant; 0 if the response is stored under the cache key
      */
     public record Placement(String cacheKey, long route, VaryKey vary, long variantId) {
-        /** Returns the key in the slab. */
         public byte[] key() {
             byte[] key = CacheKey.bytes(cacheKey);
             return variantId == 0 ? key : StoredKey.ofVariant(key, variantId);
         }
 
-        /** Returns whether the response matches a request with these fields. */
         public boolean matches(Fields request) {
             return vary.matches(request);
         }

@@ -44,7 +44,6 @@ public final class SliceTranslator implements OriginListener {
         this.toOrigin = UpstreamRequestBuilder.withRange(request, Fields.of("Range", range));
     }
 
-    /** Returns the request to send. */
     public RequestHead toOrigin() {
         return toOrigin;
     }

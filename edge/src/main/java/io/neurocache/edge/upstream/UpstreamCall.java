@@ -82,7 +82,7 @@ public final class UpstreamCall extends ForwardingCall {
 
     private void located(@Nullable Known known) {
         if (!over) {
-            isForUpload = known != null && selector.isUpload(known);
+            isForUpload = known != null && known.isUpload(selector.clock.millis());
             start(
                     known != null && isForUpload
                             ? selector.holdersOf(this, known)

@@ -66,7 +66,7 @@ public final class UpstreamSelector {
     final ObjectCatalog objects;
     private final Cluster cluster;
     final EdgeCounters counters;
-    private final EdgeClock clock;
+    final EdgeClock clock;
     private volatile PeerSet peerSet = PeerSet.ALONE;
 
     /** The name of the cluster in CDN-Loop. It is the same on all edges. */
@@ -244,11 +244,6 @@ public final class UpstreamSelector {
         Fields fields =
                 Fields.of(PeerRequestInfo.NAME, info.fieldValue() + ", " + step.fieldValue());
         return new RequestHead("GET", "https", "", "/cache/" + key, fields);
-    }
-
-    /** Returns whether the catalog lists an upload, which only {@link #holdersOf} it can serve. */
-    boolean isUpload(Known known) {
-        return known.isUpload(clock.millis());
     }
 
     /** Returns the peers that hold an upload, lowest recent latency first. */

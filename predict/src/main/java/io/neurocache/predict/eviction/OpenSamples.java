@@ -52,7 +52,6 @@ final class OpenSamples {
         passed = new byte[capacity];
     }
 
-    /** Starts a sample. */
     void add(long hash, long objectFeatures, float prior, int now, float evictionAge) {
         if (next - cursors[HEADS - 1] > mask) {
             return;

@@ -20,7 +20,6 @@ public final class ShadowCache {
     private long used;
     private long capacity;
 
-    /** Creates an empty cache, with a policy of the same capacity. */
     public ShadowCache(Policy policy, long capacity) {
         this.policy = policy;
         this.capacity = capacity;

@@ -14,7 +14,6 @@ public final class SlabPolicy {
     private long usedBytes;
     private long objects;
 
-    /** Adapts an empty policy. */
     public SlabPolicy(Policy policy, long slabBytes) {
         this.policy = policy;
         this.ids = new DenseIds(slabBytes);

@@ -12,7 +12,6 @@ import java.util.SplittableRandom;
  * where eviction ages are so long that there would be too many open samples.
  */
 final class ValueModelTrainer {
-    /** Maximum number of open samples. */
     private static final int MAX_SAMPLES = 1 << 16;
 
     private static final int SAMPLES_PER_REQUEST = 3;

@@ -148,7 +148,6 @@ public final class History {
         return speed;
     }
 
-    /** Returns the number of all visits so far. */
     public long visitCount() {
         return visitCount;
     }

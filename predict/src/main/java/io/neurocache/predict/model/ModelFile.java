@@ -44,7 +44,6 @@ public record ModelFile(String metadata, float[] weights) {
     private static final int HEADER_BYTES = 20;
     private static final int DIGEST_BYTES = 32;
 
-    /** Returns the contents of the file. */
     public byte[] toByteArray() {
         byte[] text = metadata.getBytes(StandardCharsets.UTF_8);
         long size = size(text.length, weights.length);

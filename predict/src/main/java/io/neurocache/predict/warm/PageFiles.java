@@ -36,7 +36,6 @@ final class PageFiles {
      */
     record View(String page, long client, boolean isReturning, double time, long number) {}
 
-    /** A file of the page. */
     static final class File {
         final String key;
         private final long firstClient;

@@ -20,7 +20,6 @@ public record Request(String key, String origin, long client, Role role, boolean
         return key.startsWith(".m3u8", end - 5) || key.startsWith(".mpd", end - 4);
     }
 
-    /** What a request is for. */
     public enum Role {
         /** A document that a person navigates to. */
         PAGE,

@@ -23,7 +23,6 @@ public record Response(
         this(source, freshSeconds, lifetimeSeconds, 0, waitedSeconds, 0);
     }
 
-    /** Where a response came from. */
     public enum Source {
         /** From the cache. For a fetch: it was fresh, or a visitor's request was fetching it. */
         CACHE,

@@ -4,7 +4,6 @@ import java.util.List;
 
 /** The cache as seen by the {@link Warmer}. No method may block or call the warmer. */
 public interface WarmedCache {
-    /** The state of an object. */
     enum State {
         /** Stored, and may be served. */
         FRESH,

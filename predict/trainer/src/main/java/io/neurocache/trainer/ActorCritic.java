@@ -64,7 +64,6 @@ final class ActorCritic {
         }
     }
 
-    /** An episode and its steps so far. */
     private record Trajectory(Episode episode, List<Step> steps) {}
 
     ActorCritic(NDManager manager, float[] actorWeights, RandomGenerator random) {

@@ -158,7 +158,6 @@ public final class Budget {
             }
         }
 
-        /** Returns what is charged. */
         public long held() {
             return held;
         }

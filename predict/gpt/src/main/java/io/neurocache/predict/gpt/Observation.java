@@ -13,7 +13,6 @@ import io.neurocache.predict.forecast.History;
  */
 @SuppressWarnings("ArrayRecordComponent") // Neither modified nor compared.
 public record Observation(float[] inputs, float logWorth) {
-    /** The number of inputs. */
     public static final int SIZE = 16;
 
     /** The actor changes the logarithm of the estimate by at most this much. */

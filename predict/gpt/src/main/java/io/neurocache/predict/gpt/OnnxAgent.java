@@ -35,7 +35,6 @@ public final class OnnxAgent implements Agent, AutoCloseable {
     /** In the order of use. Histories are compared by identity. */
     private final LinkedHashMap<History, Known> forecasts = new LinkedHashMap<>(16, .75f, true);
 
-    /** The forecast after a number of visits. */
     private record Known(long visitCount, Forecast forecast) {}
 
     private OnnxAgent(Networks networks) {

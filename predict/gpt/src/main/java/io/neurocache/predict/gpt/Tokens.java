@@ -16,7 +16,6 @@ public final class Tokens {
 
     private static final Fact[] ALL_FACTS = Fact.values();
 
-    /** The number of facts of a visit. */
     public static final int FACTS = ALL_FACTS.length;
 
     /** Added to the attention score of a visit that must not be seen. */

@@ -11,19 +11,15 @@ public final class Weights {
     /** The size of GPT-2's embeddings. */
     public static final int WIDTH = 32;
 
-    /** The number of GPT-2's blocks. */
     public static final int LAYERS = 2;
 
-    /** The number of attention heads. */
     public static final int HEADS = 4;
 
     /** The number of the actor's hidden units. */
     public static final int HIDDEN = 32;
 
-    /** The parameters of GPT-2. */
     public static final List<Parameter> GPT = gptParameters();
 
-    /** The parameters of the actor. */
     public static final List<Parameter> ACTOR = perceptron("actor", Observation.SIZE);
 
     /** Trained weights stay far below. Larger ones could overflow. */
@@ -39,12 +35,10 @@ public final class Weights {
      * @param offset its position among the weights of its network
      */
     public record Parameter(String name, List<Long> shape, int offset) {
-        /** Returns the size of each dimension. */
         public long[] dimensions() {
             return shape.stream().mapToLong(Long::longValue).toArray();
         }
 
-        /** Returns the number of weights. */
         public int size() {
             return (int) Arrays.stream(dimensions()).reduce(1, Math::multiplyExact);
         }
@@ -100,7 +94,6 @@ public final class Weights {
         return Arrays.copyOfRange(values, size(GPT), COUNT);
     }
 
-    /** Returns the number of weights of a network. */
     public static int size(List<Parameter> network) {
         return network.isEmpty() ? 0 : network.getLast().offset() + network.getLast().size();
     }

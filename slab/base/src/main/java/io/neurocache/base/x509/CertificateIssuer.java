@@ -56,7 +56,6 @@ public final class CertificateIssuer {
     /** The validity period of a certificate, both ends inclusive. */
     public record Validity(Instant from, Instant to) {}
 
-    /** A certificate authority, and the key that it signs with. */
     record Authority(X509Certificate certificate, PrivateKey key) {}
 
     /** Creates a P-256 key pair. */
@@ -118,13 +117,11 @@ public final class CertificateIssuer {
         return extension(EXTENDED_KEY_USAGE, Der.sequence(purposes));
     }
 
-    /** Returns the identifier of a key in certificates. */
     private static byte[] keyId(PublicKey key) {
         byte[] digest = Sha256.of(key.getEncoded());
         return Arrays.copyOf(digest, KEY_ID_BYTES);
     }
 
-    /** Creates a certificate from its encoded parts. */
     public X509Certificate signed(
             byte[] issuer,
             byte[] subject,

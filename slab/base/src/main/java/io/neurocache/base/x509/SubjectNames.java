@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The names in a server certificate.
@@ -71,18 +72,13 @@ public record SubjectNames(List<String> dnsNames, List<InetAddress> addresses) {
     /** Returns whether the certificate has exactly these names. */
     public boolean areThoseOf(X509Certificate certificate) throws CertificateParsingException {
         Collection<List<?>> present = certificate.getSubjectAlternativeNames();
-        if (present == null) {
-            return false;
-        }
-        Set<String> found = new HashSet<>();
-        for (List<?> name : present) {
-            found.add(String.valueOf(name.get(1)));
-        }
         Set<String> wanted = new HashSet<>(dnsNames);
-        for (InetAddress address : addresses) {
-            wanted.add(address.getHostAddress());
-        }
-        return found.equals(wanted);
+        addresses.forEach(address -> wanted.add(address.getHostAddress()));
+        return present != null
+                && wanted.equals(
+                        present.stream()
+                                .map(name -> String.valueOf(name.get(1)))
+                                .collect(Collectors.toSet()));
     }
 
     /**
