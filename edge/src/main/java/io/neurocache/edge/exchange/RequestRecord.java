@@ -3,83 +3,145 @@ package io.neurocache.edge.exchange;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All that is reported of a request. The access log, the metrics, the events, {@code explain} and
- * prediction read nothing else, so they agree. The exchange itself implements it, so that a hit
+ * prediction read nothing else, so they agree. The exchange itself extends it, so that a hit
  * allocates nothing for it. Valid only while a {@link ResponseListener} is called with it.
  */
-public interface RequestRecord {
+public class RequestRecord {
+    private final RequestHead request;
+    private final HttpVersion protocol;
+    private final Visitor visitor;
+
+    /** At most 999. As an int, it would make each HTTP/1.1 exchange eight bytes larger. */
+    protected short status;
+
+    protected long bodyBytes;
+    protected long nanos;
+    protected long firstByteNanos;
+    protected boolean isComplete;
+    protected Outcome source = Outcome.LOCAL;
+    protected @Nullable MissReason missReason;
+    protected @Nullable Route route;
+    protected String upstream = "";
+    protected String key = "";
+    protected long freshMillis;
+    protected long lifetimeMillis;
+    protected long staleMillis;
+    protected Supplier<SelectedVariant> variant = () -> SelectedVariant.NONE;
+
+    /** Starts the record of a request, as a handler sees it and the other end of its connection. */
+    protected RequestRecord(ExchangeHandler handler, RequestHead sent, Visitor connected) {
+        this.request = handler.received(sent);
+        this.protocol = connected.version();
+        this.visitor = handler.identify(request, connected);
+    }
+
+    /** Returns the record of a request that the server rejects before the handler gets it. */
+    public static RequestRecord ofRejected(
+            ExchangeHandler handler, RequestHead sent, Visitor connected, int status, long nanos) {
+        var record = new RequestRecord(handler, sent, connected);
+        record.status = (short) status;
+        record.nanos = nanos;
+        record.firstByteNanos = nanos;
+        return record;
+    }
+
     /** Returns the request. If it violates HTTP, its method and target may be empty. */
-    RequestHead request();
+    public final RequestHead request() {
+        return request;
+    }
 
-    HttpVersion protocol();
+    public final HttpVersion protocol() {
+        return protocol;
+    }
 
-    Visitor visitor();
+    public final Visitor visitor() {
+        return visitor;
+    }
 
     /** Returns the status, or 0 if the client left before there was one. */
-    int status();
+    public final int status() {
+        return status;
+    }
 
     /** Returns the number of body bytes passed to the transport. */
-    long bodyBytes();
+    public final long bodyBytes() {
+        return bodyBytes;
+    }
 
     /** Returns the time from the request head to the end of the response, in nanoseconds. */
-    long nanos();
+    public final long nanos() {
+        return nanos;
+    }
 
     /** Returns the time from the request head to the response head; 0 if there was none. */
-    long firstByteNanos();
+    public final long firstByteNanos() {
+        return firstByteNanos;
+    }
 
     /** Returns whether the whole response was passed to the transport. */
-    boolean isComplete();
+    public final boolean isComplete() {
+        return isComplete;
+    }
 
     /** Returns what produced the response, whatever its status. Listeners use {@link #outcome}. */
-    Outcome source();
+    public final Outcome source() {
+        return source;
+    }
 
-    default Outcome outcome() {
-        return status() >= 500 && source().isOfVisitor() ? Outcome.ERROR : source();
+    public final Outcome outcome() {
+        return status >= 500 && source.isOfVisitor() ? Outcome.ERROR : source;
     }
 
     /** Returns whether a visitor's GET got content: what prediction learns from. */
-    default boolean isObjectServed() {
-        Outcome source = source();
-        return status() < 400
+    public final boolean isObjectServed() {
+        return status < 400
                 && source.isOfVisitor()
                 && source != Outcome.LOCAL
-                && request().method().equals("GET");
+                && request.method().equals("GET");
     }
 
     /** Returns why the cache could not serve the request; null if it did or was not asked. */
-    @Nullable MissReason missReason();
+    public final @Nullable MissReason missReason() {
+        return missReason;
+    }
 
     /** Returns the route of the request; null if no route matches. */
-    @Nullable Route route();
+    public final @Nullable Route route() {
+        return route;
+    }
 
     /** Returns the upstream that was asked last, as {@code host:port}; empty for none. */
-    String upstream();
+    public final String upstream() {
+        return upstream;
+    }
 
     /** Returns the cache key; empty if the request is not for content. */
-    default String key() {
-        return "";
+    public final String key() {
+        return key;
     }
 
     /** Returns for how long the response will be served without a wait; 0 if it is not stored. */
-    default long freshMillis() {
-        return 0;
+    public final long freshMillis() {
+        return freshMillis;
     }
 
     /** Returns the same for the time right after a refresh; 0 if it is not refreshed. */
-    default long lifetimeMillis() {
-        return 0;
+    public final long lifetimeMillis() {
+        return lifetimeMillis;
     }
 
     /** Returns the last part of these times, in which a request starts a validation. */
-    default long staleMillis() {
-        return 0;
+    public final long staleMillis() {
+        return staleMillis;
     }
 
     /** Returns the variant that was served. It costs a lookup in the slab. */
-    default SelectedVariant variant() {
-        return SelectedVariant.NONE;
+    public final SelectedVariant variant() {
+        return variant.get();
     }
 }

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.neurocache.base.Budget;
 import io.neurocache.base.Check;
 import io.neurocache.edge.config.ErrorPage;
 import io.neurocache.edge.config.FieldChanges;
@@ -17,7 +16,6 @@ import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.exchange.SelectedVariant;
-import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.MappedBytes;
@@ -30,8 +28,6 @@ import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.UploadRate;
 import java.net.InetSocketAddress;
-import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * <p>If a handler sends more or less than its Content-Length, or a body where none is allowed, the
  * response is aborted. Otherwise the client could take the next response for the rest of this one.
  */
-abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReader.Source {
+abstract class BaseExchange extends RequestRecord implements Exchange, RequestBodyReader.Source {
     private static final Logger LOG = LoggerFactory.getLogger(BaseExchange.class);
     private static final long UNKNOWN = -1;
 
@@ -86,31 +82,12 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     /** Whether the client waits for a 100 response before it sends the body. */
     boolean continuePending;
 
-    private final RequestHead request;
-    private final Visitor visitor;
-    private final HttpVersion protocol;
     private final long requestBodyLength;
     private final EventLoop eventLoop;
     private Phase phase = Phase.READY;
     private long remaining = UNKNOWN;
-    private boolean complete;
     private final long startNanos = System.nanoTime();
-    private long headNanos = startNanos;
-
-    /** At most 999. As an int, it would make each HTTP/1.1 exchange eight bytes larger. */
-    private short status;
-
-    private long bodyBytes;
-    private Outcome source;
-    private @Nullable MissReason missReason;
-    private @Nullable Route route;
     private @Nullable IntFunction<FieldChanges> fieldChanges;
-    private String upstream = "";
-    private String key = "";
-    private long freshMillis;
-    private long lifetimeMillis;
-    private long staleMillis;
-    private Supplier<SelectedVariant> variant = () -> SelectedVariant.NONE;
     private Fields identity = Fields.EMPTY;
     private Fields cookies = Fields.EMPTY;
 
@@ -122,40 +99,21 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     private boolean isDisposed;
     private int bytesSeen;
 
-    /** When {@link #isSilent} last noticed progress, or when the response ended. */
-    private long activeNanos = startNanos;
-
-    /**
-     * Creates an exchange.
-     *
-     * @param share of the connection or stream; moved to the visitor
-     */
+    /** Moves the share of the connection or stream to the visitor. */
     BaseExchange(
             ClientConnection client,
             Share share,
             HttpVersion protocol,
             RequestHead request,
             long bodyLength) {
+        super(client.server().handler, request, client.visitor(request.scheme(), protocol));
         ServerContext server = client.server();
-        var connected =
-                new Visitor(
-                        client.address().getAddress(),
-                        List.of(),
-                        request.scheme(),
-                        protocol,
-                        ServerNameHandler.certificate(client.channel()),
-                        ThreadLocalRandom.current().nextLong());
         this.client = client;
         this.eventLoop = client.channel().eventLoop();
-        this.protocol = protocol;
-        this.request = server.handler.received(request);
-        this.visitor = server.handler.identify(this.request, connected);
         this.source =
-                this.request.fields().contains(PeerRequestInfo.NAME)
-                        ? Outcome.TO_PEER
-                        : Outcome.LOCAL;
+                request().fields().contains(PeerRequestInfo.NAME) ? Outcome.TO_PEER : Outcome.LOCAL;
         this.share = share;
-        share.moveTo(Budget.clientOf(visitor.address()));
+        share.moveTo(visitor().client());
         this.requestBodyLength = bodyLength;
         if (bodyLength == 0) {
             body = RequestBodyReader.absent(this, server.counters);
@@ -193,21 +151,6 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     abstract void demandChanged();
 
     @Override
-    public final RequestHead request() {
-        return request;
-    }
-
-    @Override
-    public final Visitor visitor() {
-        return visitor;
-    }
-
-    @Override
-    public final HttpVersion protocol() {
-        return protocol;
-    }
-
-    @Override
     public final boolean secure() {
         return client.isSecure();
     }
@@ -224,7 +167,8 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
 
     @Override
     public final boolean isFromOwnUser() {
-        return SocketOwner.isOwnUser(connection(), remoteAddress(), protocol == HttpVersion.HTTP_3);
+        return SocketOwner.isOwnUser(
+                connection(), remoteAddress(), protocol() == HttpVersion.HTTP_3);
     }
 
     @Override
@@ -325,10 +269,10 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     }
 
     private void sendPage(ErrorPage page, ResponseHead error, ByteBuf storedFields) {
-        byte[] html = page.body(visitor.requestId());
+        String id = visitor().requestId();
+        byte[] html = page.body(id);
         respondChanged(
-                error.withFields(
-                        ErrorPage.fields(error.fields(), visitor.requestId(), html.length)),
+                error.withFields(ErrorPage.fields(error.fields(), id, html.length)),
                 FieldBlockReader.without(storedFields, ErrorPage.REPLACED),
                 !isBodyless(error.status()));
         writeBody(Unpooled.wrappedBuffer(html));
@@ -368,7 +312,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
             return;
         }
         phase = Phase.STREAMING;
-        headNanos = System.nanoTime();
+        firstByteNanos = System.nanoTime() - startNanos;
         status = (short) head.status();
         client.server().options.responses().responseStarted(this);
         remaining = bodyless || (!bodyFollows && length < 0) ? 0 : length;
@@ -473,7 +417,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
         checkLoop();
         listener = newListener;
         if (phase == Phase.ENDED) {
-            newListener.closed(complete && !isReplaced);
+            newListener.closed(isComplete && !isReplaced);
         }
     }
 
@@ -511,86 +455,17 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
         isDisposed = true;
     }
 
-    /** Returns whether no byte has passed for too long. Must be called regularly. */
+    /**
+     * Returns whether no byte has passed for too long. Must be called regularly. Until the response
+     * ends, {@code nanos} is the time of the last progress.
+     */
     final boolean isSilent(long nowNanos) {
         int bytes = Long.hashCode(body.receivedBytes() + bodyBytes + status);
         if (bytes != bytesSeen) {
             bytesSeen = bytes;
-            activeNanos = nowNanos;
+            nanos = nowNanos - startNanos;
         }
-        return nowNanos - activeNanos > client.server().timeouts.silence().toNanos();
-    }
-
-    // ---- For the response listener.
-
-    @Override
-    public final int status() {
-        return status;
-    }
-
-    @Override
-    public final long bodyBytes() {
-        return bodyBytes;
-    }
-
-    @Override
-    public final long nanos() {
-        return activeNanos - startNanos;
-    }
-
-    @Override
-    public final long firstByteNanos() {
-        return headNanos - startNanos;
-    }
-
-    @Override
-    public final boolean isComplete() {
-        return complete;
-    }
-
-    @Override
-    public final Outcome source() {
-        return source;
-    }
-
-    @Override
-    public final @Nullable MissReason missReason() {
-        return missReason;
-    }
-
-    @Override
-    public final @Nullable Route route() {
-        return route;
-    }
-
-    @Override
-    public final String upstream() {
-        return upstream;
-    }
-
-    @Override
-    public final String key() {
-        return key;
-    }
-
-    @Override
-    public final long freshMillis() {
-        return freshMillis;
-    }
-
-    @Override
-    public final long lifetimeMillis() {
-        return lifetimeMillis;
-    }
-
-    @Override
-    public final long staleMillis() {
-        return staleMillis;
-    }
-
-    @Override
-    public final SelectedVariant variant() {
-        return variant.get();
+        return nowNanos - startNanos - nanos > client.server().timeouts.silence().toNanos();
     }
 
     final void writable() {
@@ -634,7 +509,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     }
 
     private boolean isBodyless(int status) {
-        return status == 204 || status == 304 || request.method().equals("HEAD");
+        return status == 204 || status == 304 || request().method().equals("HEAD");
     }
 
     private static BodyKind kind(boolean bodyless, boolean bodyFollows, long length) {
@@ -655,7 +530,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     }
 
     private void abortInvalidResponse(String problem) {
-        LOG.error("{} {}: the handler sent {}", protocol, request.method(), problem);
+        LOG.error("{} {}: the handler sent {}", protocol(), request().method(), problem);
         abort();
     }
 
@@ -665,8 +540,8 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     }
 
     private void notifyEnd(boolean wasComplete) {
-        complete = wasComplete;
-        activeNanos = System.nanoTime();
+        isComplete = wasComplete;
+        nanos = System.nanoTime() - startNanos;
         client.server().options.responses().responseEnded(this);
         body.drop();
         if (listener != null) {

@@ -1,9 +1,7 @@
 package io.neurocache.edge.server;
 
 import io.netty.channel.Channel;
-import io.neurocache.edge.config.Route;
-import io.neurocache.edge.exchange.MissReason;
-import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.ClientCertificate;
 import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
@@ -13,7 +11,7 @@ import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.RejectReason;
 import java.net.InetSocketAddress;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * What the requests of a connection have in common, in any HTTP version.
@@ -29,6 +27,13 @@ record ClientConnection(
         Share share) {
     /** Represents a request whose header section could not be read. */
     static final RequestHead UNKNOWN_REQUEST = new RequestHead("", "", "", "", Fields.EMPTY);
+
+    /** Returns the other end as the visitor of a new request, with a new ID. */
+    Visitor visitor(String scheme, HttpVersion protocol) {
+        ClientCertificate certificate = ServerNameHandler.certificate(channel);
+        long id = ThreadLocalRandom.current().nextLong();
+        return new Visitor(address.getAddress(), List.of(), scheme, protocol, certificate, id);
+    }
 
     /** Counts a request or a connection that the server rejects or ends. */
     void count(RejectReason reason) {
@@ -48,51 +53,9 @@ record ClientConnection(
      * @param nanos the time since its first byte, if known
      */
     void recordRejection(RequestHead request, HttpVersion protocol, int status, long nanos) {
-        RequestHead known = server.handler.received(request);
-        var connected = new Visitor(address.getAddress(), List.of(), known.scheme(), protocol, "");
-        Visitor visitor = server.handler.identify(known, connected);
-        server.options
-                .responses()
-                .responseEnded(new RejectedRequest(known, protocol, visitor, status, nanos));
-    }
-
-    private record RejectedRequest(
-            RequestHead request, HttpVersion protocol, Visitor visitor, int status, long nanos)
-            implements RequestRecord {
-
-        @Override
-        public long bodyBytes() {
-            return 0;
-        }
-
-        @Override
-        public long firstByteNanos() {
-            return nanos;
-        }
-
-        @Override
-        public boolean isComplete() {
-            return false;
-        }
-
-        @Override
-        public Outcome source() {
-            return Outcome.LOCAL;
-        }
-
-        @Override
-        public @Nullable MissReason missReason() {
-            return null;
-        }
-
-        @Override
-        public @Nullable Route route() {
-            return null;
-        }
-
-        @Override
-        public String upstream() {
-            return "";
-        }
+        var connected =
+                new Visitor(address.getAddress(), List.of(), request.scheme(), protocol, "");
+        var record = RequestRecord.ofRejected(server.handler, request, connected, status, nanos);
+        server.options.responses().responseEnded(record);
     }
 }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.exchange.RequestRecord;
+import io.neurocache.edge.exchange.ResponseListener;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
@@ -26,9 +28,8 @@ final class Http1RejectionsIT {
 
     @BeforeAll
     static void start() throws IOException {
-        server =
-                new TestServer(options ->
-                        options.withResponseListener(response -> RECORDED.add(response.status())));
+        ResponseListener statuses = (RequestRecord response) -> RECORDED.add(response.status());
+        server = new TestServer(options -> options.withResponseListener(statuses));
     }
 
     @AfterAll

@@ -13,42 +13,29 @@ import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A response as the edge reports it to a listener. */
-public record EndedResponse(
-        RequestHead request,
-        HttpVersion protocol,
-        Visitor visitor,
-        int status,
-        long bodyBytes,
-        long firstByteNanos,
-        long nanos,
-        boolean isComplete,
-        Outcome source,
-        @Nullable MissReason missReason,
-        @Nullable Route route,
-        String upstream)
-        implements RequestRecord {
-    /** Returns a complete response of about a second. */
+/** A complete response as the edge reports it to a listener. By default a 200 of about a second. */
+public final class EndedResponse extends RequestRecord {
+    private static final Visitor VISITOR =
+            new Visitor(
+                    InetAddress.ofLiteral("192.0.2.1"),
+                    List.of(),
+                    "https",
+                    HttpVersion.HTTP_2,
+                    ClientCertificate.NONE,
+                    0xab);
+
+    public EndedResponse(RequestHead request, Visitor visitor, Outcome source) {
+        super(_ -> {}, request, visitor);
+        this.source = source;
+        this.status = 200;
+        this.bodyBytes = 2326;
+        this.firstByteNanos = 2_000_000;
+        this.nanos = 1_000_412_345;
+        this.isComplete = true;
+    }
+
     public static EndedResponse to(RequestHead request, Outcome outcome) {
-        return new EndedResponse(
-                request,
-                HttpVersion.HTTP_2,
-                new Visitor(
-                        InetAddress.ofLiteral("192.0.2.1"),
-                        List.of(),
-                        "https",
-                        HttpVersion.HTTP_2,
-                        ClientCertificate.NONE,
-                        0xab),
-                200,
-                2326,
-                2_000_000,
-                1_000_412_345,
-                true,
-                outcome,
-                null,
-                null,
-                "");
+        return new EndedResponse(request, VISITOR, outcome);
     }
 
     /** Returns a hit for a request with these fields. */
@@ -60,19 +47,21 @@ public record EndedResponse(
 
     /** Returns a response to a plain request. */
     public static EndedResponse of(Outcome outcome, int status, @Nullable Route route) {
-        EndedResponse hit = to("/");
-        return new EndedResponse(
-                hit.request,
-                hit.protocol,
-                hit.visitor,
-                status,
-                hit.bodyBytes,
-                hit.firstByteNanos,
-                hit.nanos,
-                true,
-                outcome,
-                outcome == Outcome.MISS ? MissReason.FIRST : null,
-                route,
-                "");
+        return to(to("/").request(), outcome).served(status, route);
+    }
+
+    /** Sets the status and the route. A miss is the first request for its key. */
+    public EndedResponse served(int newStatus, @Nullable Route newRoute) {
+        status = (short) newStatus;
+        route = newRoute;
+        missReason = source == Outcome.MISS ? MissReason.FIRST : null;
+        return this;
+    }
+
+    public EndedResponse measured(long bytes, long headNanos, long totalNanos) {
+        bodyBytes = bytes;
+        firstByteNanos = headNanos;
+        nanos = totalNanos;
+        return this;
     }
 }

@@ -13,7 +13,6 @@ import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
-import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.glob.Glob;
@@ -62,24 +61,21 @@ class TrafficSamplerTest {
 
         EndedResponse ended() {
             return new EndedResponse(
-                    new RequestHead(
-                            "GET", "https", route.site(), target, Fields.of("User-Agent", agent)),
-                    HttpVersion.HTTP_2,
-                    new Visitor(
-                            InetAddress.ofLiteral(client),
-                            List.of(),
-                            "https",
-                            HttpVersion.HTTP_2,
-                            ""),
-                    status,
-                    1_000,
-                    waitMillis * 1_000_000,
-                    9_000_000_000L,
-                    true,
-                    source,
-                    source == Outcome.MISS ? MissReason.FIRST : null,
-                    route,
-                    "");
+                            new RequestHead(
+                                    "GET",
+                                    "https",
+                                    route.site(),
+                                    target,
+                                    Fields.of("User-Agent", agent)),
+                            new Visitor(
+                                    InetAddress.ofLiteral(client),
+                                    List.of(),
+                                    "https",
+                                    HttpVersion.HTTP_2,
+                                    ""),
+                            source)
+                    .served(status, route)
+                    .measured(1_000, waitMillis * 1_000_000, 9_000_000_000L);
         }
     }
 
