@@ -14,34 +14,15 @@ public final class RequestCheck {
     /** The number of field lines that a request may have; above it 431. */
     public static final int MAX_FIELD_LINES = 200;
 
-    private static final int BAD_REQUEST = 400;
     private static final int MAX_METHOD_CHARS = 32;
 
-    private RequestCheck() {}
+    private final HttpVersion protocol;
+    private final RequestHead received;
 
-    /**
-     * A request as parsed by a codec.
-     *
-     * @param scheme of the connection: {@code http} or {@code https}
-     * @param target the request target of HTTP/1, or {@code :path}
-     * @param authority {@code :authority}; empty if absent, as always in HTTP/1
-     * @param fields without pseudo-header fields
-     */
-    public record Received(
-            HttpVersion protocol,
-            String scheme,
-            String method,
-            String target,
-            String authority,
-            Fields fields) {}
-
-    /**
-     * Limits on the size of a request head.
-     *
-     * @param maxTargetChars length of the target; above it 414
-     * @param maxFieldsBytes size of all field lines; above it 431
-     */
-    public record Limits(int maxTargetChars, int maxFieldsBytes) {}
+    private RequestCheck(HttpVersion protocol, RequestHead received) {
+        this.protocol = protocol;
+        this.received = received;
+    }
 
     public sealed interface Result {}
 
@@ -66,10 +47,20 @@ public final class RequestCheck {
     /** The length is unknown; the framing marks the end of the content. */
     public static final long UNTIL_END = -1;
 
-    public static Result check(Received received, Limits limits) {
-        Rejected tooLarge = size(received, limits);
-        if (tooLarge != null) {
-            return tooLarge;
+    /**
+     * Checks a request as a codec has parsed it: with the scheme of its connection, and {@code
+     * :authority} if it has one.
+     */
+    public static Result check(
+            HttpVersion protocol, RequestHead received, int maxTargetChars, int maxFieldsBytes) {
+        if (received.target().length() > maxTargetChars) {
+            return new Rejected(414, "the request target is too long");
+        }
+        if (received.fields().count() > MAX_FIELD_LINES) {
+            return new Rejected(431, "the request has too many field lines");
+        }
+        if (received.fields().sizeBytes() > maxFieldsBytes) {
+            return new Rejected(431, "the request's field lines are too large");
         }
         if (received.method().length() > MAX_METHOD_CHARS || !Tokens.isToken(received.method())) {
             return bad("the method is not a token");
@@ -77,32 +68,21 @@ public final class RequestCheck {
         if (received.method().equals("CONNECT")) {
             return new Rejected(501, "CONNECT is not implemented");
         }
-        String wrongField = FieldCheck.syntax(received.protocol(), received.fields());
+        String wrongField = FieldCheck.syntax(protocol, received.fields());
         if (wrongField != null) {
             return bad(wrongField);
         }
-        Rejected wrongFraming = framing(received);
-        return wrongFraming != null ? wrongFraming : withTarget(received);
+        var check = new RequestCheck(protocol, received);
+        Rejected wrongFraming = check.framing();
+        return wrongFraming != null ? wrongFraming : check.withTarget();
     }
 
     private static Rejected bad(String reason) {
-        return new Rejected(BAD_REQUEST, reason);
-    }
-
-    private static @Nullable Rejected size(Received received, Limits limits) {
-        if (received.target().length() > limits.maxTargetChars()) {
-            return new Rejected(414, "the request target is too long");
-        }
-        if (received.fields().count() > MAX_FIELD_LINES) {
-            return new Rejected(431, "the request has too many field lines");
-        }
-        return received.fields().sizeBytes() > limits.maxFieldsBytes()
-                ? new Rejected(431, "the request's field lines are too large")
-                : null;
+        return new Rejected(400, reason);
     }
 
     /** Checks the framing (RFC 9112 §6.1 to §6.3, RFC 9110 §8.6). */
-    private static @Nullable Rejected framing(Received received) {
+    private @Nullable Rejected framing() {
         Fields fields = received.fields();
         boolean hasLength = fields.contains("Content-Length");
         if (hasLength
@@ -113,7 +93,7 @@ public final class RequestCheck {
         if (!fields.contains("Transfer-Encoding")) {
             return null;
         }
-        if (received.protocol() == HttpVersion.HTTP_1_0) {
+        if (protocol == HttpVersion.HTTP_1_0) {
             return bad("Transfer-Encoding is not allowed in HTTP/1.0");
         }
         if (hasLength) {
@@ -137,27 +117,27 @@ public final class RequestCheck {
         return ends && codings.stream().filter("chunked"::equalsIgnoreCase).count() == 1;
     }
 
-    private static Result withTarget(Received received) {
+    private Result withTarget() {
         String target = received.target();
         if (!Tokens.isTarget(target) || target.indexOf('#') >= 0) {
             // A fragment is never sent to a server (RFC 3986 §3.5).
             return bad("the request target has invalid characters");
         }
         if (target.startsWith("/")) {
-            return withAuthority(received, target);
+            return withAuthority(target);
         }
         if (target.equals("*")) {
             return received.method().equals("OPTIONS")
-                    ? withAuthority(received, target)
+                    ? withAuthority(target)
                     : bad("only OPTIONS may use the target *");
         }
-        return received.protocol().isMultiplexed()
+        return protocol.isMultiplexed()
                 ? bad("the path must begin with a slash")
-                : withAbsoluteForm(received, target);
+                : withAbsoluteForm(target);
     }
 
     /** Handles an absolute target, whose authority replaces Host (RFC 9112 §3.2.2). */
-    private static Result withAbsoluteForm(Received received, String target) {
+    private Result withAbsoluteForm(String target) {
         String start = received.scheme() + "://";
         if (!target.regionMatches(true, 0, start, 0, start.length())) {
             return bad(
@@ -168,7 +148,7 @@ public final class RequestCheck {
             end++;
         }
         String authority = target.substring(start.length(), end);
-        Rejected wrongHost = host(received);
+        Rejected wrongHost = host();
         if (wrongHost != null) {
             return wrongHost;
         }
@@ -181,30 +161,30 @@ public final class RequestCheck {
             path = "*";
         }
         Fields fields = received.fields().toBuilder().set("Host", authority).build();
-        return accepted(received, authority, path, fields);
+        return accepted(authority, path, fields);
     }
 
-    private static Result withAuthority(Received received, String target) {
-        Rejected wrongHost = host(received);
+    private Result withAuthority(String target) {
+        Rejected wrongHost = host();
         if (wrongHost != null) {
             return wrongHost;
         }
         String host = received.fields().first("Host");
         String named = received.authority();
         if (named.isEmpty()) {
-            return accepted(received, host == null ? "" : host, target, received.fields());
+            return accepted(host == null ? "" : host, target, received.fields());
         }
         if (!Authority.isValid(named)) {
             return bad("the authority is not valid");
         }
         // They must agree (RFC 9113 §8.3.1).
         return host == null || host.equalsIgnoreCase(named)
-                ? accepted(received, named, target, received.fields())
+                ? accepted(named, target, received.fields())
                 : bad("Host and :authority differ");
     }
 
     /** Requires one valid Host in HTTP/1.1, and at most one in other versions (RFC 9112 §3.2). */
-    private static @Nullable Rejected host(Received received) {
+    private @Nullable Rejected host() {
         int hosts = received.fields().count("Host");
         if (hosts > 1) {
             return bad("more than one Host");
@@ -214,7 +194,7 @@ public final class RequestCheck {
             return Authority.isValid(host) ? null : bad("Host is not valid");
         }
         boolean needed =
-                switch (received.protocol()) {
+                switch (protocol) {
                     case HTTP_1_0 -> false;
                     case HTTP_1_1 -> true;
                     case HTTP_2, HTTP_3 -> received.authority().isEmpty();
@@ -222,8 +202,7 @@ public final class RequestCheck {
         return needed ? bad("Host is missing") : null;
     }
 
-    private static Result accepted(
-            Received received, String authority, String target, Fields fields) {
+    private Result accepted(String authority, String target, Fields fields) {
         String path = target.startsWith("/") ? UrlPath.withoutDotSegments(target) : target;
         if (path == null) {
             return bad("the path has an encoded dot segment");
@@ -243,17 +222,14 @@ public final class RequestCheck {
                         HopByHop.withoutConnectionOptions(all));
         // HTTP/1.0 has no expectations (RFC 9110 §10.1.1).
         String expected =
-                received.protocol() == HttpVersion.HTTP_1_0
-                        ? null
-                        : head.fields().combined("Expect");
+                protocol == HttpVersion.HTTP_1_0 ? null : head.fields().combined("Expect");
         if (expected != null && !expected.equalsIgnoreCase("100-continue")) {
             return new Rejected(417, "the expectation is not supported");
         }
         if (fields.contains("Content-Length")) {
             return new Accepted(head, FieldCheck.contentLength(fields));
         }
-        boolean isFramed =
-                fields.contains("Transfer-Encoding") || received.protocol().isMultiplexed();
+        boolean isFramed = fields.contains("Transfer-Encoding") || protocol.isMultiplexed();
         return new Accepted(head, isFramed ? UNTIL_END : 0);
     }
 }

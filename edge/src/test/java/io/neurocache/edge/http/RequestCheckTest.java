@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.RequestCheck.Accepted;
-import io.neurocache.edge.http.RequestCheck.Limits;
-import io.neurocache.edge.http.RequestCheck.Received;
 import io.neurocache.edge.http.RequestCheck.Rejected;
 import java.util.Arrays;
 import java.util.List;
@@ -20,8 +18,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisplayName("RFC 9112, RFC 9113, RFC 9114: valid requests")
 class RequestCheckTest {
 
+    private record Received(
+            HttpVersion protocol,
+            String scheme,
+            String method,
+            String target,
+            String authority,
+            Fields fields) {}
+
+    private record Limits(int maxTargetChars, int maxFieldsBytes) {}
+
+    private static RequestCheck.Result check(Received sent, Limits limits) {
+        var head =
+                new RequestHead(sent.method, sent.scheme, sent.authority, sent.target, sent.fields);
+        return RequestCheck.check(
+                sent.protocol, head, limits.maxTargetChars, limits.maxFieldsBytes);
+    }
+
     private static RequestCheck.Result check(Received received) {
-        return RequestCheck.check(received, new Limits(8 << 10, 32 << 10));
+        return check(received, new Limits(8 << 10, 32 << 10));
     }
 
     private static Received h1(String method, String target, String... fields) {
@@ -332,11 +347,11 @@ class RequestCheckTest {
         Arrays.fill(lines, "a");
         assertEquals(431, status(h1("GET", "/", lines), new Limits(10, 32 << 10)));
         assertEquals(431, status(h1("GET", "/", "Host", "a", "B", "c".repeat(30)), small));
-        assertInstanceOf(Accepted.class, RequestCheck.check(h1("GET", "/", "Host", "a"), small));
+        assertInstanceOf(Accepted.class, check(h1("GET", "/", "Host", "a"), small));
     }
 
     private static int status(Received received, Limits limits) {
-        return assertInstanceOf(Rejected.class, RequestCheck.check(received, limits)).status();
+        return assertInstanceOf(Rejected.class, check(received, limits)).status();
     }
 
     @ParameterizedTest

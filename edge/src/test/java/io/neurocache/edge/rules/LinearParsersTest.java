@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Each parser of client input takes linear time, whichever piece of syntax the input repeats. */
 class LinearParsersTest {
     private static final int CHARS = 16 << 10;
-    private static final RequestCheck.Limits NO_LIMITS = new RequestCheck.Limits(1 << 20, 1 << 20);
     private static final Routes PROXIES =
             new Routes(List.of(), List.of(AddressRange.parse("0.0.0.0/0")));
 
@@ -140,8 +139,10 @@ class LinearParsersTest {
     private static void check(String target, Fields fields) {
         Fields all = fields.toBuilder().add("Host", "example.com").build();
         RequestCheck.check(
-                new RequestCheck.Received(HttpVersion.HTTP_1_1, "http", "GET", target, "", all),
-                NO_LIMITS);
+                HttpVersion.HTTP_1_1,
+                new RequestHead("GET", "http", "", target, all),
+                1 << 20,
+                1 << 20);
     }
 
     static Set<String> parsers() {

@@ -175,8 +175,10 @@ class RulesProperties {
             @ForAll("fields") Fields fields) {
         RequestCheck.Result result =
                 RequestCheck.check(
-                        new RequestCheck.Received(httpVersion, "http", method, target, "", fields),
-                        new RequestCheck.Limits(8 << 10, 32 << 10));
+                        httpVersion,
+                        new RequestHead(method, "http", "", target, fields),
+                        8 << 10,
+                        32 << 10);
         if (result instanceof RequestCheck.Accepted(RequestHead head, long _)) {
             assertTrue(head.target().startsWith("/") || head.target().equals("*"));
             assertTrue(head.fields().count("Host") <= 1);

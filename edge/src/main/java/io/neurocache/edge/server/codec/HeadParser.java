@@ -7,11 +7,11 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestCheck;
 import io.neurocache.edge.http.RequestCheck.Rejected;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.server.limits.ServerLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,16 +61,6 @@ final class HeadParser {
         this.limits = limits;
     }
 
-    /** The result of parsing the bytes received so far. */
-    enum Progress {
-        /** The head is incomplete. */
-        MORE,
-        /** The head is complete and {@link #length} bytes long. */
-        COMPLETE,
-        /** The head is rejected: see {@link #rejected}. */
-        REJECTED
-    }
-
     void reset() {
         method = "";
         target = "";
@@ -84,8 +74,11 @@ final class HeadParser {
         scanned = 0;
     }
 
-    /** Parses the bytes from the reader index, which must not change until the head is complete. */
-    Progress parse(ByteBuf in) {
+    /**
+     * Parses the bytes from the reader index, which must not change until the head is complete.
+     * Returns true if it is, or if it is {@link #rejected}.
+     */
+    boolean parse(ByteBuf in) {
         int base = in.readerIndex();
         while (rejected == null) {
             int from = base + scanned;
@@ -103,11 +96,11 @@ final class HeadParser {
             }
             checkLength(length - 1);
             if (rejected == null && line(in, base + lineStart, length - 1)) {
-                return Progress.COMPLETE;
+                return true;
             }
             lineStart = scanned;
         }
-        return rejected == null ? Progress.MORE : Progress.REJECTED;
+        return rejected != null;
     }
 
     /** Returns the length of the complete head in bytes, including empty lines before it. */
@@ -130,13 +123,17 @@ final class HeadParser {
         return lineSeen || scanned > headStart;
     }
 
-    Rejected rejected() {
-        return Objects.requireNonNull(rejected);
+    @Nullable Rejected rejected() {
+        return rejected;
+    }
+
+    HttpVersion version() {
+        return version;
     }
 
     /** Returns what has been read so far. */
-    RequestCheck.Received received(String scheme) {
-        return new RequestCheck.Received(version, scheme, method, target, "", fields.build());
+    RequestHead received(String scheme) {
+        return new RequestHead(method, scheme, "", target, fields.build());
     }
 
     private void reject(int status, String reason) {
@@ -188,10 +185,7 @@ final class HeadParser {
     }
 
     private void requestLine(byte[] line, int length) {
-        int methodEnd = 0;
-        while (methodEnd < length && Tokens.isTokenChar(line[methodEnd] & 0xff)) {
-            methodEnd++;
-        }
+        int methodEnd = tokenEnd(line, length);
         int targetEnd = methodEnd + 1;
         while (targetEnd < length && Tokens.isTargetChar(line[targetEnd] & 0xff)) {
             targetEnd++;
@@ -271,10 +265,7 @@ final class HeadParser {
 
     /** Parses a field line; returns null if it is rejected. */
     private @Nullable Field parsed(byte[] line, int length) {
-        int nameEnd = 0;
-        while (nameEnd < length && Tokens.isTokenChar(line[nameEnd] & 0xff)) {
-            nameEnd++;
-        }
+        int nameEnd = tokenEnd(line, length);
         if (nameEnd == 0 || nameEnd == length || line[nameEnd] != ':') {
             reject(400, "a field line is malformed");
             return null;
@@ -293,6 +284,14 @@ final class HeadParser {
             return null;
         }
         return field;
+    }
+
+    private static int tokenEnd(byte[] line, int length) {
+        int end = 0;
+        while (end < length && Tokens.isTokenChar(line[end] & 0xff)) {
+            end++;
+        }
+        return end;
     }
 
     private static String text(byte[] line, int start, int length) {

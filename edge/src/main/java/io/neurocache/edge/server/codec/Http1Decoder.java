@@ -138,14 +138,14 @@ public final class Http1Decoder extends HttpRequestDecoder {
 
     /** Returns what has been read of a head that is incomplete or was rejected. */
     public RequestHead unfinishedHead() {
-        RequestCheck.Received read = parser.received(scheme);
+        RequestHead read = parser.received(scheme);
         String host = Objects.requireNonNullElse(read.fields().first("Host"), "");
         return new RequestHead(read.method(), scheme, host, read.target(), read.fields());
     }
 
     /** Returns the HTTP version of that head. */
     public HttpVersion httpVersion() {
-        return parser.received(scheme).protocol();
+        return parser.version();
     }
 
     /** Returns whether a head has started and is incomplete. */
@@ -262,21 +262,18 @@ public final class Http1Decoder extends HttpRequestDecoder {
 
     private void decodeHead(ChannelHandlerContext ctx, ByteBuf in, List<Object> out)
             throws Exception {
-        HeadParser.Progress progress = parser.parse(in);
-        if (progress == HeadParser.Progress.MORE) {
+        if (!parser.parse(in)) {
             return;
         }
-        RequestCheck.Received received = parser.received(scheme);
-        switch (progress == HeadParser.Progress.REJECTED
-                ? parser.rejected()
-                : RequestCheck.check(received, limits.toRequestLimits())) {
+        HttpVersion version = parser.version();
+        Rejected malformed = parser.rejected();
+        switch (malformed == null ? limits.check(version, parser.received(scheme)) : malformed) {
             case Rejected rejected -> reject(rejected, in, out);
             case RequestCheck.Accepted valid when valid.contentLength() == 0 -> {
                 in.skipBytes(parser.length());
-                out.add(request(valid, received.protocol()));
+                out.add(request(valid, version));
             }
-            case RequestCheck.Accepted valid ->
-                    headWithBody(ctx, request(valid, received.protocol()), in, out);
+            case RequestCheck.Accepted valid -> headWithBody(ctx, request(valid, version), in, out);
         }
         if (!discarding) {
             parser.reset();

@@ -7,7 +7,6 @@ import io.neurocache.edge.http.RequestCheck;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.server.limits.ServerLimits;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +22,10 @@ public final class StreamHead {
     private final @Nullable Field[] recent = RECENT.get();
     private final Fields.Builder fields = Fields.builder();
     private @Nullable StringBuilder cookies;
-    private @Nullable String method;
-    private @Nullable String scheme;
-    private @Nullable String authority;
-    private @Nullable String path;
+    private String method = "";
+    private String scheme = "";
+    private String authority = "";
+    private String path = "";
     private boolean pseudoSeen;
     private boolean regularSeen;
     private boolean malformed;
@@ -49,24 +48,19 @@ public final class StreamHead {
 
     /** Checks the section as a request. Status 400 means that its stream must be reset. */
     public RequestCheck.Result check(HttpVersion version, boolean secure, ServerLimits limits) {
-        if (malformed || method == null || scheme == null || path == null) {
+        if (malformed || method.isEmpty() || scheme.isEmpty() || path.isEmpty()) {
             return new RequestCheck.Rejected(400, "the request is malformed");
         }
-        String named = Objects.requireNonNullElse(authority, "");
-        return RequestCheck.check(
-                new RequestCheck.Received(
-                        version, secure ? "https" : "http", method, path, named, fields.build()),
-                limits.toRequestLimits());
+        return limits.check(version, head(secure ? "https" : "http"));
     }
 
     /** Returns what could be read of a request that is rejected. */
     public RequestHead asReceived() {
-        return new RequestHead(
-                Objects.requireNonNullElse(method, ""),
-                Objects.requireNonNullElse(scheme, ""),
-                Objects.requireNonNullElse(authority, ""),
-                Objects.requireNonNullElse(path, ""),
-                fields.build());
+        return head(scheme);
+    }
+
+    private RequestHead head(String withScheme) {
+        return new RequestHead(method, withScheme, authority, path, fields.build());
     }
 
     /** Returns the section as trailers, or null if it has pseudo-header fields. */
@@ -121,8 +115,8 @@ public final class StreamHead {
         }
     }
 
-    private String once(@Nullable String before, String value) {
-        malformed |= before != null || value.isEmpty();
+    private String once(String before, String value) {
+        malformed |= !before.isEmpty() || value.isEmpty();
         return value;
     }
 }

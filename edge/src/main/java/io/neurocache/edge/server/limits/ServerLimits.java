@@ -3,7 +3,9 @@ package io.neurocache.edge.server.limits;
 import io.neurocache.base.Check;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestCheck;
+import io.neurocache.edge.http.RequestHead;
 
 /**
  * Limits on what a client may send or open.
@@ -32,9 +34,9 @@ public record ServerLimits(
         Check.argument(memoryBytes >= 1 << 20, "memoryBytes must be at least 1 MiB");
     }
 
-    /** Returns the limits for parsing a request head. */
-    public RequestCheck.Limits toRequestLimits() {
-        return new RequestCheck.Limits(uriBytes, headerBytes);
+    /** Checks a request head, also against these limits. */
+    public RequestCheck.Result check(HttpVersion protocol, RequestHead received) {
+        return RequestCheck.check(protocol, received, uriBytes, headerBytes);
     }
 
     /** Returns the configured limits, and the others as this JVM can afford them. */

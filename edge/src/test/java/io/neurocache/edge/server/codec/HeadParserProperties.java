@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.neurocache.edge.server.codec.HeadParser.Progress;
 import io.neurocache.edge.testing.TestOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
@@ -20,7 +20,7 @@ import net.jqwik.api.constraints.Size;
 /** Parses arbitrary bytes, split at arbitrary positions. */
 final class HeadParserProperties {
     /** All observable results of parsing a head. */
-    private record Outcome(Progress progress, String text) {}
+    private record Outcome(boolean hasEnded, String text) {}
 
     @Provide
     Arbitrary<String> nearlyHeads() {
@@ -47,23 +47,22 @@ final class HeadParserProperties {
     private static Outcome scan(byte[] bytes, int... cuts) {
         HeadParser parser = new HeadParser(TestOptions.LIMITS);
         ByteBuf seen = Unpooled.buffer();
-        Progress progress = Progress.MORE;
+        boolean hasEnded = false;
         int from = 0;
         for (int cut : cuts) {
-            if (cut > from && cut <= bytes.length && progress == Progress.MORE) {
-                progress = parser.parse(seen.writeBytes(bytes, from, cut - from));
+            if (cut > from && cut <= bytes.length && !hasEnded) {
+                hasEnded = parser.parse(seen.writeBytes(bytes, from, cut - from));
                 from = cut;
             }
         }
-        if (progress == Progress.MORE) {
-            progress = parser.parse(seen.writeBytes(bytes, from, bytes.length - from));
+        if (!hasEnded) {
+            hasEnded = parser.parse(seen.writeBytes(bytes, from, bytes.length - from));
         }
-        return switch (progress) {
-            case MORE -> new Outcome(progress, "");
-            case REJECTED -> new Outcome(progress, parser.rejected().toString());
-            case COMPLETE ->
-                    new Outcome(progress, parser.length() + parser.received("http").toString());
-        };
+        if (!hasEnded) {
+            return new Outcome(false, "");
+        }
+        String head = parser.length() + " " + parser.version() + parser.received("http");
+        return new Outcome(true, Objects.toString(parser.rejected(), head));
     }
 
     @Property(tries = 500)
@@ -79,7 +78,7 @@ final class HeadParserProperties {
     void acceptedHeadsHaveNoStrayLineEnds(@ForAll("nearlyHeads") String text) {
         byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
         HeadParser parser = new HeadParser(TestOptions.LIMITS);
-        if (parser.parse(Unpooled.wrappedBuffer(bytes)) == Progress.COMPLETE) {
+        if (parser.parse(Unpooled.wrappedBuffer(bytes)) && parser.rejected() == null) {
             String head = text.substring(0, parser.length());
             assertEquals(-1, head.replace("\r\n", "").indexOf('\r'));
             assertEquals(-1, head.replace("\r\n", "").indexOf('\n'));
