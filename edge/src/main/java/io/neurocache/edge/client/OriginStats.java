@@ -1,12 +1,11 @@
 package io.neurocache.edge.client;
 
 import io.neurocache.base.Histogram;
+import io.neurocache.base.Tally;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * outage. Safe from any thread.
  */
 public final class OriginStats {
-    /** Filled in the constructor and never changed, so reads need no lock. */
-    private final Map<Result, LongAdder> results = new EnumMap<>(Result.class);
+    private final Tally<Result> results = new Tally<>(Result.class);
 
     private final Histogram latencies = new Histogram();
 
@@ -96,18 +94,10 @@ public final class OriginStats {
      */
     public record Outage(long sinceMillis, String reason) {}
 
-    public OriginStats() {
-        for (Result result : Result.values()) {
-            results.put(result, new LongAdder());
-        }
-    }
+    public OriginStats() {}
 
     public void ended(Result result) {
-        adder(result).increment();
-    }
-
-    private LongAdder adder(Result result) {
-        return Objects.requireNonNull(results.get(result));
+        results.count(result);
     }
 
     /** A response head arrived this long after the call started. */
@@ -121,17 +111,17 @@ public final class OriginStats {
     }
 
     public long calls(Result result) {
-        return adder(result).sum();
+        return results.of(result);
     }
 
     /** Returns the number of calls that have ended. */
     public long calls() {
-        return results.values().stream().mapToLong(LongAdder::sum).sum();
+        return Stream.of(Result.values()).mapToLong(results::of).sum();
     }
 
     /** Returns the number of calls that failed. */
     public long errors() {
-        return results.keySet().stream().filter(Result::isError).mapToLong(this::calls).sum();
+        return Stream.of(Result.values()).filter(Result::isError).mapToLong(results::of).sum();
     }
 
     /** Returns the times from the start of a call to its response head. */

@@ -2,17 +2,16 @@ package io.neurocache.edge.insight;
 
 import io.netty.util.concurrent.FastThreadLocal;
 import io.neurocache.base.Histogram;
+import io.neurocache.base.Tally;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.exchange.ResponseListener;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
@@ -37,7 +36,7 @@ public final class TrafficRecorder implements ResponseListener {
     private final Consumer<RequestRecord> starts;
     private final ResponseListener next;
     private final LongAdder bytesToPeers;
-    private final Map<MissReason, LongAdder> misses = new EnumMap<>(MissReason.class);
+    private final Tally<MissReason> misses = new Tally<>(MissReason.class);
     private final List<LoopTraffic> loops = new CopyOnWriteArrayList<>();
 
     /** The names by number. Numbers are never reused, so counters never decrease. */
@@ -89,9 +88,6 @@ public final class TrafficRecorder implements ResponseListener {
         this.starts = starts;
         this.next = next;
         this.bytesToPeers = bytesToPeers;
-        for (MissReason reason : MissReason.values()) {
-            misses.put(reason, new LongAdder());
-        }
     }
 
     @Override
@@ -109,7 +105,7 @@ public final class TrafficRecorder implements ResponseListener {
         }
         MissReason reason = response.missReason();
         if (reason != null && outcome.group().equals(Outcome.MISS.group())) {
-            Objects.requireNonNull(misses.get(reason)).increment();
+            misses.count(reason);
         }
         next.responseEnded(response);
     }
@@ -150,10 +146,8 @@ public final class TrafficRecorder implements ResponseListener {
     }
 
     /** Returns how many requests reached an origin, by reason. */
-    public Map<MissReason, Long> misses() {
-        Map<MissReason, Long> sums = new EnumMap<>(MissReason.class);
-        misses.forEach((reason, count) -> sums.put(reason, count.sum()));
-        return sums;
+    public Tally<MissReason> misses() {
+        return misses;
     }
 
     /** Returns the times to the first byte with these outcomes. */

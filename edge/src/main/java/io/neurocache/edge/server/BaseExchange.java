@@ -127,7 +127,7 @@ abstract class BaseExchange extends RequestRecord implements Exchange, RequestBo
             continuePending =
                     protocol != HttpVersion.HTTP_1_0 && request.fields().contains("Expect");
         }
-        server.counters.request(protocol);
+        server.counters.requests.count(protocol);
     }
 
     /** Writes the final head. Takes ownership of the field block. */

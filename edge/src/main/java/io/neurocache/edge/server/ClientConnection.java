@@ -37,7 +37,7 @@ record ClientConnection(
 
     /** Counts a request or a connection that the server rejects or ends. */
     void count(RejectReason reason) {
-        server.counters.countRejection(reason);
+        server.counters.rejected.count(reason);
     }
 
     /** Counts and records a request that the HTTP/2 codec rejects before it has a stream. */

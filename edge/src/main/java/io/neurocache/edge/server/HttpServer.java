@@ -184,7 +184,7 @@ public final class HttpServer implements AutoCloseable {
         pipeline.addLast(new TcpGuard(serverContext, channel, remote.getAddress()));
         List<AddressRange> proxies = options.listener().proxies();
         if (!proxies.isEmpty() && !ProxyProtocol.addTo(pipeline, proxies)) {
-            serverContext.counters.countRejection(RejectReason.NOT_A_PROXY);
+            serverContext.counters.rejected.count(RejectReason.NOT_A_PROXY);
             var _ = channel.close();
             return;
         }

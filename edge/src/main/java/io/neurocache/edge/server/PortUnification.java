@@ -51,7 +51,7 @@ final class PortUnification extends ByteToMessageDecoder {
         ChannelPipeline pipeline = ctx.pipeline();
         if (in.getUnsignedByte(in.readerIndex()) == TLS_HANDSHAKE) {
             if (!addTls(pipeline)) {
-                serverContext.counters.countRejection(RejectReason.TLS);
+                serverContext.counters.rejected.count(RejectReason.TLS);
                 in.skipBytes(in.readableBytes());
                 var _ = ctx.close();
                 return;
@@ -88,7 +88,7 @@ final class PortUnification extends ByteToMessageDecoder {
 
     private void checkDeadline(long nowNanos) {
         if (nowNanos - startNanos > serverContext.timeouts.header().toNanos()) {
-            serverContext.counters.countRejection(RejectReason.TOO_SLOW);
+            serverContext.counters.rejected.count(RejectReason.TOO_SLOW);
             var _ = channel.close();
         }
     }
@@ -138,7 +138,7 @@ final class PortUnification extends ByteToMessageDecoder {
 
         @Override
         protected void handshakeFailure(ChannelHandlerContext ctx, Throwable cause) {
-            serverContext.counters.countRejection(RejectReason.TLS);
+            serverContext.counters.rejected.count(RejectReason.TLS);
             var _ = ctx.close();
         }
 
@@ -152,7 +152,7 @@ final class PortUnification extends ByteToMessageDecoder {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            serverContext.counters.countRejection(RejectReason.TLS);
+            serverContext.counters.rejected.count(RejectReason.TLS);
             var _ = ctx.close();
         }
     }

@@ -139,7 +139,7 @@ final class ServerNameHandler extends SniHandler {
             super.replaceHandler(ctx, name, context);
             return;
         }
-        serverContext.counters.countRejection(RejectReason.TLS);
+        serverContext.counters.rejected.count(RejectReason.TLS);
         var _ =
                 ctx.writeAndFlush(Unpooled.wrappedBuffer(UNRECOGNIZED_NAME))
                         .addListener(ChannelFutureListener.CLOSE);

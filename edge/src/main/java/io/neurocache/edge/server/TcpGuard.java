@@ -205,7 +205,7 @@ final class TcpGuard extends ChannelDuplexHandler {
         if (!isStalled) {
             progressNanos = nowNanos;
         } else if (nowNanos - progressNanos > serverContext.timeouts.stalledWrite().toNanos()) {
-            serverContext.counters.countRejection(RejectReason.TOO_SLOW);
+            serverContext.counters.rejected.count(RejectReason.TOO_SLOW);
             reset();
         }
         pendingSeen = pending;

@@ -350,7 +350,7 @@ class FairSharesIT {
             assertEquals(2 * FILM_BYTES, body.readAllBytes().length);
         }
         assertEquals(1, heads.get());
-        assertEquals(0, rig.edge().serverCounters().rejected(RejectReason.TOO_SLOW));
+        assertEquals(0, rig.edge().serverCounters().rejected.of(RejectReason.TOO_SLOW));
     }
 
     @ParameterizedTest

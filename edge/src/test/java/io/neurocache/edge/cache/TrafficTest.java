@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,7 +76,10 @@ class TrafficTest {
                             MissReason.EXPIRED, 1L,
                             MissReason.VARIANT, 1L,
                             MissReason.EVICTED, 0L),
-                    rig.edge().traffic().misses());
+                    Stream.of(MissReason.values())
+                            .collect(
+                                    Collectors.toMap(
+                                            reason -> reason, rig.edge().traffic().misses()::of)));
             OriginStats stats = rig.originStats(origin.address());
             assertEquals(9, stats.calls());
             assertEquals(1, stats.errors());

@@ -81,7 +81,7 @@ class TrafficRecorderTest {
                 .forEach((name, each) ->
                         numbers.add(name + " " + each.requests(Outcome.OF_VISITORS)));
         assertEquals(List.of("other 0", "*.js 1", "** 2"), numbers);
-        assertEquals(1, recorder.misses().get(MissReason.FIRST));
+        assertEquals(1, recorder.misses().of(MissReason.FIRST));
     }
 
     @Test

@@ -285,7 +285,7 @@ final class ClientsIT {
                 RawClient client = plain.connect()) {
             client.send(new byte[] {0x16, 3, 1, 0, 5, 1, 2, 3, 4, 5});
             assertEquals("", client.readToEnd().replace("<reset>", ""));
-            assertEquals(1, plain.server.counters().rejected(RejectReason.TLS));
+            assertEquals(1, plain.server.counters().rejected.of(RejectReason.TLS));
         }
     }
 }

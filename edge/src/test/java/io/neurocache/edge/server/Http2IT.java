@@ -127,7 +127,7 @@ final class Http2IT {
         assertEquals(PROTOCOL_ERROR, response.errorCode(), what);
         TestServer.await("the record", () -> !recorded.isEmpty());
         assertEquals(List.of(400), List.copyOf(recorded), what);
-        assertEquals(1, server.server.counters().rejected(RejectReason.MALFORMED), what);
+        assertEquals(1, server.server.counters().rejected.of(RejectReason.MALFORMED), what);
         client.headers(3, true, get("/after"));
         assertEquals("GET HTTP_2 http a /after", client.await(Http2Frames.DATA).text());
     }
@@ -210,14 +210,14 @@ final class Http2IT {
         assertEquals(1, client.await(Http2Frames.HEADERS).stream());
         TestServer.await("the record", () -> !recorded.isEmpty());
         assertEquals(List.of(431), List.copyOf(recorded));
-        assertEquals(1, server.server.counters().rejected(RejectReason.HEADER_TOO_LARGE));
+        assertEquals(1, server.server.counters().rejected.of(RejectReason.HEADER_TOO_LARGE));
     }
 
     @Test
     void overlongPathsGet414() throws IOException {
         client.headers(1, true, get("/" + "a".repeat(2100)));
         assertTrue(client.await(Http2Frames.DATA).text().contains("too long"));
-        assertEquals(1, server.server.counters().rejected(RejectReason.URI_TOO_LONG));
+        assertEquals(1, server.server.counters().rejected.of(RejectReason.URI_TOO_LONG));
     }
 
     @Test

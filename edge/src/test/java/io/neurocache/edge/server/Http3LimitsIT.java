@@ -75,7 +75,7 @@ final class Http3LimitsIT {
             long most =
                     FrequencyLimitTest.allowedSince(startNanos) + TestOptions.LIMITS.streams() + 1;
             assertTrue(handled <= most, handled + " requests reached the handler");
-            assertEquals(1, server.server.counters().rejected(RejectReason.MALFORMED));
+            assertEquals(1, server.server.counters().rejected.of(RejectReason.MALFORMED));
         }
     }
 
@@ -113,7 +113,7 @@ final class Http3LimitsIT {
             client.get("/after-its-acknowledgment");
             server.handler.release();
             TestServer.await("its end", () -> server.handler.broken.get() == 1);
-            assertEquals(0, server.server.counters().rejected(RejectReason.TOO_SLOW));
+            assertEquals(0, server.server.counters().rejected.of(RejectReason.TOO_SLOW));
         }
     }
 
@@ -129,7 +129,7 @@ final class Http3LimitsIT {
             stream.writeAndFlush(head).sync();
             TestServer.await(
                     "the rejection",
-                    () -> server.server.counters().rejected(RejectReason.MALFORMED) == 1);
+                    () -> server.server.counters().rejected.of(RejectReason.MALFORMED) == 1);
         }
     }
 
@@ -201,7 +201,7 @@ final class Http3LimitsIT {
         try (TestServer server = server();
                 AutoCloseable _ = Http3RawClient.connectRejected(server.secure("/"), "P-521")) {
             TestServer.await(
-                    "its end", () -> server.server.counters().rejected(RejectReason.TLS) == 1);
+                    "its end", () -> server.server.counters().rejected.of(RejectReason.TLS) == 1);
             assertTrue(server.server.drain(Duration.ofSeconds(10)));
         }
     }
@@ -221,7 +221,8 @@ final class Http3LimitsIT {
                         server(options -> options.withTimeouts(TestOptions.headerWithin(wait)));
                 AutoCloseable _ = Http3RawClient.connectHalfway(server.secure("/"))) {
             TestServer.await(
-                    "its end", () -> server.server.counters().rejected(RejectReason.TOO_SLOW) > 0);
+                    "its end",
+                    () -> server.server.counters().rejected.of(RejectReason.TOO_SLOW) > 0);
             assertFalse(server.server.counters().connectionsOpen.sum() > 0);
         }
     }

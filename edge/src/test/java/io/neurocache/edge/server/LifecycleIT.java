@@ -73,7 +73,7 @@ final class LifecycleIT {
                 third.send("GET /3 HTTP/1.1\r\nHost: a\r\n\r\n").readUntil(" /3");
                 assertEquals("", second.readToEnd().replace("<reset>", ""));
             }
-            assertEquals(1, server.server.counters().rejected(RejectReason.CONNECTION_LIMIT));
+            assertEquals(1, server.server.counters().rejected.of(RejectReason.CONNECTION_LIMIT));
             first.send("GET /4 HTTP/1.1\r\nHost: a\r\n\r\n").readUntil(" /4");
         }
     }

@@ -81,7 +81,7 @@ final class MemoryBudgetIT {
 
     private void awaitLosers(int count) {
         TestServer.await(
-                "losers", () -> server.server.counters().rejected(RejectReason.MEMORY) >= count);
+                "losers", () -> server.server.counters().rejected.of(RejectReason.MEMORY) >= count);
     }
 
     @Test

@@ -136,7 +136,7 @@ final class ProxyProtocolIT {
         try (TestServer server = start("10.0.0.0/8");
                 RawClient client = server.connect()) {
             assertEquals("", client.readToEnd().replace("<reset>", ""));
-            assertEquals(1, server.server.counters().rejected(RejectReason.NOT_A_PROXY));
+            assertEquals(1, server.server.counters().rejected.of(RejectReason.NOT_A_PROXY));
         }
     }
 }

@@ -214,7 +214,7 @@ final class ServerNamesIT {
         TestServer.await(
                 "the end of both connections",
                 () -> server.server.counters().connectionsOpen.sum() == 0);
-        assertTrue(server.server.counters().rejected(RejectReason.TLS) >= 2);
+        assertTrue(server.server.counters().rejected.of(RejectReason.TLS) >= 2);
     }
 
     @Test

@@ -51,7 +51,7 @@ final class TimeoutsIT {
         start(new ServerTimeouts(SHORT, LONG, LONG, LONG, LONG));
         String response = server.exchange("GET / HTTP/1.1\r\nHost: a\r\nX: y");
         assertTrue(response.startsWith("HTTP/1.1 408 "), response);
-        assertEquals(1, server.server.counters().rejected(RejectReason.TOO_SLOW));
+        assertEquals(1, server.server.counters().rejected.of(RejectReason.TOO_SLOW));
     }
 
     @Test
@@ -170,7 +170,7 @@ final class TimeoutsIT {
             assertTrue(
                     server.handler.bytesPassed.get() < 8 << 20,
                     "bytes passed to the exchange: " + server.handler.bytesPassed.get());
-            assertEquals(1, server.server.counters().rejected(RejectReason.TOO_SLOW));
+            assertEquals(1, server.server.counters().rejected.of(RejectReason.TOO_SLOW));
         }
     }
 

@@ -242,7 +242,7 @@ final class Metrics {
                 .json(
                         "",
                         "Requests with the outcome origin by reason.",
-                        s -> Sample.byName(MissReason.values(), s.edge.traffic().misses()::get));
+                        s -> Sample.byName(MissReason.values(), s.edge.traffic().misses()::of));
         section("origins").json("", "The 50 busiest origins.", Sample::originRows);
         section("routes").json("", "The 50 busiest routes.", Sample::routeRows);
         section("problems").json("", "What needs an operator.", s -> s.health.problems());
@@ -417,11 +417,11 @@ final class Metrics {
         process.counter(
                 "http_requests{protocol}",
                 "Requests of visitors, peers and operators.",
-                s -> Sample.byName(HttpVersion.values(), s.server::requests));
+                s -> Sample.byName(HttpVersion.values(), s.server.requests::of));
         process.counter(
                 "http_refused{reason}",
                 "Requests and connections rejected, or closed for lack of memory or connections.",
-                s -> Sample.byName(RejectReason.values(), s.server::rejected));
+                s -> Sample.byName(RejectReason.values(), s.server.rejected::of));
         process.counter(
                 "http_received_bytes",
                 "Body bytes received from any client.",

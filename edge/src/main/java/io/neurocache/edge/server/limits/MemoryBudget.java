@@ -329,7 +329,7 @@ public final class MemoryBudget {
         private void lose(RejectReason reason) {
             if (isOpen) {
                 close();
-                loop.counters.countRejection(reason);
+                loop.counters.rejected.count(reason);
                 loop.evictions.add(evict);
                 if (loop.evictions.size() == 1) {
                     loop.executor.execute(loop);

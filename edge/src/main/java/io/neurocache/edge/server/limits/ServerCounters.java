@@ -1,9 +1,7 @@
 package io.neurocache.edge.server.limits;
 
+import io.neurocache.base.Tally;
 import io.neurocache.edge.http.HttpVersion;
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The counters of a server. Thread-safe; sums are exact while nothing is being counted. */
@@ -20,42 +18,16 @@ public final class ServerCounters {
     /** Bytes of request bodies. */
     public final LongAdder bodyBytesReceived = new LongAdder();
 
-    private final Map<HttpVersion, LongAdder> requests = new EnumMap<>(HttpVersion.class);
-    private final Map<RejectReason, LongAdder> rejected = new EnumMap<>(RejectReason.class);
+    /** Requests that reached the handler. */
+    public final Tally<HttpVersion> requests = new Tally<>(HttpVersion.class);
 
-    public ServerCounters() {
-        for (HttpVersion protocol : HttpVersion.values()) {
-            requests.put(protocol, new LongAdder());
-        }
-        for (RejectReason rejectReason : RejectReason.values()) {
-            rejected.put(rejectReason, new LongAdder());
-        }
-    }
+    /** Requests and connections that the server has rejected or ended. */
+    public final Tally<RejectReason> rejected = new Tally<>(RejectReason.class);
 
-    /** Returns the number of requests of an HTTP version that reached the handler. */
-    public long requests(HttpVersion protocol) {
-        return adder(requests, protocol).sum();
-    }
-
-    /** Returns the number of requests and connections rejected for a reason. */
-    public long rejected(RejectReason rejectReason) {
-        return adder(rejected, rejectReason).sum();
-    }
+    public ServerCounters() {}
 
     public void opened() {
         connectionsOpen.increment();
         connectionsTotal.increment();
-    }
-
-    public void request(HttpVersion protocol) {
-        adder(requests, protocol).increment();
-    }
-
-    public void countRejection(RejectReason rejectReason) {
-        adder(rejected, rejectReason).increment();
-    }
-
-    private static <K> LongAdder adder(Map<K, LongAdder> adders, K key) {
-        return Objects.requireNonNull(adders.get(key));
     }
 }
