@@ -2,7 +2,6 @@ package io.neurocache.edge.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.util.concurrent.FastThreadLocal;
 import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
@@ -20,13 +19,7 @@ public final class HeadBuffer {
     /** Larger arrays are released after use, because heads of that size are rare. */
     private static final int MAX_KEPT_BYTES = 64 << 10;
 
-    private static final FastThreadLocal<HeadBuffer> OF_LOOP =
-            new FastThreadLocal<>() {
-                @Override
-                protected HeadBuffer initialValue() {
-                    return new HeadBuffer();
-                }
-            };
+    private static final ThreadLocal<HeadBuffer> OF_LOOP = ThreadLocal.withInitial(HeadBuffer::new);
 
     private byte[] bytes = new byte[INITIAL_BYTES];
     private int length;

@@ -3,7 +3,6 @@ package io.neurocache.edge.server;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.http3.DefaultHttp3GoAwayFrame;
 import io.netty.handler.codec.http3.DefaultHttp3SettingsFrame;
 import io.netty.handler.codec.http3.Http3;
@@ -16,6 +15,7 @@ import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.neurocache.base.Budget;
+import io.neurocache.edge.channel.Handlers;
 import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.QuicBuffers;
@@ -74,13 +74,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
 
     /** Adds this handler and the codec to the channel. */
     void start() {
-        var requests =
-                new ChannelInitializer<QuicStreamChannel>() {
-                    @Override
-                    protected void initChannel(QuicStreamChannel stream) {
-                        opened(stream);
-                    }
-                };
+        var requests = Handlers.<QuicStreamChannel>onInit(this::opened);
         var settings =
                 new Http3Settings()
                         .maxFieldSectionSize(serverContext.limits.headerBytes())

@@ -4,7 +4,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.WriteBufferWaterMark;
@@ -15,6 +14,7 @@ import io.netty.handler.codec.quic.Quic;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.neurocache.base.Check;
 import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.channel.Handlers;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.RejectReason;
@@ -159,13 +159,7 @@ public final class HttpServer implements AutoCloseable {
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                        .childHandler(
-                                new ChannelInitializer<Channel>() {
-                                    @Override
-                                    protected void initChannel(Channel channel) {
-                                        accept(channel);
-                                    }
-                                })
+                        .childHandler(Handlers.onInit(this::accept))
                         .bind(address)
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {

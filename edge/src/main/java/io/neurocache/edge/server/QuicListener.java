@@ -4,9 +4,6 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
@@ -21,6 +18,7 @@ import io.netty.handler.codec.quic.QuicServerCodecBuilder;
 import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.neurocache.base.Budget;
+import io.neurocache.edge.channel.Handlers;
 import io.neurocache.edge.server.limits.QuicMemory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -86,22 +84,23 @@ final class QuicListener {
                 .group(loop)
                 .channel(threads.datagramChannel())
                 .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
-                .handler(
-                        new ChannelInitializer<Channel>() {
-                            @Override
-                            protected void initChannel(Channel channel) {
-                                var unproven = new UnprovenClients();
-                                channel.pipeline()
-                                        .addLast(
-                                                socket,
-                                                unproven,
-                                                new Traffic(serverContext.memory.quic(loop)),
-                                                codec(unproven)
-                                                        .connectionIdAddressGenerator(socket)
-                                                        .build(),
-                                                new Failures());
-                            }
-                        });
+                .handler(Handlers.onInit(channel -> addHandlers(channel, socket)));
+    }
+
+    /** The error of a single datagram does not affect other connections, and is only logged. */
+    private void addHandlers(Channel channel, QuicSteering.Socket socket) {
+        var unproven = new UnprovenClients();
+        QuicMemory.Part memory = serverContext.memory.quic(channel.eventLoop());
+        var traffic =
+                Handlers.onRead(datagram -> memory.received(bytesOf(datagram), System.nanoTime()));
+        channel.pipeline()
+                .addLast(socket, unproven, traffic)
+                .addLast(codec(unproven).connectionIdAddressGenerator(socket).build())
+                .addLast(Handlers.onError(cause -> LOG.debug("cannot process a datagram", cause)));
+    }
+
+    private static int bytesOf(Object datagram) {
+        return ((DatagramPacket) datagram).content().readableBytes();
     }
 
     private QuicServerCodecBuilder codec(UnprovenClients unproven) {
@@ -125,12 +124,7 @@ final class QuicListener {
                         .tokenHandler(
                                 new QuicTokens(System::nanoTime, new SecureRandom(), needsNoRetry))
                         .handler(
-                                new ChannelInitializer<QuicChannel>() {
-                                    @Override
-                                    protected void initChannel(QuicChannel channel) {
-                                        accept(channel, unproven);
-                                    }
-                                });
+                                Handlers.<QuicChannel>onInit(channel -> accept(channel, unproven)));
         if (threads.epoll()) {
             codec.option(
                     QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR,
@@ -155,29 +149,5 @@ final class QuicListener {
             return;
         }
         new Http3Connection(serverContext, channel, client).start();
-    }
-
-    /** Counts what arrives, before the library gets it. */
-    private static final class Traffic extends ChannelInboundHandlerAdapter {
-        private final QuicMemory.Part memory;
-
-        Traffic(QuicMemory.Part memory) {
-            this.memory = memory;
-        }
-
-        @Override
-        public void channelRead(ChannelHandlerContext ctx, Object datagram) {
-            int bytes = ((DatagramPacket) datagram).content().readableBytes();
-            memory.received(bytes, System.nanoTime());
-            ctx.fireChannelRead(datagram);
-        }
-    }
-
-    /** Logs errors of a single datagram, which do not affect other connections. */
-    private static final class Failures extends ChannelInboundHandlerAdapter {
-        @Override
-        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            LOG.debug("cannot process a datagram", cause);
-        }
     }
 }

@@ -3,8 +3,6 @@ package io.neurocache.edge.server;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
@@ -108,7 +106,7 @@ final class StreamExchange extends BaseExchange {
                     channel.writeAndFlush(
                                     new DefaultHttp3UnknownFrame(
                                             RESERVED_TYPE, Unpooled.EMPTY_BUFFER))
-                            .addListener(new WriteCompletion(1, 0));
+                            .addListener(done -> written(done.isSuccess(), 1, 0));
         }
     }
 
@@ -178,33 +176,23 @@ final class StreamExchange extends BaseExchange {
         int memory = FRAME_BYTES + (hasUnchargedView ? 0 : bytes);
         // A stream that loses is reset soon. Until then it must not have gaps.
         share.charge(memory);
-        ChannelFuture future = stream.data(data, last);
-        var _ = future.addListener(new WriteCompletion(bytes, memory));
+        var _ =
+                stream.data(data, last)
+                        .addListener(done -> written(done.isSuccess(), bytes, memory));
     }
 
     /** Subtracts a written buffer from the pending bytes. */
-    private final class WriteCompletion implements ChannelFutureListener {
-        private final int bytes;
-        private final int memory;
-
-        WriteCompletion(int bytes, int memory) {
-            this.bytes = bytes;
-            this.memory = memory;
+    private void written(boolean isSuccess, int bytes, int memory) {
+        pendingBytes -= bytes;
+        share.release(memory);
+        progressNanos = System.nanoTime();
+        if (!isSuccess && !ended()) {
+            // The client has closed this stream: nothing more will arrive.
+            stream.close();
+        } else if (isBodyUnwanted() && !body.inputEnded()) {
+            stream.reset(RequestStream.End.UNWANTED);
         }
-
-        @Override
-        public void operationComplete(ChannelFuture future) {
-            pendingBytes -= bytes;
-            share.release(memory);
-            progressNanos = System.nanoTime();
-            if (!future.isSuccess() && !ended()) {
-                // The client has closed this stream: nothing more will arrive.
-                stream.close();
-            } else if (isBodyUnwanted() && !body.inputEnded()) {
-                stream.reset(RequestStream.End.UNWANTED);
-            }
-            stream.queued(-bytes);
-        }
+        stream.queued(-bytes);
     }
 
     @Override

@@ -1,9 +1,8 @@
 package io.neurocache.edge.client.pool;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2GoAwayFrame;
@@ -29,6 +28,7 @@ import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
+import io.neurocache.edge.channel.Handlers;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.http.ResponseCheck;
 import java.util.concurrent.Semaphore;
@@ -71,7 +71,7 @@ final class Http2OriginConnection extends SharedConnection {
     final boolean tls;
     final Semaphore readAhead;
 
-    private final Received received = new Received();
+    private final ChannelHandler received = Handlers.onRead(_ -> received());
 
     private int maxRequests = MAX_REQUESTS;
     private int controlFrames;
@@ -96,7 +96,13 @@ final class Http2OriginConnection extends SharedConnection {
                         .maxHeaderListSize(ResponseCheck.MAX_HEAD_BYTES)
                         .initialWindowSize(MIN_WINDOW_BYTES);
         this.codec = new CodecBuilder().initialSettings(settings).flushPreface(false).build();
-        channel.pipeline().addLast(received, codec, new Http2MultiplexHandler(new NoPush()), this);
+        // The codec rejects streams that the origin opens, because push is disabled.
+        var multiplexer =
+                new Http2MultiplexHandler(
+                        Handlers.onInit(pushed -> {
+                            var _ = pushed.close();
+                        }));
+        channel.pipeline().addLast(received, codec, multiplexer, this);
     }
 
     /** Builds a codec that writes whole frames. */
@@ -231,22 +237,5 @@ final class Http2OriginConnection extends SharedConnection {
         isViolated = Http2CodecUtil.getEmbeddedHttp2Exception(cause) != null;
         String reason = OriginFailure.reason(cause);
         close(isViolated ? "the response is not valid HTTP/2: " + reason : reason);
-    }
-
-    /** Notices that bytes arrive, before they are decoded. */
-    private final class Received extends ChannelInboundHandlerAdapter {
-        @Override
-        public void channelRead(ChannelHandlerContext ctx, Object message) {
-            received();
-            ctx.fireChannelRead(message);
-        }
-    }
-
-    /** Handles streams that the origin opens. The codec rejects them, because push is disabled. */
-    private static final class NoPush extends ChannelInitializer<Channel> {
-        @Override
-        protected void initChannel(Channel pushed) {
-            var _ = pushed.close();
-        }
     }
 }

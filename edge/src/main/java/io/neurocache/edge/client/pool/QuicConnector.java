@@ -3,13 +3,14 @@ package io.neurocache.edge.client.pool;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicClientCodecBuilder;
 import io.netty.util.concurrent.Future;
 import io.neurocache.edge.address.HostPort;
+import io.neurocache.edge.channel.Handlers;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
@@ -101,13 +102,10 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
         ChannelFuture open(InetSocketAddress target, long shareNanos) {
             monitor = new PeerSocketMonitor();
             QuicClientCodecBuilder quic = codec(Objects.requireNonNull(pool.trust), handshake);
+            ChannelHandler failures = Handlers.onError(monitor::failed);
             var setUp =
-                    new ChannelInitializer<Channel>() {
-                        @Override
-                        protected void initChannel(Channel socket) {
-                            socket.pipeline().addLast(monitor, quic.build(), monitor.failures());
-                        }
-                    };
+                    Handlers.onInit(
+                            made -> made.pipeline().addLast(monitor, quic.build(), failures));
             return new Bootstrap()
                     .group(owner.loop)
                     .channelFactory(pool.sockets)
@@ -124,12 +122,8 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
             }
             QuicChannel.newBootstrap(socket)
                     .handler(
-                            new ChannelInitializer<QuicChannel>() {
-                                @Override
-                                protected void initChannel(QuicChannel channel) {
-                                    var _ = new Http3PeerConnection(owner, channel);
-                                }
-                            })
+                            Handlers.<QuicChannel>onInit(
+                                    quic -> new Http3PeerConnection(owner, quic)))
                     // The attempt has its own timeout.
                     .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
                     .connect()

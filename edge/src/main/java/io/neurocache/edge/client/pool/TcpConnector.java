@@ -4,7 +4,6 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
@@ -16,6 +15,7 @@ import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.channel.Handlers;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.config.TlsSettings;
 import java.net.InetAddress;
@@ -84,19 +84,6 @@ record TcpConnector(
 
         @Override
         ChannelFuture open(InetSocketAddress target, long shareNanos) {
-            var setUp =
-                    new ChannelInitializer<Channel>() {
-                        @Override
-                        protected void initChannel(Channel made) throws SSLException {
-                            if (origin.tls()) {
-                                var server = new HostPort(first.serverName(), origin.port());
-                                SslHandler tls =
-                                        pool.tls.handler(made.alloc(), server, settings, http2);
-                                tls.setHandshakeTimeout(timeoutNanos, TimeUnit.NANOSECONDS);
-                                made.pipeline().addLast(tls, new Negotiation(tls));
-                            }
-                        }
-                    };
             Bootstrap bootstrap =
                     new Bootstrap()
                             .group(owner.loop)
@@ -106,7 +93,7 @@ record TcpConnector(
                             .option(
                                     ChannelOption.CONNECT_TIMEOUT_MILLIS,
                                     (int) Math.min(Integer.MAX_VALUE, shareNanos / 1_000_000))
-                            .handler(setUp);
+                            .handler(Handlers.onInit(this::addTls));
             if (!origin.isSocket()) {
                 return bootstrap
                         .channelFactory(pool.sockets)
@@ -120,6 +107,15 @@ record TcpConnector(
                     : bootstrap
                             .channel(NioDomainSocketChannel.class)
                             .connect(UnixDomainSocketAddress.of(origin.socket()));
+        }
+
+        private void addTls(Channel made) throws SSLException {
+            if (origin.tls()) {
+                var server = new HostPort(first.serverName(), origin.port());
+                SslHandler tls = pool.tls.handler(made.alloc(), server, settings, http2);
+                tls.setHandshakeTimeout(timeoutNanos, TimeUnit.NANOSECONDS);
+                made.pipeline().addLast(tls, new Negotiation(tls));
+            }
         }
 
         @Override

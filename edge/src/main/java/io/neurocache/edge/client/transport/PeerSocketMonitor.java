@@ -3,7 +3,6 @@ package io.neurocache.edge.client.transport;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.unix.Errors;
 import io.netty.channel.unix.Errors.NativeIoException;
@@ -44,16 +43,6 @@ public final class PeerSocketMonitor extends ChannelDuplexHandler {
         onReceived = then;
     }
 
-    /** Returns a handler to place after QUIC's, where socket errors end up. */
-    public ChannelInboundHandlerAdapter failures() {
-        return new ChannelInboundHandlerAdapter() {
-            @Override
-            public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-                failed(cause);
-            }
-        };
-    }
-
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object datagram) {
         onReceived.run();
@@ -65,8 +54,11 @@ public final class PeerSocketMonitor extends ChannelDuplexHandler {
         var _ = ctx.write(datagram, promise.unvoid().addListener(written));
     }
 
-    /** Reports a refusal once. Any other socket error counts as a lost packet. */
-    private void failed(Throwable cause) {
+    /**
+     * Handles an error of the socket, which a handler after QUIC's must pass here. Reports a
+     * refusal once; any other error counts as a lost packet.
+     */
+    public void failed(Throwable cause) {
         if (!isRefusal(cause)) {
             LOG.debug("cannot send or receive a datagram of a peer connection", cause);
         } else if (!refused) {

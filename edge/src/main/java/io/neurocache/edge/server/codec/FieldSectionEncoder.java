@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.util.AsciiString;
-import io.netty.util.concurrent.FastThreadLocal;
 import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
@@ -23,13 +22,8 @@ import java.util.stream.IntStream;
  * string objects, whose hash HPACK and QPACK compute only once.
  */
 public final class FieldSectionEncoder {
-    private static final FastThreadLocal<FieldSectionEncoder> OF_LOOP =
-            new FastThreadLocal<>() {
-                @Override
-                protected FieldSectionEncoder initialValue() {
-                    return new FieldSectionEncoder();
-                }
-            };
+    private static final ThreadLocal<FieldSectionEncoder> OF_LOOP =
+            ThreadLocal.withInitial(FieldSectionEncoder::new);
     private static final AsciiString AGE = AsciiString.cached("age");
     private static final AsciiString ALT_SVC = AsciiString.cached("alt-svc");
     private static final AsciiString CACHE_STATUS = AsciiString.cached("cache-status");

@@ -1,7 +1,6 @@
 package io.neurocache.edge.server.codec;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.util.concurrent.FastThreadLocal;
 import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
@@ -28,23 +27,14 @@ final class HeadParser {
     private static final int MAX_METHOD = 32;
     private static final int MAX_EMPTY_LINES = 2;
     private static final byte[] HTTP_SLASH = "HTTP/".getBytes(StandardCharsets.ISO_8859_1);
-    private static final FastThreadLocal<byte[]> SCRATCH =
-            new FastThreadLocal<>() {
-                @Override
-                protected byte[] initialValue() {
-                    return new byte[1024];
-                }
-            };
+    private static final ThreadLocal<byte[]> SCRATCH =
+            ThreadLocal.withInitial(() -> new byte[1024]);
 
-    private static final FastThreadLocal<FieldLineCache<Field>> KNOWN =
-            new FastThreadLocal<>() {
-                @Override
-                protected FieldLineCache<Field> initialValue() {
-                    return new FieldLineCache<>();
-                }
-            };
+    private static final ThreadLocal<FieldLineCache<Field>> KNOWN =
+            ThreadLocal.withInitial(FieldLineCache::new);
 
     private final ServerLimits limits;
+    private final FieldLineCache<Field> known = KNOWN.get();
     private Fields.Builder fields = Fields.builder();
     private String method = "";
     private String target = "";
@@ -234,7 +224,6 @@ final class HeadParser {
     }
 
     private void fieldLine(byte[] line, int length) {
-        FieldLineCache<Field> known = KNOWN.get();
         Field field = known.find(line, 0, length);
         if (field == null) {
             field = parsed(line, length);
