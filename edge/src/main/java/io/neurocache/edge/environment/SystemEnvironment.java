@@ -6,6 +6,7 @@ import io.neurocache.base.CFunction;
 import io.neurocache.base.Check;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -74,18 +75,16 @@ enum SystemEnvironment implements EdgeEnvironment, EdgeClock {
 
         ThreadWorker(String name, Runnable prepareThread) {
             this.name = name;
+            ThreadFactory named = Thread.ofPlatform().name(name).daemon().factory();
+            ThreadFactory prepared =
+                    work ->
+                            named.newThread(() -> {
+                                prepareThread.run();
+                                work.run();
+                            });
             thread =
                     new ScheduledThreadPoolExecutor(
-                            1,
-                            work ->
-                                    Thread.ofPlatform()
-                                            .name(name)
-                                            .daemon()
-                                            .unstarted(() -> {
-                                                prepareThread.run();
-                                                work.run();
-                                            }),
-                            new ThreadPoolExecutor.DiscardPolicy());
+                            1, prepared, new ThreadPoolExecutor.DiscardPolicy());
             thread.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
             thread.allowCoreThreadTimeOut(true);
             thread.setRemoveOnCancelPolicy(true);

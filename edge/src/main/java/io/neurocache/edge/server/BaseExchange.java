@@ -348,16 +348,12 @@ abstract class BaseExchange extends RequestRecord implements Exchange, RequestBo
         }
         bodyBytes += bytes;
         client.server().counters.bodyBytesSent.add(bytes);
-        sendData(guarded(data), remaining == 0);
-    }
-
-    /** Without encryption only the kernel reads a view of the slab, and reports errors. */
-    private ByteBuf guarded(ByteBuf data) {
+        // Without encryption only the kernel reads a view of the slab, and reports errors.
         MappedBytes view = secure() ? MemoryBudget.viewOf(data) : null;
         if (view != null) {
             view.hideFromNativeCode();
         }
-        return data;
+        sendData(data, remaining == 0);
     }
 
     @Override
@@ -555,8 +551,6 @@ abstract class BaseExchange extends RequestRecord implements Exchange, RequestBo
     }
 
     private void checkLoop() {
-        if (!eventLoop.inEventLoop()) {
-            throw new IllegalStateException("exchange used outside its event loop");
-        }
+        Check.state(eventLoop.inEventLoop(), "exchange used outside its event loop");
     }
 }

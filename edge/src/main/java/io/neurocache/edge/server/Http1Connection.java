@@ -53,11 +53,11 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     }
 
     private final ClientConnection client;
+    private final Channel channel;
     private final ServerContext serverContext;
 
     private final FlushConsolidator flush;
     private final Http1Decoder decoder;
-    private @Nullable ChannelHandlerContext context;
     private @Nullable Http1Exchange exchange;
     private State state = State.IDLE;
     private long sinceNanos = System.nanoTime();
@@ -69,8 +69,9 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
 
     private Http1Connection(ClientConnection client) {
         this.client = client;
+        this.channel = client.channel();
         this.serverContext = client.server();
-        this.flush = new FlushConsolidator(client.channel(), client.share());
+        this.flush = new FlushConsolidator(channel, client.share());
         this.decoder = new Http1Decoder(this, serverContext.limits, client.isSecure());
     }
 
@@ -84,17 +85,12 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     /** A client that does not read its responses gets no more of them. */
     @Override
     public boolean wantsHead() {
-        return state == State.IDLE && client.share().isOpen() && client.channel().isWritable();
+        return state == State.IDLE && client.share().isOpen() && channel.isWritable();
     }
 
     @Override
     public boolean wantsBody() {
         return state == State.BUSY && exchange().body.wanted();
-    }
-
-    @Override
-    public void handlerAdded(ChannelHandlerContext ctx) {
-        context = ctx;
     }
 
     @Override
@@ -144,6 +140,10 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        failed(cause);
+    }
+
+    private void failed(Throwable cause) {
         switch (cause) {
             case IOException _ -> closeNow();
             case DecoderException _ -> reject(400, "the request is malformed");
@@ -206,7 +206,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     void startTunnel() {
         decoder.startTunnel();
         // A client that has sent everything may still wait for the rest of the other direction.
-        context().channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     }
 
     void responseEnded(boolean complete) {
@@ -232,7 +232,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         } else if (current.body.inputEnded()) {
             exchange = null;
             current.dispose();
-            if (serverContext.draining() && !decoder.headStarted()) {
+            if (serverContext.draining && !decoder.headStarted()) {
                 // This response was sent before the drain began, with keep-alive.
                 closeGracefully();
                 return;
@@ -256,7 +256,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
             decoder.resume();
         } catch (Exception e) {
             // ByteToMessageDecoder declares Exception; the cause is always in the decoder.
-            exceptionCaught(context(), e);
+            failed(e);
         }
     }
 
@@ -288,7 +288,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
                         .add("Content-Type", "text/plain")
                         .add("Connection", "close")
                         .add("Content-Length", Integer.toString(reason.length() + 1));
-        var _ = context().write(response.crlf().text(reason + "\n").toBuffer(context().alloc()));
+        var _ = channel.write(response.crlf().text(reason + "\n").toBuffer(channel.alloc()));
         if (failed != null) {
             failed.rejected(status, reason);
         } else {
@@ -299,12 +299,8 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     }
 
     void write(Object message) {
-        var _ = context().write(message, context().voidPromise());
+        var _ = channel.write(message, channel.voidPromise());
         flush.schedule();
-    }
-
-    ChannelHandlerContext context() {
-        return Objects.requireNonNull(context);
     }
 
     private Http1Exchange exchange() {
@@ -328,17 +324,16 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
 
     /** Closes the sending direction after all that has been written. */
     void shutdownOutput() {
-        context()
-                .writeAndFlush(Unpooled.EMPTY_BUFFER)
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
                 .addListener(_ -> {
                     sinceNanos = System.nanoTime();
-                    shutdownOutput(client.channel());
+                    closeOutput();
                 });
     }
 
     void closeNow() {
         state = State.CLOSING;
-        var _ = context().close();
+        var _ = channel.close();
     }
 
     private void checkDeadlines(long nowNanos) {
@@ -354,7 +349,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     }
 
     private boolean hasPendingWrites() {
-        var pending = context().channel().unsafe().outboundBuffer();
+        var pending = channel.unsafe().outboundBuffer();
         return pending != null && pending.totalPendingWriteBytes() > 0;
     }
 
@@ -392,13 +387,13 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         if (bytes != tunnelBytes || hasPendingWrites()) {
             tunnelBytes = bytes;
             sinceNanos = nowNanos;
-        } else if (serverContext.draining() && nowNanos - sinceNanos > LINGER_NANOS) {
+        } else if (serverContext.draining && nowNanos - sinceNanos > LINGER_NANOS) {
             closeNow();
         }
     }
 
     /** Closes the sending direction of a connection while the client may still send. */
-    private static void shutdownOutput(Channel channel) {
+    private void closeOutput() {
         if (!channel.isActive()) {
             return;
         }

@@ -90,7 +90,7 @@ final class Http1Exchange extends BaseExchange {
     }
 
     private void write(HeadBuffer bytes) {
-        connection.write(bytes.toBuffer(connection.context().alloc()));
+        connection.write(bytes.toBuffer(connection().alloc()));
     }
 
     @Override
@@ -100,7 +100,7 @@ final class Http1Exchange extends BaseExchange {
         endsWithConnection = tunnel || (kind == BodyKind.OPEN && !chunked);
         // Without a 100 response the client may or may not send the body (RFC 9110 §10.1.1), so the
         // start of the next request is unknown.
-        keepAlive &= !endsWithConnection && !continuePending && !client.server().drainAnnounced();
+        keepAlive &= !endsWithConnection && !continuePending && !client.server().drainAnnounced;
         HeadBuffer bytes = head(head.status()).add(head.fields());
         if (chunked) {
             bytes.add("Transfer-Encoding", "chunked");
@@ -148,10 +148,10 @@ final class Http1Exchange extends BaseExchange {
 
     @Override
     void sendAbort() {
-        connection.context().flush();
+        connection().flush();
         if (endsWithConnection) {
             // A regular close would look like the end of the body.
-            TcpGuard.of(connection.context().pipeline()).reset();
+            TcpGuard.of(connection().pipeline()).reset();
         }
         connection.closeNow();
     }

@@ -175,7 +175,7 @@ final class Http2Connection extends Http2ConnectionHandler {
         @Override
         public void onStreamActive(Http2Stream stream) {
             stream.setProperty(streamKey, new Http2RequestStream(stream, Http2Connection.this));
-            if (serverContext.drainAnnounced()) {
+            if (serverContext.drainAnnounced) {
                 announceDrain();
             }
         }

@@ -95,7 +95,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                     credit.closed(stream.streamId());
                 });
         new Http3RequestStream(client, waste, stream, buffers).start();
-        if (serverContext.drainAnnounced()) {
+        if (serverContext.drainAnnounced) {
             announceDrain();
         }
     }

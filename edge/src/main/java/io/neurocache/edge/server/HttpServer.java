@@ -52,16 +52,10 @@ public final class HttpServer implements AutoCloseable {
 
     private record Bound(Channel tcp, @Nullable ChannelGroup udp) {}
 
-    private HttpServer(
-            ServerOptions options,
-            IoThreads threads,
-            ExchangeHandler handler,
-            ServerCounters counters,
-            MemoryBudget memory)
-            throws IOException {
-        this.options = options;
+    private HttpServer(ServerContext serverContext, IoThreads threads) throws IOException {
+        this.options = serverContext.options;
         this.threads = threads;
-        this.serverContext = new ServerContext(options, threads.group(), handler, counters, memory);
+        this.serverContext = serverContext;
         try {
             if (options.certificates() != null) {
                 serverContext.tls =
@@ -92,7 +86,8 @@ public final class HttpServer implements AutoCloseable {
         var memory =
                 new MemoryBudget(
                         options.limits(), threads.group(), counters, MemoryBudget.socketsPerSide());
-        return new HttpServer(options, threads, handler, counters, memory);
+        return new HttpServer(
+                new ServerContext(options, threads.group(), handler, counters, memory), threads);
     }
 
     /**
@@ -103,7 +98,8 @@ public final class HttpServer implements AutoCloseable {
      */
     public HttpServer startAnother(ServerOptions other, ExchangeHandler handler)
             throws IOException {
-        return new HttpServer(other, threads, handler, counters(), memory());
+        return new HttpServer(
+                new ServerContext(other, threads.group(), handler, counters(), memory()), threads);
     }
 
     private static ChannelGroup group() {
@@ -227,7 +223,7 @@ public final class HttpServer implements AutoCloseable {
      * way, and it keeps accepting new ones.
      */
     public void announceDrain() {
-        serverContext.announceDrain();
+        serverContext.drainAnnounced = true;
         signal(ServerContext.Drain.ANNOUNCED);
     }
 

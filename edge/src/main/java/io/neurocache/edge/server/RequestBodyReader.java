@@ -112,15 +112,11 @@ final class RequestBodyReader {
     }
 
     boolean tooSlow(long nowNanos) {
-        if (rate == null) {
-            return false;
-        }
-        if (!wanted()) {
+        if (rate != null && !wanted()) {
             rate.pause();
             return false;
         }
-        rate.run(nowNanos);
-        return rate.tooSlow(nowNanos);
+        return rate != null && rate.tooSlow(nowNanos);
     }
 
     /**

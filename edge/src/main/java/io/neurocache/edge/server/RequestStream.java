@@ -395,16 +395,10 @@ abstract class RequestStream extends DeadlineCheck {
             cancel(408, "the client stopped reading");
         } else if (current.body.tooSlow(nowNanos)) {
             rejectBody(current, 408, "the request body is too slow");
-        } else if (current.isSilent(nowNanos)) {
-            timeOut(current);
-        } else {
+        } else if (!current.isSilent(nowNanos)) {
             current.chargeUnread(nowNanos);
             current.probe(nowNanos);
-        }
-    }
-
-    private void timeOut(StreamExchange current) {
-        if (current.headSent()) {
+        } else if (current.headSent()) {
             cancel(504, "the request took too long");
         } else {
             reject(504, "the request took too long");

@@ -42,8 +42,12 @@ final class ServerContext {
             new IdentityHashMap<>();
     private final List<Future<?>> ticks = new ArrayList<>();
     private volatile @Nullable String altSvc;
-    private volatile boolean drainAnnounced;
-    private volatile boolean draining;
+
+    /** Whether clients should not reuse their connections. */
+    volatile boolean drainAnnounced;
+
+    /** Whether connections should close after their current requests. */
+    volatile boolean draining;
 
     /** For new connections; null on a plaintext server. */
     volatile @Nullable TlsContexts tls;
@@ -95,20 +99,6 @@ final class ServerContext {
     boolean admits(Channel channel, ChannelGroup connections) {
         connections.add(channel);
         return !draining;
-    }
-
-    /** Returns whether connections should close after their current requests. */
-    boolean draining() {
-        return draining;
-    }
-
-    /** Returns whether clients should not reuse their connections. */
-    boolean drainAnnounced() {
-        return drainAnnounced;
-    }
-
-    void announceDrain() {
-        drainAnnounced = true;
     }
 
     void startDraining() {

@@ -130,7 +130,9 @@ final class ServerNameHandler extends SniHandler {
             ChannelHandlerContext ctx, @Nullable String name, @Nullable SslContext context)
             throws Exception {
         if (context != null) {
-            if (name != null && !isChallenge && contexts.needsClientCertificate(name)) {
+            if (name != null
+                    && !isChallenge
+                    && contexts.certificates().needsClientCertificate(name)) {
                 // No request arrives before the handshake has succeeded.
                 ctx.channel()
                         .attr(CERTIFIED)

@@ -24,9 +24,7 @@ import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.cert.X509Certificate;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import javax.net.ssl.KeyManagerFactory;
@@ -39,13 +37,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param own for clients that send no server name; that of the default site, if there is one
  * @param sites the contexts of sites by host; null if {@code own} serves every name
- * @param clientAuthorities for each of these hosts, who signs the certificates of its clients
  * @param quic the context for QUIC, which selects a certificate by name itself; null without HTTP/3
  */
 record TlsContexts(
+        ServerCertificates certificates,
         SslContext own,
         @Nullable HostMap<SslContext> sites,
-        HostMap<List<X509Certificate>> clientAuthorities,
         @Nullable QuicSslContext quic) {
 
     /**
@@ -61,41 +58,23 @@ record TlsContexts(
     static TlsContexts of(ServerCertificates certificates, boolean http3) throws SSLException {
         HostMap<ServerCertificate> sites = certificates.sites();
         return new TlsContexts(
-                tcpBuilder(unnamed(certificates), HTTP).build(),
-                sites == null ? null : tcpContexts(sites, certificates.clientAuthorities()),
-                certificates.clientAuthorities(),
+                certificates,
+                tcpBuilder(certificates.unnamed(), HTTP).build(),
+                sites == null ? null : tcpContexts(sites, certificates),
                 http3 && Quic.isAvailable() ? quicContext(certificates) : null);
-    }
-
-    private static ServerCertificate unnamed(ServerCertificates certificates) {
-        HostMap<ServerCertificate> sites = certificates.sites();
-        return Objects.requireNonNullElse(
-                sites == null ? null : sites.find(HostMap.ANY), certificates.own());
-    }
-
-    /** Returns whether the clients of a host need a certificate. */
-    boolean needsClientCertificate(String name) {
-        return needsClientCertificate(clientAuthorities, name);
-    }
-
-    private static boolean needsClientCertificate(
-            HostMap<List<X509Certificate>> clientAuthorities, String name) {
-        List<X509Certificate> authorities = clientAuthorities.find(name);
-        return authorities != null && !authorities.isEmpty();
     }
 
     /** Hosts with the same certificate share a context, unless their clients need certificates. */
     private static HostMap<SslContext> tcpContexts(
-            HostMap<ServerCertificate> sites, HostMap<List<X509Certificate>> clientAuthorities)
-            throws SSLException {
+            HostMap<ServerCertificate> sites, ServerCertificates certificates) throws SSLException {
         HostMap<SslContext> shared = sites.map(each -> tcpBuilder(each, HTTP).build());
         Map<String, SslContext> byHost = new HashMap<>();
         for (String host : sites.hosts()) {
             SslContext context = shared.find(host);
-            if (needsClientCertificate(clientAuthorities, host)) {
+            if (certificates.needsClientCertificate(host)) {
                 // Its own context also has its own session tickets: a session with another host
                 // cannot be resumed here.
-                var trusted = Objects.requireNonNull(clientAuthorities.find(host));
+                var trusted = Objects.requireNonNull(certificates.clientAuthorities().find(host));
                 context =
                         tcpBuilder(Objects.requireNonNull(sites.find(host)), HTTP)
                                 .trustManager(trusted)
@@ -144,16 +123,14 @@ record TlsContexts(
         if (sites == null) {
             return quicBuilder(own).build();
         }
-        QuicSslContext unnamed = quicBuilder(unnamed(certificates)).build();
+        QuicSslContext unnamed = quicBuilder(certificates.unnamed()).build();
         HostMap<QuicSslContext> named = sites.map(certificate -> quicBuilder(certificate).build());
         return quicBuilder(own)
                 .sni(name -> {
                     if (name == null) {
                         return unnamed;
                     }
-                    return needsClientCertificate(certificates.clientAuthorities(), name)
-                            ? null
-                            : named.find(name);
+                    return certificates.needsClientCertificate(name) ? null : named.find(name);
                 })
                 .build();
     }

@@ -4,6 +4,7 @@ import io.neurocache.edge.address.HostMap;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,5 +28,15 @@ public record ServerCertificates(
     /** Creates a choice of one. */
     public static ServerCertificates of(ServerCertificate own) {
         return new ServerCertificates(own, null);
+    }
+
+    /** Returns the one for clients that send no server name: that of the default site, if any. */
+    public ServerCertificate unnamed() {
+        return Objects.requireNonNullElse(sites == null ? null : sites.find(HostMap.ANY), own);
+    }
+
+    public boolean needsClientCertificate(String host) {
+        List<X509Certificate> authorities = clientAuthorities.find(host);
+        return authorities != null && !authorities.isEmpty();
     }
 }

@@ -90,19 +90,14 @@ public final class FieldSectionEncoder {
     }
 
     private static Line read(byte[] bytes, int from, int to) {
-        int colon = from;
-        while (colon < to && bytes[colon] != ':') {
-            colon++;
-        }
-        if (colon == from || colon == to) {
+        String line = new String(bytes, from, to - from, StandardCharsets.ISO_8859_1);
+        int colon = line.indexOf(':');
+        if (colon <= 0) {
             return new Line(AsciiString.EMPTY_STRING, AsciiString.EMPTY_STRING, false);
         }
-        String name = new String(bytes, from, colon - from, StandardCharsets.ISO_8859_1);
-        String value = new String(bytes, colon + 1, to - colon - 1, StandardCharsets.ISO_8859_1);
-        return new Line(
-                lowerCase(name),
-                new AsciiString(Tokens.oneLine(value.trim())),
-                !FieldKind.CONNECTION.includes(name));
+        String name = line.substring(0, colon);
+        var value = new AsciiString(Tokens.oneLine(line.substring(colon + 1).trim()));
+        return new Line(lowerCase(name), value, !FieldKind.CONNECTION.includes(name));
     }
 
     private static AsciiString lowerCase(String name) {

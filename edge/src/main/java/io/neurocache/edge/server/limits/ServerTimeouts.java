@@ -4,6 +4,8 @@ import io.neurocache.base.Check;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * How long the server waits for a client, and at most for a handler.
@@ -44,10 +46,8 @@ public record ServerTimeouts(
      * Returns how often to check deadlines: a fraction of the shortest one, between 20 ms and 1 s.
      */
     public Duration sweepPeriod() {
-        long shortest =
-                Math.min(
-                        Math.min(header.toMillis(), Math.min(idle.toMillis(), silence.toMillis())),
-                        Math.min(stalledWrite.toMillis(), uploadGrace.toMillis()));
-        return Duration.ofMillis(Math.clamp(shortest / 8, 20, 1_000));
+        Duration shortest =
+                Collections.min(List.of(header, idle, stalledWrite, uploadGrace, silence));
+        return Duration.ofMillis(Math.clamp(shortest.toMillis() / 8, 20, 1_000));
     }
 }

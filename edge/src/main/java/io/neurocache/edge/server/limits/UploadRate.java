@@ -16,15 +16,6 @@ public final class UploadRate {
         this.bytesPerWindow = (long) (bytesPerSecond * (graceNanos / 1e9));
     }
 
-    /** The server starts or continues to read. */
-    public void run(long nowNanos) {
-        if (!running) {
-            running = true;
-            windowStartNanos = nowNanos;
-            windowBytes = 0;
-        }
-    }
-
     /** The server stops reading for now, so the client cannot be too slow. */
     public void pause() {
         running = false;
@@ -34,11 +25,13 @@ public final class UploadRate {
         windowBytes += bytes;
     }
 
+    /** Checks the window that has ended, if any. The first call after a pause starts one. */
     public boolean tooSlow(long nowNanos) {
-        if (!running || nowNanos - windowStartNanos < graceNanos) {
+        if (running && nowNanos - windowStartNanos < graceNanos) {
             return false;
         }
-        boolean slow = windowBytes < bytesPerWindow;
+        boolean slow = running && windowBytes < bytesPerWindow;
+        running = true;
         windowStartNanos = nowNanos;
         windowBytes = 0;
         return slow;

@@ -11,20 +11,20 @@ final class UploadRateTest {
 
     @Test
     void noClientIsTooSlowWithinTheGracePeriod() {
-        rate.run(0);
+        assertFalse(rate.tooSlow(0));
         assertFalse(rate.tooSlow(10 * SECOND - 1));
     }
 
     @Test
     void lessThanTheRateOverAGracePeriodIsTooSlow() {
-        rate.run(0);
+        assertFalse(rate.tooSlow(0));
         rate.received(999);
         assertTrue(rate.tooSlow(10 * SECOND));
     }
 
     @Test
     void aBurstDoesNotCompensateForALaterStall() {
-        rate.run(0);
+        assertFalse(rate.tooSlow(0));
         rate.received(1_000_000);
         assertFalse(rate.tooSlow(10 * SECOND));
         assertTrue(rate.tooSlow(20 * SECOND));
@@ -32,10 +32,9 @@ final class UploadRateTest {
 
     @Test
     void timeWithoutReadingDoesNotCount() {
-        rate.run(0);
+        assertFalse(rate.tooSlow(0));
         rate.pause();
         assertFalse(rate.tooSlow(100 * SECOND));
-        rate.run(100 * SECOND);
         assertFalse(rate.tooSlow(105 * SECOND));
         assertTrue(rate.tooSlow(110 * SECOND));
     }
