@@ -112,7 +112,8 @@ public final class Edge extends EdgeCore {
                     new PeerPool(
                             threads.group(),
                             new ReflectiveChannelFactory<>(threads.datagramChannel()),
-                            PeerOptions.defaults()));
+                            PeerOptions.defaults(),
+                            EdgeEnvironment.real().clock()));
         }
 
         Outside outside() {

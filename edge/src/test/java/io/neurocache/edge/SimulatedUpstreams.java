@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.client.BodylessCall;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
@@ -126,7 +125,7 @@ final class SimulatedUpstreams implements OriginClient, PeerClient {
     @Override
     public void retain(Collection<PeerAddress> members) {}
 
-    private final class Call implements BodylessCall {
+    private final class Call implements OriginCall {
         private final RequestHead request;
         private final OriginListener listener;
         private final boolean isPeer;

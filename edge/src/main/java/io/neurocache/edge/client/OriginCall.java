@@ -7,7 +7,8 @@ import java.time.Duration;
 /**
  * A request to an origin or peer. Confined to the event loop on which it was started.
  *
- * <p>Calls after the end are ignored, and buffers passed to them are released.
+ * <p>Calls after the end are ignored, and buffers passed to them are released. The defaults are for
+ * a request without a body.
  */
 public interface OriginCall {
     /** How long a WebSocket or a stream of events may be silent. */
@@ -30,12 +31,16 @@ public interface OriginCall {
     default void waitForClient() {}
 
     /** Sends part of the request body; takes ownership. Accepted even when not writable. */
-    void sendBody(ByteBuf data);
+    default void sendBody(ByteBuf data) {
+        data.release();
+    }
 
-    void endBody(Fields trailers);
+    default void endBody(Fields trailers) {}
 
     /** Returns whether more of the request body should be sent now. */
-    boolean isWritable();
+    default boolean isWritable() {
+        return false;
+    }
 
     /**
      * Returns the address that the request was last sent to, as {@code host:port}; may be empty.

@@ -1,11 +1,10 @@
 package io.neurocache.edge.upstream;
 
-import io.neurocache.edge.client.BodylessCall;
 import io.neurocache.edge.client.OriginCall;
 import org.jspecify.annotations.Nullable;
 
 /** A call that passes what its listener wants to another one, which may start later or change. */
-abstract class ForwardingCall implements BodylessCall {
+abstract class ForwardingCall implements OriginCall {
     private @Nullable OriginCall target;
     private boolean isPaused;
     private boolean waitsForClient;

@@ -175,7 +175,8 @@ public final class VirtualEdge implements AutoCloseable {
                         () -> {
                             throw new AssertionError("peers need the sockets of an EdgeRig");
                         },
-                        PeerOptions.defaults());
+                        PeerOptions.defaults(),
+                        InstantSource.system());
         PurgeExecutor executor = (index, purge) -> edge().apply(index, purge);
         // The index is higher than any that an earlier edge in this folder has reached.
         cluster =

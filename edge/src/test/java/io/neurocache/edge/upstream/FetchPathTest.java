@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.edge.address.OriginAddress;
-import io.neurocache.edge.client.BodylessCall;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
@@ -204,7 +203,7 @@ class FetchPathTest {
                 RequestHead request,
                 Object client,
                 OriginListener listener) {
-            return new BodylessCall() {
+            return new OriginCall() {
                 @Override
                 public void waitForClient() {
                     waitsForPeer = true;

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.neurocache.cluster.sim.World;
-import io.neurocache.edge.client.BodylessCall;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
@@ -207,7 +206,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
     }
 
     /** Passes a response to the event loop of its request. The end may overtake the head. */
-    private static final class Call implements BodylessCall {
+    private static final class Call implements OriginCall {
         private final EventLoop loop;
         private final String upstream;
         private final OriginListener listener;

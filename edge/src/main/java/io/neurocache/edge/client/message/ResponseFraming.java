@@ -79,15 +79,11 @@ public enum ResponseFraming {
                 String text = parameter.strip().toLowerCase(Locale.ROOT);
                 if (text.startsWith("timeout=")) {
                     long seconds = Tokens.length(text.substring("timeout=".length()));
-                    return seconds < 0 ? usualNanos : nanosBelow(seconds);
+                    long nanos = TimeUnit.SECONDS.toNanos(seconds - 1);
+                    return seconds < 0 ? usualNanos : Math.clamp(nanos, 0, MAX_IDLE_NANOS);
                 }
             }
         }
         return Math.min(usualNanos, MAX_IDLE_NANOS);
-    }
-
-    private static long nanosBelow(long seconds) {
-        long nanos = TimeUnit.SECONDS.toNanos(Math.max(0, seconds - 1));
-        return Math.min(nanos, MAX_IDLE_NANOS);
     }
 }

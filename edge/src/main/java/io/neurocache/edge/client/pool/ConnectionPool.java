@@ -322,7 +322,7 @@ final class ConnectionPool {
             ahead = null;
         } else {
             openings.remove(call);
-            connection.serverName = call.serverName();
+            connection.serverName = call.serverName;
             call.connected(connection.newStream());
         }
         long maxAgeNanos = limits.maxAge().toNanos();
@@ -356,7 +356,7 @@ final class ConnectionPool {
         openings.remove(call);
         if (connector.isMultiplexed() && shared.isEmpty()) {
             // They wait for this connection.
-            failWaiting(failure, other -> other.serverName().equals(call.serverName()));
+            failWaiting(failure, other -> other.serverName.equals(call.serverName));
         }
         requestEnded(false);
         call.attemptFailed(failure);
@@ -397,8 +397,8 @@ final class ConnectionPool {
                 !connector.hasOneConnection()
                         && (!connector.isMultiplexed()
                                 || openings.keySet().stream()
-                                        .noneMatch(other ->
-                                                other.serverName().equals(call.serverName())));
+                                        .noneMatch(
+                                                other -> other.serverName.equals(call.serverName)));
         return open < max && (mayOpen || sharedConnection(call) != null);
     }
 

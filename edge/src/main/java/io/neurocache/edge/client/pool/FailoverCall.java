@@ -47,7 +47,6 @@ final class FailoverCall extends PooledCall {
 
     private OriginServer server;
     private OriginAddress address;
-    private String serverName = "";
 
     /** The last origin for whose first lookup the call has waited. */
     private @Nullable Origin awaited;
@@ -87,7 +86,7 @@ final class FailoverCall extends PooledCall {
     void acquire(boolean fresh) {
         if (server.ips.isEmpty()
                 && !address.isSocket()
-                && !isProbe()
+                && !isProbe
                 && !server.origin.equals(awaited)) {
             awaited = server.origin;
             var _ = awaited.firstLookup.thenRunAsync(this::resolved, loop);
@@ -125,16 +124,11 @@ final class FailoverCall extends PooledCall {
     }
 
     private int maxRequests() {
-        return isProbe() ? 0 : group.rules().maxRequests();
+        return isProbe ? 0 : group.rules().maxRequests();
     }
 
     private String serverName(String authority) {
         return OriginTls.serverName(address, group.site().tls(), authority);
-    }
-
-    @Override
-    String serverName() {
-        return serverName;
     }
 
     @Override
@@ -177,7 +171,7 @@ final class FailoverCall extends PooledCall {
 
     @Override
     boolean failOver(ResponseHead response) {
-        if (isProbe()
+        if (isProbe
                 || !HealthCheck.isUnavailable(response.status())
                 || !server.origin.hasAlternatives(group)) {
             return false;
@@ -204,7 +198,7 @@ final class FailoverCall extends PooledCall {
     ResponseHead responded(ResponseHead response) {
         stopWatching();
         server.responded(nanoTime());
-        if (!isProbe()) {
+        if (!isProbe) {
             stats().responded(nanoTime() - startNanos);
         }
         return toPublic(response);
@@ -253,7 +247,7 @@ final class FailoverCall extends PooledCall {
 
     private void blame(FailedAttempt failedAttempt) {
         if (failedAttempt.requestSent()
-                && !isProbe()
+                && !isProbe
                 && server.origin.hasAlternatives(group)
                 && server.hasRespondedSince(nanoTime() - ALIVE_NANOS)) {
             suspect();
@@ -268,7 +262,7 @@ final class FailoverCall extends PooledCall {
      */
     private boolean isOfRequest(FailedAttempt failedAttempt) {
         return failedAttempt.requestSent()
-                ? !isProbe()
+                ? !isProbe
                         && (failedAttempt.kind() == Kind.CLOSED
                                 || server.hasRespondedSince(startNanos))
                 : failedAttempt.detail().startsWith(TcpConnector.TLS_ERROR);
@@ -283,7 +277,7 @@ final class FailoverCall extends PooledCall {
     @Override
     void attemptEnded(OriginStats.Result result) {
         stopWatching();
-        if (!isProbe()) {
+        if (!isProbe) {
             stats().ended(result);
         }
         if (load != null) {

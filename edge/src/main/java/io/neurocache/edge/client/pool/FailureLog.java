@@ -4,7 +4,7 @@ import io.neurocache.edge.client.OriginFailure;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -25,17 +25,10 @@ final class FailureLog {
 
     private final LongSupplier nanoTime;
     private final Consumer<String> lines;
-    private final Map<String, Suppression> origins = new ConcurrentHashMap<>();
+    private final Map<String, Pause> origins = new ConcurrentHashMap<>();
 
-    /** When the next line about an origin may follow, and how many failures it will count. */
-    private static final class Suppression {
-        private final AtomicLong nextNanos;
-        private final AtomicLong failures = new AtomicLong();
-
-        Suppression(long nowNanos) {
-            nextNanos = new AtomicLong(nowNanos);
-        }
-    }
+    /** When the next line about an origin may follow, and the failures since the last one. */
+    private record Pause(long endNanos, LongAdder failures) {}
 
     FailureLog() {
         this(System::nanoTime, LOG::warn);
@@ -52,15 +45,15 @@ final class FailureLog {
         if (origins.size() >= MAX_ORIGINS) {
             origins.clear();
         }
-        Suppression suppression =
-                origins.computeIfAbsent(failure.origin(), _ -> new Suppression(now));
-        long next = suppression.nextNanos.get();
-        // If several threads get here at once, the one that advances the time writes the line.
-        if (now - next < 0 || !suppression.nextNanos.compareAndSet(next, now + PERIOD.toNanos())) {
-            suppression.failures.incrementAndGet();
+        Pause pause =
+                origins.computeIfAbsent(failure.origin(), _ -> new Pause(now, new LongAdder()));
+        Pause next = new Pause(now + PERIOD.toNanos(), pause.failures);
+        // If several threads get here at once, the one that starts the next pause writes the line.
+        if (now - pause.endNanos < 0 || !origins.replace(failure.origin(), pause, next)) {
+            pause.failures.increment();
             return;
         }
-        long others = suppression.failures.getAndSet(0);
+        long others = pause.failures.sumThenReset();
         String more = others == 0 ? "" : "; " + others + " more failures since the last line";
         lines.accept("origin " + failure.origin() + ": " + failure.detail() + more);
     }

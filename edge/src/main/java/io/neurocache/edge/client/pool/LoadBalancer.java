@@ -80,11 +80,12 @@ final class LoadBalancer {
         List<Candidate<T>> candidates = new ArrayList<>(choices.size());
         for (int i = 0; i < choices.size(); i++) {
             T choice = choices.get(i);
-            int weight = weight(weights, i);
+            int weight = weights.isEmpty() ? 1 : weights.get(i);
             double load = key == null ? (double) active.applyAsInt(choice) / weight : 0;
             double uniform =
                     key == null ? 1 - ThreadLocalRandom.current().nextDouble() : hash(key, choice);
-            candidates.add(new Candidate<>(choice, load, draw(uniform, weight)));
+            // An exponential draw is the lowest with a probability in proportion to its weight.
+            candidates.add(new Candidate<>(choice, load, -Math.log(uniform) / weight));
         }
         candidates.sort(
                 Comparator.<Candidate<T>>comparingDouble(Candidate::load)
@@ -100,10 +101,6 @@ final class LoadBalancer {
         return ((Hashes.mix(pair + 0x9e3779b97f4a7c15L) >>> 11) + 1) * 0x1.0p-53;
     }
 
-    private static int weight(List<Integer> weights, int index) {
-        return weights.isEmpty() ? 1 : weights.get(index);
-    }
-
     /** Sorts a list and returns it. Reads each rank once: one that changes would break sorting. */
     static <T, R extends Comparable<R>> List<T> sort(List<T> choices, Function<T, R> rank) {
         if (choices.size() > 1) {
@@ -111,13 +108,5 @@ final class LoadBalancer {
             choices.sort(Comparator.comparing(choice -> ranks.computeIfAbsent(choice, rank)));
         }
         return choices;
-    }
-
-    /**
-     * Turns a uniform number in (0, 1] into an exponential one. Each address then has the lowest of
-     * all with a probability in proportion to its weight.
-     */
-    private static double draw(double uniform, int weight) {
-        return -Math.log(uniform) / weight;
     }
 }

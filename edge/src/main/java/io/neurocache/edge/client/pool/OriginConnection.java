@@ -119,7 +119,7 @@ final class OriginConnection extends OriginExchange {
         decoder.expect(head.method());
         isChunked = next.bodyLength() < 0;
         reservation = next.reservation();
-        serverName = next.serverName();
+        serverName = next.serverName;
         closesEarly = next.closesEarly();
         // One idle connection is enough to see whether the server still closes them early.
         boolean isSurplus = closesEarly.get() && !next.isRepeatable() && owner.hasIdle();
@@ -148,7 +148,7 @@ final class OriginConnection extends OriginExchange {
 
     /** Returns whether it has the server name of a call, and cannot fail it by being closed now. */
     boolean suits(PooledCall next) {
-        if (!serverName.equals(next.serverName())) {
+        if (!serverName.equals(next.serverName)) {
             return false;
         }
         if (closesEarly.get() && !isEarly()) {

@@ -124,9 +124,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
             HealthCheck check = new HealthCheck(server, kind, group);
             var target =
                     new FailoverCall.Target(this, loop, group, new ArrayList<>(List.of(server)));
-            FailoverCall call = new FailoverCall(target, check.request(), 0, Caller.EDGE, check);
-            call.leaveOutOfStats();
-            call.start();
+            new FailoverCall(target, check.request(), 0, Caller.EDGE, check).start();
         }
     }
 

@@ -47,16 +47,9 @@ public final class PeerPool implements PeerClient, AutoCloseable {
      * QUIC library cannot be loaded, every call fails as unreachable.
      *
      * @param sockets creates UDP sockets for these event loops
+     * @param clock for the validity of certificates
      */
     public PeerPool(
-            EventLoopGroup group,
-            ChannelFactory<? extends DatagramChannel> sockets,
-            PeerOptions options) {
-        this(group, sockets, options, InstantSource.system());
-    }
-
-    /** Creates a pool with another clock for certificate validity. */
-    PeerPool(
             EventLoopGroup group,
             ChannelFactory<? extends DatagramChannel> sockets,
             PeerOptions options,

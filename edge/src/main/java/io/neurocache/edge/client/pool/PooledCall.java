@@ -54,6 +54,13 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
     final EventLoop loop;
 
     final Caller caller;
+
+    /** Whether this is a health check, which metrics do not count. */
+    final boolean isProbe;
+
+    /** The name for TLS, which its connection must have been opened with; may be empty. */
+    String serverName = "";
+
     private RequestHead head;
     private long bodyLength;
 
@@ -94,9 +101,6 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
     private boolean paused;
     private boolean over;
 
-    /** Whether this is a health check, which metrics do not count. */
-    private boolean isProbe;
-
     /** Of the current response; 0 before its head. */
     private int status;
 
@@ -117,6 +121,7 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         this.listener = listener;
         this.bodyEnded = bodyLength == 0;
         this.caller = caller;
+        this.isProbe = listener instanceof HealthCheck;
     }
 
     /**
@@ -155,11 +160,6 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
     /** Returns true if it has selected another address instead of passing this response on. */
     boolean failOver(ResponseHead response) {
         return false;
-    }
-
-    /** Returns the name for TLS, which its connection must have been opened with; may be empty. */
-    String serverName() {
-        return "";
     }
 
     /** Returns {@link OriginServer#closesEarly} of the current address. */
@@ -206,10 +206,6 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         return isRepeatable() && connectedForNanos() < AT_ONCE_NANOS;
     }
 
-    boolean isProbe() {
-        return isProbe;
-    }
-
     /** Returns whether only one client waits for the response. */
     boolean waitsForClient() {
         return waitsForClient;
@@ -217,11 +213,6 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
 
     boolean hasSentBody() {
         return bodyStarted;
-    }
-
-    /** Excludes the call from the statistics of its addresses. */
-    void leaveOutOfStats() {
-        isProbe = true;
     }
 
     RequestHead head() {
@@ -449,9 +440,8 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
     private void finish() {
         over = true;
         leavePool();
-        for (ByteBuf data = early.poll(); data != null; data = early.poll()) {
-            data.release();
-        }
+        early.forEach(ByteBuf::release);
+        early.clear();
         dropSentBody();
     }
 

@@ -81,7 +81,7 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
     /** Returns whether it can take a call and is not older than this. */
     boolean hasRoom(PooledCall call, long maxAgeNanos) {
         return !isDraining
-                && serverName.equals(call.serverName())
+                && serverName.equals(call.serverName)
                 && owner.nanoTime() - madeNanos < maxAgeNanos
                 && mayOpenStream();
     }

@@ -111,7 +111,7 @@ record TcpConnector(
 
         private void addTls(Channel made) throws SSLException {
             if (origin.tls()) {
-                var server = new HostPort(first.serverName(), origin.port());
+                var server = new HostPort(first.serverName, origin.port());
                 SslHandler tls = pool.tls.handler(made.alloc(), server, settings, http2);
                 tls.setHandshakeTimeout(timeoutNanos, TimeUnit.NANOSECONDS);
                 made.pipeline().addLast(tls, new Negotiation(tls));
@@ -164,7 +164,7 @@ record TcpConnector(
                 }
                 try {
                     SSLSession session = tls.engine().getSession();
-                    pool.tls.verify(session, origin, first.site(), first.serverName());
+                    pool.tls.verify(session, origin, first.site(), first.serverName);
                 } catch (SSLException | CertificateParsingException e) {
                     fail(Kind.UNREACHABLE, TLS_ERROR + reason(e));
                     return;
