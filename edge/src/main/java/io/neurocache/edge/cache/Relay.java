@@ -29,7 +29,6 @@ import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.rules.Storability;
-import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.upstream.ClientRequest;
 import io.neurocache.edge.upstream.UpstreamCall;
 import java.net.InetAddress;
@@ -226,7 +225,7 @@ final class Relay implements OriginListener {
 
     private boolean isCompressed(ResponseHead head, long bodyLength) {
         Fields fields = exchange.request().fields();
-        return request.storePolicy().compression() == StorePolicy.Compression.ON
+        return request.storePolicy().compresses()
                 && CompressionRules.isCompressibleInPassing(fields, head, bodyLength)
                 && !fields.contains(PeerRequestInfo.NAME)
                 && (!CompressionRules.mayBeCrossSite(fields, exchange.visitor().scheme())

@@ -11,21 +11,17 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a rule requires of a request besides its path. All must hold. Immutable. */
-public final class Conditions {
+/**
+ * What a rule requires of a request besides its path. All must hold.
+ *
+ * @param host the only one that meets them, normalized; empty for any
+ */
+public record Conditions(String host, List<Condition> list) {
     public static final Conditions NONE = new Conditions("", List.of());
 
-    private final String host;
-    private final List<Condition> list;
-
     /** A condition on the request. Its {@code toString} has no secrets. */
-    interface Condition {
+    public interface Condition {
         Match match(RequestHead request);
-    }
-
-    private Conditions(String host, List<Condition> list) {
-        this.host = host;
-        this.list = list;
     }
 
     /** Requires a host, which has no port and may be in any case. */
@@ -57,11 +53,6 @@ public final class Conditions {
         return new Conditions(
                 host.isEmpty() ? more.host : host,
                 Stream.concat(list.stream(), more.list.stream()).distinct().toList());
-    }
-
-    /** Returns the only host that meets them; empty for any. */
-    public String host() {
-        return host;
     }
 
     public boolean isEmpty() {

@@ -101,10 +101,6 @@ public enum Limit {
         return max;
     }
 
-    public boolean accepts(long value) {
-        return value >= min && value <= max;
-    }
-
     public long parse(String text) {
         return unit.range(min, max).apply(text);
     }

@@ -19,7 +19,9 @@ public record Limits(Map<Limit, Long> values) {
         for (Limit limit : Limit.values()) {
             long value = values.getOrDefault(limit, limit.defaultValue());
             String range = "it must be " + limit.min() + " to " + limit.max();
-            Check.argument(limit.accepts(value), limit.key() + " is " + value + "; " + range);
+            Check.argument(
+                    value >= limit.min() && value <= limit.max(),
+                    limit.key() + " is " + value + "; " + range);
             all.put(limit, value);
         }
         values = Collections.unmodifiableMap(all);

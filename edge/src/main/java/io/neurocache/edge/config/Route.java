@@ -10,7 +10,6 @@ import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.KeyFields;
 import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.rules.StorePolicy.Caching;
-import io.neurocache.edge.rules.StorePolicy.Compression;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -177,7 +176,7 @@ public final class Route {
                 !get(RouteKey.CACHE) || !access.identityFields().isEmpty()
                         ? Caching.OFF
                         : ttl == null ? Caching.AS_STATED : Caching.FIXED_TTL,
-                get(RouteKey.COMPRESS) ? Compression.ON : Compression.OFF,
+                get(RouteKey.COMPRESS),
                 byStatus,
                 get(RouteKey.STALE_WHILE_REVALIDATE).toSeconds(),
                 Set.copyOf(get(RouteKey.IGNORE_CACHE_CONTROL)),

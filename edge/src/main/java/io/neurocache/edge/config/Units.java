@@ -4,7 +4,11 @@ import io.neurocache.base.Check;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -12,47 +16,32 @@ import java.util.stream.Stream;
  */
 public final class Units {
     private static final int MAX_DIGITS = 15;
-    private static final long KIB = 1L << 10;
-    private static final long MIB = 1L << 20;
-    private static final long GIB = 1L << 30;
-    private static final long TIB = 1L << 40;
+    private static final Pattern SIZE = Pattern.compile("(\\d+)(b|[kmgt](?:ib)?)");
+    private static final Pattern DURATION = Pattern.compile("(\\d+)(ms|[smhd])");
+    private static final Map<String, Long> BYTES =
+            Map.of("b", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30);
+    private static final Map<String, Long> MILLIS =
+            Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
 
     private Units() {}
 
     /** Parses a size. Units are powers of 1024. */
     public static long parseSize(String text) {
-        int unitStart = digits(text);
-        String unit = text.substring(unitStart).toLowerCase(Locale.ROOT);
-        long factor =
-                switch (unit) {
-                    case "b" -> 1;
-                    case "k", "kib" -> KIB;
-                    case "m", "mib" -> MIB;
-                    case "g", "gib" -> GIB;
-                    case "t", "tib" -> TIB;
-                    default -> 0;
-                };
+        Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
         Check.argument(
-                unitStart != 0 && factor != 0,
+                size.matches(),
                 "must be a whole number with a unit, such as 512MiB, 64m, 1g or 100b");
-        return product(text, unitStart, factor);
+        int power = "bkmgt".indexOf(size.group(2).charAt(0));
+        return product(size.group(1), 1L << (10 * power));
     }
 
     public static Duration parseDuration(String text) {
-        int unitStart = digits(text);
-        long millis =
-                switch (text.substring(unitStart)) {
-                    case "ms" -> 1;
-                    case "s" -> 1_000;
-                    case "m" -> 60_000;
-                    case "h" -> 3_600_000;
-                    case "d" -> 86_400_000;
-                    default -> 0;
-                };
+        Matcher time = DURATION.matcher(text);
         Check.argument(
-                unitStart != 0 && millis != 0,
+                time.matches(),
                 "must be a whole number with a unit, such as 500ms, 30s, 10m, 1h or 7d");
-        return Duration.ofMillis(product(text, unitStart, millis));
+        long millis = Objects.requireNonNull(MILLIS.get(time.group(2)));
+        return Duration.ofMillis(product(time.group(1), millis));
     }
 
     /** Returns the parser for a range of durations. */
@@ -78,8 +67,8 @@ public final class Units {
     }
 
     public static long parseCount(String text) {
-        Check.argument(!text.isEmpty() && digits(text) == text.length(), "must be a whole number");
-        return product(text, text.length(), 1);
+        Check.argument(text.matches("\\d+"), "must be a whole number");
+        return product(text, 1);
     }
 
     public static boolean parseOnOrOff(String text) {
@@ -99,45 +88,27 @@ public final class Units {
 
     /** Formats a size in the largest unit that divides it. */
     public static String formatSize(long bytes) {
-        if (bytes == 0 || bytes % KIB != 0) {
-            return bytes + "b";
-        }
-        if (bytes % MIB != 0) {
-            return bytes / KIB + "KiB";
-        }
-        return bytes % GIB == 0 ? bytes / GIB + "GiB" : bytes / MIB + "MiB";
+        return bytes == 0 ? "0b" : format(bytes, BYTES);
     }
 
     /** Formats a duration in the largest unit that divides it. */
     public static String formatDuration(Duration duration) {
-        long millis = duration.toMillis();
-        if (millis % 1_000 != 0) {
-            return millis + "ms";
-        }
-        long seconds = millis / 1_000;
-        if (seconds == 0 || seconds % 60 != 0) {
-            return seconds + "s";
-        }
-        if (seconds % 3_600 != 0) {
-            return seconds / 60 + "m";
-        }
-        return seconds % 86_400 == 0 ? seconds / 86_400 + "d" : seconds / 3_600 + "h";
+        return duration.toMillis() == 0 ? "0s" : format(duration.toMillis(), MILLIS);
     }
 
-    private static int digits(String text) {
-        int index = 0;
-        while (index < text.length() && text.charAt(index) >= '0' && text.charAt(index) <= '9') {
-            index++;
-        }
-        return index;
+    private static String format(long value, Map<String, Long> units) {
+        Map.Entry<String, Long> largest =
+                units.entrySet().stream()
+                        .filter(unit -> value % unit.getValue() == 0)
+                        .max(Map.Entry.comparingByValue())
+                        .orElseThrow();
+        return value / largest.getValue() + largest.getKey();
     }
 
-    private static long product(String text, int digits, long factor) {
-        Check.argument(digits <= MAX_DIGITS, "too large");
-        try {
-            return Math.multiplyExact(Long.parseLong(text.substring(0, digits)), factor);
-        } catch (ArithmeticException e) {
-            throw new IllegalArgumentException("too large", e);
-        }
+    private static long product(String digits, long factor) {
+        Check.argument(
+                digits.length() <= MAX_DIGITS && Long.parseLong(digits) <= Long.MAX_VALUE / factor,
+                "too large");
+        return Long.parseLong(digits) * factor;
     }
 }

@@ -6,7 +6,6 @@ import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.DictionaryRules;
 import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.Storability;
-import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.store.CompressedCopies;
 import io.neurocache.edge.store.StoredHead;
 
@@ -32,7 +31,7 @@ record CompressionChoice(ResponseHead head, Fields selecting, CompressedCopies c
             return new CompressionChoice(head, Fields.EMPTY, CompressedCopies.NONE);
         }
         boolean isCompressed =
-                request.storePolicy().compression() == StorePolicy.Compression.ON
+                request.storePolicy().compresses()
                         && provenance == StoredHead.Provenance.ORIGIN
                         && CompressionRules.isCompressible(head)
                         && (bodyLength < 0 || CompressionRules.isWorthwhile(bodyLength));

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param ttlSeconds lifetime of a response that states none, or of all responses if the origin's
  *     statements do not count; 0 for none, or {@link #ESTIMATED}
  * @param errorTtlMillis the same for errors (status 400 and above), which is never estimated
+ * @param compresses whether responses get compressed copies; see {@link CompressionRules}
  * @param ttlByStatus lifetimes in seconds by status, or by its first digit, whatever the origin
  *     states
  * @param staleWhileRevalidateSeconds how long a stale response is served while it is revalidated,
@@ -23,7 +24,7 @@ public record StorePolicy(
         long errorTtlMillis,
         SetCookie setCookie,
         Caching caching,
-        Compression compression,
+        boolean compresses,
         Map<Integer, Long> ttlByStatus,
         long staleWhileRevalidateSeconds,
         Set<Directive> ignored,
@@ -51,7 +52,7 @@ public record StorePolicy(
                     DEFAULT_ERROR_TTL_MILLIS,
                     SetCookie.REFUSE,
                     Caching.AS_STATED,
-                    Compression.OFF,
+                    /* compresses= */ false,
                     Map.of(),
                     0,
                     Set.of(),
@@ -91,13 +92,6 @@ public record StorePolicy(
          */
         FIXED_TTL,
         /** Not at all. */
-        OFF
-    }
-
-    public enum Compression {
-        /** Compressible responses get compressed copies; see {@link CompressionRules}. */
-        ON,
-        /** Clients get what the origin sent. */
         OFF
     }
 

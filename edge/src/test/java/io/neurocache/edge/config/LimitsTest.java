@@ -17,7 +17,7 @@ final class LimitsTest {
     @ParameterizedTest
     @EnumSource
     void everyDefaultIsInItsRange(Limit limit) {
-        assertTrue(limit.accepts(limit.defaultValue()));
+        assertTrue(limit.defaultValue() >= limit.min() && limit.defaultValue() <= limit.max());
         assertSame(limit, Limit.ofKey(limit.key()));
         assertEquals(limit.defaultValue(), Limits.DEFAULTS.values().get(limit));
     }

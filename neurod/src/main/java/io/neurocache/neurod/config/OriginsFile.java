@@ -147,18 +147,6 @@ public final class OriginsFile {
                 : preset.around(own.getFirst(), mapping.line("preset"), mapping.errors());
     }
 
-    /** Parses the path of a file, which is relative to the configuration that names it. */
-    static Path path(Path from, String text) {
-        Path path = Values.path(text);
-        if (from.equals(SHARED) && !path.isAbsolute()) {
-            throw new IllegalArgumentException(
-                    "must be an absolute path, such as /etc/neurocache/"
-                            + path.getFileName()
-                            + ", because all nodes use this configuration");
-        }
-        return from.toAbsolutePath().resolveSibling(path).normalize();
-    }
-
     static String host(String text) {
         Check.argument(!text.matches("[^:\\[\\]]+:\\d*"), "must be a host name without a port");
         // Host names follow the same rules as in an address.

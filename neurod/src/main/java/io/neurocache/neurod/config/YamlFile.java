@@ -135,18 +135,11 @@ final class YamlFile {
             } else if (event instanceof NodeEvent node && node.getAnchor() != null) {
                 addAt(event, "YAML anchors (&name) are not supported");
             }
-            if (hasTag(event)) {
+            if ((event instanceof ScalarEvent scalar && scalar.getTag() != null)
+                    || (event instanceof CollectionStartEvent start && start.getTag() != null)) {
                 addAt(event, "YAML tags (!name) are not supported");
             }
         }
-    }
-
-    private static boolean hasTag(Event event) {
-        return switch (event) {
-            case ScalarEvent scalar -> scalar.getTag() != null;
-            case CollectionStartEvent collection -> collection.getTag() != null;
-            default -> false;
-        };
     }
 
     private void addAt(Event event, String message) {

@@ -306,7 +306,14 @@ final class YamlMapping implements Mapping {
 
     /** Parses a path, which is relative to the file of this mapping. */
     Path path(String text) {
-        return OriginsFile.path(file, text);
+        Path path = Values.path(text);
+        if (file.equals(OriginsFile.SHARED) && !path.isAbsolute()) {
+            throw new IllegalArgumentException(
+                    "must be an absolute path, such as /etc/neurocache/"
+                            + path.getFileName()
+                            + ", because all nodes use this configuration");
+        }
+        return file.toAbsolutePath().resolveSibling(path).normalize();
     }
 
     /** Only reads HTML files, or a file for all nodes could publish their token and secret. */

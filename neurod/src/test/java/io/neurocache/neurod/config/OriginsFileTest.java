@@ -122,7 +122,7 @@ final class OriginsFileTest {
                         60_000,
                         StorePolicy.SetCookie.STRIP,
                         StorePolicy.Caching.AS_STATED,
-                        StorePolicy.Compression.OFF,
+                        /* compresses= */ false,
                         Map.of(),
                         0,
                         Set.of(),

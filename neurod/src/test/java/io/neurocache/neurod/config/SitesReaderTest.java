@@ -26,7 +26,6 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.StorePolicy.Caching;
-import io.neurocache.edge.rules.StorePolicy.Compression;
 import io.neurocache.edge.testing.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -267,16 +266,14 @@ final class SitesReaderTest {
                         origins:
                           - { pattern: "**", origin: http://c }
                         """);
-        assertEquals(Compression.ON, match(routes, "a.example", "x").storePolicy().compression());
-        assertEquals(
-                Compression.OFF, match(routes, "a.example", "api/x").storePolicy().compression());
-        assertEquals(Compression.OFF, match(routes, "b.example", "x").storePolicy().compression());
-        assertEquals(Compression.OFF, match(routes, "c.example", "x").storePolicy().compression());
-        assertEquals(
-                Compression.ON,
+        assertTrue(match(routes, "a.example", "x").storePolicy().compresses());
+        assertFalse(match(routes, "a.example", "api/x").storePolicy().compresses());
+        assertFalse(match(routes, "b.example", "x").storePolicy().compresses());
+        assertFalse(match(routes, "c.example", "x").storePolicy().compresses());
+        assertTrue(
                 match(read("sites: { a.example: http://a }"), "a.example", "x")
                         .storePolicy()
-                        .compression());
+                        .compresses());
     }
 
     @Test
