@@ -6,6 +6,7 @@ import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.SessionCookie;
+import io.neurocache.edge.http.Tokens;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -17,7 +18,6 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,9 +183,7 @@ public final class BrowserSessions {
     /** Returns the value of the cookie; empty without one. */
     private static String cookieOf(RequestHead request) {
         String name = nameOf(request);
-        return request.fields().all("Cookie").stream()
-                .flatMap(line -> Stream.of(line.split(";", -1)))
-                .map(String::trim)
+        return Tokens.cookies(request.fields()).stream()
                 .filter(pair -> pair.startsWith(name))
                 .map(pair -> pair.substring(name.length()))
                 .findFirst()

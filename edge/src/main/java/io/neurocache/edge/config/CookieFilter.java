@@ -2,7 +2,7 @@ package io.neurocache.edge.config;
 
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.rules.KeyFields;
+import io.neurocache.edge.http.Tokens;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,7 +27,7 @@ public record CookieFilter(List<Glob> names, boolean isSorted) {
         if (!request.contains(COOKIE)) {
             return request;
         }
-        List<String> kept = new ArrayList<>(KeyFields.pairs(request));
+        List<String> kept = new ArrayList<>(Tokens.cookies(request));
         kept.removeIf(cookie -> !passes(cookie));
         if (isSorted) {
             // Stable: of two cookies with one name, applications take the first or the last.

@@ -25,8 +25,11 @@ public final class HttpDate {
     private static final List<String> DAYS =
             List.of("Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday");
 
-    private static final String MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
-    private static final int IMF_LENGTH = 29;
+    private static final List<String> MONTHS =
+            List.of("Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" "));
+
+    /** The preferred format, IMF-fixdate. A 0 stands for any digit, a question mark for a name. */
+    private static final String SHAPE = "???, 00 ??? 0000 00:00:00 GMT";
 
     private static final long SECONDS_PER_DAY = 86_400;
 
@@ -47,7 +50,7 @@ public final class HttpDate {
      * @param nowMillis determines the century of a two-digit year
      */
     public static long parse(String text, long nowMillis) {
-        if (text.length() == IMF_LENGTH && text.charAt(3) == ',') {
+        if (text.length() == SHAPE.length() && text.charAt(3) == ',') {
             return parseImfFixdate(text);
         }
         Matcher asctime = ASCTIME.matcher(text);
@@ -68,101 +71,53 @@ public final class HttpDate {
         return parse(Tokens.trim(value), nowMillis);
     }
 
-    /** {@code Sun, 06 Nov 1994 08:49:37 GMT}. */
+    /** Parses a text of the length of {@link #SHAPE}. */
     private static long parseImfFixdate(String text) {
-        boolean framed =
-                isShortDay(text)
-                        && text.charAt(4) == ' '
-                        && text.charAt(7) == ' '
-                        && text.charAt(11) == ' '
-                        && text.charAt(16) == ' '
-                        && text.regionMatches(true, 25, " GMT", 0, 4);
-        if (!framed) {
+        for (int i = 0; i < SHAPE.length(); i++) {
+            char wanted = SHAPE.charAt(i);
+            char c = Character.toUpperCase(text.charAt(i));
+            if (wanted == '0' ? !Tokens.isDigit(c) : wanted != '?' && wanted != c) {
+                return INVALID;
+            }
+        }
+        int day = Integer.parseInt(text, 5, 7, 10);
+        int month = indexOfName(MONTHS, text, 8) + 1;
+        int year = Integer.parseInt(text, 12, 16, 10);
+        int hour = Integer.parseInt(text, 17, 19, 10);
+        int minute = Integer.parseInt(text, 20, 22, 10);
+        int second = Integer.parseInt(text, 23, 25, 10);
+        boolean isDay = month > 0 && day > 0 && day <= Month.of(month).length(Year.isLeap(year));
+        if (!isDay || indexOfName(DAYS, text, 0) < 0 || hour > 23 || minute > 59 || second > 60) {
             return INVALID;
         }
-        return instant(
-                number(text, 12, 16), month(text, 8), number(text, 5, 7), timeOfDay(text, 17));
+        long days = LocalDate.of(year, month, day).toEpochDay();
+        return (days * SECONDS_PER_DAY + hour * 3600L + minute * 60L + second) * 1000;
     }
 
+    /** A date more than 50 years ahead is in the most recent past year with the same two digits. */
     private static long parseRfc850(String text, long nowMillis) {
         Matcher date = RFC_850.matcher(text);
         if (!date.matches()) {
             return INVALID;
         }
-        int day = Integer.parseInt(date.group(1));
-        int month = month(date.group(2), 0);
-        int twoDigits = Integer.parseInt(date.group(3));
-        int timeOfDay = timeOfDay(date.group(4), 0);
-        int latestYear = utc(nowMillis).getYear() + 50;
-        int year = latestYear - Math.floorMod(latestYear - twoDigits, 100);
-        // A date more than 50 years ahead is in the most recent past year with these digits.
-        int dayThen = month == 2 && day == 29 ? 28 : day;
-        long fiftyYearsBefore = instant(year - 50, month, dayThen, timeOfDay);
-        if (fiftyYearsBefore != INVALID && fiftyYearsBefore > nowMillis) {
-            year -= 100;
-        }
-        return instant(year, month, day, timeOfDay);
+        LocalDateTime latest = utc(nowMillis).plusYears(50);
+        int year =
+                latest.getYear()
+                        - Math.floorMod(latest.getYear() - Integer.parseInt(date.group(3)), 100);
+        long millis = parse(date.replaceFirst("Sun, $1 $2 " + year + " $4 GMT"), nowMillis);
+        return millis > latest.toEpochSecond(ZoneOffset.UTC) * 1000
+                ? parse(date.replaceFirst("Sun, $1 $2 " + (year - 100) + " $4 GMT"), nowMillis)
+                : millis;
     }
 
-    private static boolean isShortDay(String text) {
-        for (String day : DAYS) {
-            if (text.regionMatches(true, 0, day, 0, 3)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Returns the month, 1 to 12, whose abbreviation is at an index, or -1. */
-    private static int month(String text, int at) {
-        for (int month = 0; month < 12; month++) {
-            if (text.regionMatches(true, at, MONTHS, month * 3, 3)) {
-                return month + 1;
+    /** Returns the index of the name whose first three letters are at a position, or -1. */
+    private static int indexOfName(List<String> names, String text, int at) {
+        for (int index = 0; index < names.size(); index++) {
+            if (text.regionMatches(true, at, names.get(index), 0, 3)) {
+                return index;
             }
         }
         return -1;
-    }
-
-    /** Returns the second of the day for {@code 08:49:37} at an index, or -1. */
-    private static int timeOfDay(String text, int at) {
-        int hour = number(text, at, at + 2);
-        int minute = number(text, at + 3, at + 5);
-        int second = number(text, at + 6, at + 8);
-        boolean valid =
-                text.charAt(at + 2) == ':'
-                        && text.charAt(at + 5) == ':'
-                        && hour >= 0
-                        && hour < 24
-                        && minute >= 0
-                        && minute < 60
-                        && second >= 0
-                        && second <= 60;
-        return valid ? hour * 3600 + minute * 60 + second : -1;
-    }
-
-    private static int number(String text, int from, int to) {
-        int number = 0;
-        for (int i = from; i < to; i++) {
-            int digit = text.charAt(i) - '0';
-            if (digit < 0 || digit > 9) {
-                return -1;
-            }
-            number = number * 10 + digit;
-        }
-        return number;
-    }
-
-    private static long instant(int year, int month, int day, int timeOfDay) {
-        boolean valid =
-                year >= 0
-                        && month > 0
-                        && day > 0
-                        && timeOfDay >= 0
-                        && day <= Month.of(month).length(Year.isLeap(year));
-        if (!valid) {
-            return INVALID;
-        }
-        return (LocalDate.of(year, month, day).toEpochDay() * SECONDS_PER_DAY + timeOfDay) * 1000;
     }
 
     /** Formats a time in the preferred format. The year must be 0 to 9999. */
@@ -171,10 +126,10 @@ public final class HttpDate {
         Check.argument(
                 time.getYear() >= 0 && time.getYear() <= 9999, "the year must have four digits");
         // A DateTimeFormatter would load locale data for the names.
-        StringBuilder text = new StringBuilder(IMF_LENGTH);
+        StringBuilder text = new StringBuilder(SHAPE.length());
         text.append(DAYS.get(time.getDayOfWeek().getValue() - 1), 0, 3).append(", ");
         appendTwoDigits(text, time.getDayOfMonth()).append(' ');
-        text.append(MONTHS, 3 * time.getMonthValue() - 3, 3 * time.getMonthValue()).append(' ');
+        text.append(MONTHS.get(time.getMonthValue() - 1)).append(' ');
         appendTwoDigits(text, time.getYear() / 100);
         appendTwoDigits(text, time.getYear() % 100).append(' ');
         appendTwoDigits(text, time.getHour()).append(':');

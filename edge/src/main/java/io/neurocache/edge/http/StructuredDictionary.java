@@ -81,14 +81,10 @@ public final class StructuredDictionary {
             }
             members.put(key, item);
             skip(true);
-            if (at == text.length()) {
-                return members;
-            }
-            if (text.charAt(at++) != ',') {
-                return null;
-            }
+            boolean hasComma = take(',');
             skip(true);
-            if (at == text.length()) {
+            // A comma stands between two members, and nowhere else.
+            if (hasComma != (at < text.length())) {
                 return null;
             }
         }
@@ -162,7 +158,7 @@ public final class StructuredDictionary {
     /** Reads an item. The caller rejects what follows unless it is a separator. */
     private @Nullable Item bareItem() {
         return switch (peek()) {
-            case '"' -> read(STRING, content -> new StringItem(unescaped(content)));
+            case '"' -> read(STRING, content -> new StringItem(Tokens.unescaped(content)));
             case '?' -> read(BOOLEAN, digit -> new BooleanItem(digit.equals("1")));
             case ':' -> read(BYTES, ByteSequenceItem::new);
             case '@' -> read(DATE, _ -> OTHER);
@@ -181,10 +177,6 @@ public final class StructuredDictionary {
         }
         at = matcher.end();
         return ofContent.apply(matcher.group(1));
-    }
-
-    private static String unescaped(String content) {
-        return content.indexOf('\\') < 0 ? content : content.replaceAll("\\\\(.)", "$1");
     }
 
     private @Nullable Item number() {

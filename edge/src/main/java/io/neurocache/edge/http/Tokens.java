@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,7 @@ public final class Tokens {
     private static final byte TOKEN = 1;
     private static final byte VISIBLE = 2;
     private static final byte FIELD = 4;
+    private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\(.)");
 
     /** The classes of the chars up to U+00FF; others belong to none. */
     private static final byte[] CLASSES = classes();
@@ -214,6 +217,14 @@ public final class Tokens {
         return elements;
     }
 
+    /** Returns the cookies of a request, as they are written. */
+    public static List<String> cookies(Fields request) {
+        return request.all("Cookie").stream()
+                .flatMap(line -> Stream.of(line.split(";", -1)))
+                .map(Tokens::trim)
+                .toList();
+    }
+
     /**
      * Adds each non-empty element of a list, trimmed. Commas inside quoted strings do not separate.
      * An unclosed quote is an ordinary char, so it cannot hide the elements after it.
@@ -263,24 +274,13 @@ public final class Tokens {
 
     /** Returns the content if the whole text is one quoted string, or null. */
     public static @Nullable String unquote(String text) {
-        int last = text.length() - 1;
-        if (last < 1 || text.charAt(0) != '"' || text.charAt(last) != '"') {
-            return null;
-        }
-        StringBuilder content = new StringBuilder(last);
-        for (int i = 1; i < last; i++) {
-            char c = text.charAt(i);
-            if (c == '"') {
-                return null;
-            }
-            if (c == '\\') {
-                i++;
-                if (i == last) {
-                    return null;
-                }
-            }
-            content.append(text.charAt(i));
-        }
-        return content.toString();
+        boolean isQuoted =
+                text.length() > 1 && text.charAt(0) == '"' && afterQuoted(text, 0) == text.length();
+        return isQuoted ? unescaped(text.substring(1, text.length() - 1)) : null;
+    }
+
+    /** Returns the content of a quoted string without the backslashes that escape. */
+    static String unescaped(String content) {
+        return content.indexOf('\\') < 0 ? content : ESCAPE.matcher(content).replaceAll("$1");
     }
 }

@@ -87,10 +87,6 @@ public final class ByteRanges {
                 return WHOLE;
             }
         }
-        return ofParts(parts, length);
-    }
-
-    private static Selection ofParts(List<Single> parts, long length) {
         if (parts.isEmpty()) {
             return new Unsatisfiable();
         }

@@ -5,6 +5,7 @@ import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +69,7 @@ public final class Conditional {
             return Outcome.PRECONDITION_FAILED;
         }
         if (fields.contains(IF_NONE_MATCH)) {
-            if (noneMatches(fields, selected)) {
+            if (!matches(fields, IF_NONE_MATCH, selected, EntityTags::weakMatch)) {
                 return Outcome.PROCEED;
             }
             return request.isRead() ? Outcome.NOT_MODIFIED : Outcome.PRECONDITION_FAILED;
@@ -83,12 +84,7 @@ public final class Conditional {
     private static boolean originPreconditionsHold(
             Fields request, @Nullable ResponseHead selected, long nowMillis) {
         if (request.contains(IF_MATCH)) {
-            if (EntityTags.isStar(request, IF_MATCH)) {
-                return selected != null;
-            }
-            String tag = selected == null ? null : selected.fields().first("ETag");
-            return tag != null
-                    && EntityTags.anyMatch(request, IF_MATCH, tag, EntityTags::strongMatch);
+            return matches(request, IF_MATCH, selected, EntityTags::strongMatch);
         }
         long since = HttpDate.parse(request, IF_UNMODIFIED_SINCE, nowMillis);
         if (since == HttpDate.INVALID) {
@@ -102,16 +98,15 @@ public final class Conditional {
         return modified == HttpDate.INVALID || modified <= since;
     }
 
-    private static boolean noneMatches(Fields request, @Nullable ResponseHead selected) {
-        if (selected == null) {
-            return true;
-        }
-        if (EntityTags.isStar(request, IF_NONE_MATCH)) {
-            return false;
-        }
-        String tag = selected.fields().first("ETag");
-        return tag == null
-                || !EntityTags.anyMatch(request, IF_NONE_MATCH, tag, EntityTags::weakMatch);
+    /** Returns whether there is a representation, and a precondition is a star or lists its tag. */
+    private static boolean matches(
+            Fields request,
+            String name,
+            @Nullable ResponseHead selected,
+            BiPredicate<String, String> match) {
+        String tag = selected == null ? null : selected.fields().first("ETag");
+        return (selected != null && EntityTags.isStar(request, name))
+                || (tag != null && EntityTags.anyMatch(request, name, tag, match));
     }
 
     /**

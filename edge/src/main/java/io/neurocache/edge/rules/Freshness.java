@@ -311,26 +311,22 @@ public record Freshness(
         if (!source.isAssumed() || alwaysValidate || Credentials.find(request) == null) {
             return this;
         }
-        return new Freshness(
-                responseTimeMillis,
-                correctedInitialAgeMillis,
-                freshnessLifetimeMillis,
-                staleWhileRevalidateSeconds,
-                staleIfErrorSeconds,
-                true,
-                staleForbidden,
-                source);
+        return with(freshnessLifetimeMillis, true);
     }
 
     /** Returns a copy that is stale from a time on, as after a soft purge. */
     public Freshness staleFrom(long millis) {
+        return with(Math.min(freshnessLifetimeMillis, currentAgeMillis(millis)), alwaysValidate);
+    }
+
+    private Freshness with(long lifetimeMillis, boolean validates) {
         return new Freshness(
                 responseTimeMillis,
                 correctedInitialAgeMillis,
-                Math.min(freshnessLifetimeMillis, currentAgeMillis(millis)),
+                lifetimeMillis,
                 staleWhileRevalidateSeconds,
                 staleIfErrorSeconds,
-                alwaysValidate,
+                validates,
                 staleForbidden,
                 source);
     }

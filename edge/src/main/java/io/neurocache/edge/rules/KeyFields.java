@@ -7,7 +7,6 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The fields and cookies that the operator has made part of the cache key. They are added to Vary,
@@ -57,7 +56,7 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
         if (cookies.isEmpty()) {
             return false;
         }
-        List<String> sent = pairs(request);
+        List<String> sent = Tokens.cookies(request);
         return response.all("Set-Cookie").stream()
                 .map(line -> Tokens.trim(line.split(";", 2)[0]))
                 .anyMatch(pair -> selects(pair) && !sent.contains(pair));
@@ -73,18 +72,10 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
         }
         Fields.Builder rest = request.toBuilder().remove(COOKIE);
         names.forEach(rest::remove);
-        pairs(request).stream()
+        Tokens.cookies(request).stream()
                 .filter(pair -> !selects(pair))
                 .forEach(pair -> rest.add(COOKIE, pair));
         return rest.build();
-    }
-
-    /** Returns the cookies of a request, as they are written. */
-    public static List<String> pairs(Fields request) {
-        return request.all(COOKIE).stream()
-                .flatMap(line -> Stream.of(line.split(";", -1)))
-                .map(Tokens::trim)
-                .toList();
     }
 
     private boolean selects(String pair) {
