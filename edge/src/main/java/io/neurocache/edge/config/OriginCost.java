@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param busyHours when fetches are slow or fail; null if never
  */
 public record OriginCost(double perGb, double perMillionRequests, @Nullable BusyHours busyHours) {
-    public static final OriginCost NONE = new OriginCost(0, 0);
+    public static final OriginCost NONE = new OriginCost(0, 0, null);
 
     public OriginCost {
         Check.argument(perGb >= 0 && perGb < Double.POSITIVE_INFINITY, "invalid price");
@@ -22,17 +22,13 @@ public record OriginCost(double perGb, double perMillionRequests, @Nullable Busy
                 "invalid price");
     }
 
-    public OriginCost(double perGb, double perMillionRequests) {
-        this(perGb, perMillionRequests, null);
-    }
-
     /** Reads a price per gigabyte, or a mapping with both prices. */
     static OriginCost read(Mapping from, String key) {
         Mapping both =
                 from.isMapping(key) ? from.mapping(key, List.of("gb", "million-requests")) : null;
         return both == null
-                ? new OriginCost(price(from, key), 0)
-                : new OriginCost(price(both, "gb"), price(both, "million-requests"));
+                ? new OriginCost(price(from, key), 0, null)
+                : new OriginCost(price(both, "gb"), price(both, "million-requests"), null);
     }
 
     private static double price(Mapping from, String key) {

@@ -61,11 +61,7 @@ public final class Routes {
     public record Listed(String hosts, Rule rule, Route route) {}
 
     public Routes(List<Rule> list) {
-        this(list, List.of());
-    }
-
-    public Routes(List<Rule> list, List<AddressRange> trustedProxies) {
-        this(new HostMap<>(Map.of()), list, trustedProxies);
+        this(new HostMap<>(Map.of()), list, List.of());
     }
 
     /**

@@ -20,10 +20,6 @@ public record Site(
         Check.argument(!hosts.isEmpty() && !rules.isEmpty(), "a site must have a host and a route");
     }
 
-    public Site(List<String> hosts, boolean servesHttp, List<Rule> rules) {
-        this(hosts, servesHttp, false, rules);
-    }
-
     /**
      * Returns whether it may also decide on objects under /cache/. A site that only rejects or
      * redirects unknown hosts must not hide uploads, and no request for one has a certificate.

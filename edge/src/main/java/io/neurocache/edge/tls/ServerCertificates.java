@@ -20,14 +20,10 @@ public record ServerCertificates(
         ServerCertificate own,
         @Nullable HostMap<ServerCertificate> sites,
         HostMap<List<X509Certificate>> clientAuthorities) {
-    /** Creates a choice for clients without certificates. */
-    public ServerCertificates(ServerCertificate own, @Nullable HostMap<ServerCertificate> sites) {
-        this(own, sites, sites == null ? new HostMap<>(Map.of()) : sites.map(_ -> List.of()));
-    }
 
     /** Creates a choice of one. */
     public static ServerCertificates of(ServerCertificate own) {
-        return new ServerCertificates(own, null);
+        return new ServerCertificates(own, null, new HostMap<>(Map.of()));
     }
 
     /** Returns the one for clients that send no server name: that of the default site, if any. */

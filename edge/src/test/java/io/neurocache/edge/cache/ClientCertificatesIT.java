@@ -77,7 +77,7 @@ class ClientCertificatesIT {
         Rule route = Rules.of(Glob.of("**"), List.of(origin.address()));
         Map<String, Site> sites =
                 Map.of(
-                        OPEN, new Site(List.of(OPEN), false, List.of(route)),
+                        OPEN, new Site(List.of(OPEN), false, false, List.of(route)),
                         PRIVATE, new Site(List.of(PRIVATE), false, true, List.of(route)));
         Routes routes = new Routes(new HostMap<>(sites), List.of(), List.of());
         rig = EdgeRig.start(folder.resolve("edge"), routes);
@@ -167,7 +167,7 @@ class ClientCertificatesIT {
                                                         + " $ssl_client_fingerprint",
                                                 "X-Cert",
                                                 "$ssl_client_escaped_cert")));
-        Site site = new Site(List.of(PRIVATE, OPEN), false, List.of(route));
+        Site site = new Site(List.of(PRIVATE, OPEN), false, false, List.of(route));
         rig.edge()
                 .replace(
                         new Routes(

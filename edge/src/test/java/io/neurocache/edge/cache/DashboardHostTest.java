@@ -75,7 +75,7 @@ class DashboardHostTest {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(PAGE));
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             Rule rule = Rules.of(Glob.of("**"), List.of(origin.address()));
-            Site site = new Site(List.of(HostMap.ANY), true, List.of(rule));
+            Site site = new Site(List.of(HostMap.ANY), true, false, List.of(rule));
             rig.edge()
                     .activate(
                             new Routes(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.Limits;
@@ -33,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -217,7 +219,10 @@ class PeersIT {
     @Test
     void anOriginCannotTellThreeEdgesFromOne() throws Exception {
         Routes behindProxy =
-                new Routes(List.of(route(origin)), List.of(AddressRange.parse("127.0.0.1")));
+                new Routes(
+                        new HostMap<>(Map.of()),
+                        List.of(route(origin)),
+                        List.of(AddressRange.parse("127.0.0.1")));
         for (EdgeRig rig : rigs) {
             rig.edge().replaceRoutes(behindProxy);
         }

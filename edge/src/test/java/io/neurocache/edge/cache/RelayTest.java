@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.RouteKey;
@@ -26,6 +27,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,7 +70,8 @@ class RelayTest {
     private Routes routes(String trusted) {
         Rule site =
                 Rules.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
-        return new Routes(List.of(site), List.of(AddressRange.parse(trusted)));
+        return new Routes(
+                new HostMap<>(Map.of()), List.of(site), List.of(AddressRange.parse(trusted)));
     }
 
     private Conversation.Request arrived() {

@@ -113,6 +113,7 @@ class RouteOptionsTest {
                     new Site(
                             List.of("a.example", "www.a.example"),
                             true,
+                            false,
                             List.of(route(origin, Conditions.NONE, shared)));
             Routes routes =
                     new Routes(

@@ -72,7 +72,7 @@ class SiteListenersIT {
 
     private Routes routes(boolean servesHttp, List<AddressRange> trustedProxies) {
         Rule route = Rules.of(Glob.of("**"), List.of(origin.address()));
-        Site site = new Site(List.of(HOST), servesHttp, List.of(route));
+        Site site = new Site(List.of(HOST), servesHttp, false, List.of(route));
         return new Routes(new HostMap<>(Map.of(HOST, site)), List.of(), trustedProxies);
     }
 
@@ -84,7 +84,9 @@ class SiteListenersIT {
                                 new Listener(ANY_PORT, Scheme.HTTP, 0, List.of(), true),
                                 new Listener(ANY_PORT, Scheme.HTTPS, publicPort, List.of(), true)),
                         new ServerCertificates(
-                                certificate, new HostMap<>(Map.of(HOST, certificate))),
+                                certificate,
+                                new HostMap<>(Map.of(HOST, certificate)),
+                                new HostMap<>(Map.of())),
                         (host, callback) -> callback.accept(host.equals(HOST) ? "token.key" : ""));
     }
 
@@ -138,13 +140,14 @@ class SiteListenersIT {
     void theDefaultSiteServesOtherNamesAndClientsWithoutOne(String name) throws Exception {
         ServerCertificate fallback = TestCertificates.in(folder).ofHost("default.test");
         Rule route = Rules.of(Glob.of("**"), List.of(origin.address()));
-        Site site = new Site(List.of(HostMap.ANY), false, List.of(route));
+        Site site = new Site(List.of(HostMap.ANY), false, false, List.of(route));
         rig.edge()
                 .replace(
                         new Routes(new HostMap<>(Map.of(HostMap.ANY, site)), List.of(), List.of()),
                         new ServerCertificates(
                                 rig.edge().certificates().own(),
-                                new HostMap<>(Map.of(HostMap.ANY, fallback))));
+                                new HostMap<>(Map.of(HostMap.ANY, fallback)),
+                                new HostMap<>(Map.of())));
         for (String host : List.of("other.test", "192.0.2.1", "other.test")) {
             try (SSLSocket socket =
                     (SSLSocket)

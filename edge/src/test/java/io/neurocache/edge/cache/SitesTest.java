@@ -182,7 +182,12 @@ class SitesTest {
         List<AddressRange> here = List.of(AddressRange.parse("127.0.0.1"));
         try (FakeOrigin origin = FakeOrigin.inMemory(script);
                 VirtualEdge rig =
-                        VirtualEdge.start(folder, new Routes(List.of(route("", origin)), here))) {
+                        VirtualEdge.start(
+                                folder,
+                                new Routes(
+                                        new HostMap<>(Map.of()),
+                                        List.of(route("", origin)),
+                                        here))) {
             port.set(origin.address().port());
             for (String method : List.of("GET", "GET", "POST")) {
                 String redirect =
@@ -200,7 +205,12 @@ class SitesTest {
         List<AddressRange> here = List.of(AddressRange.parse("127.0.0.1"));
         try (FakeOrigin origin = site("shop");
                 VirtualEdge rig =
-                        VirtualEdge.start(folder, new Routes(List.of(route("", origin)), here))) {
+                        VirtualEdge.start(
+                                folder,
+                                new Routes(
+                                        new HostMap<>(Map.of()),
+                                        List.of(route("", origin)),
+                                        here))) {
             String[] said = {"X-Forwarded-Proto: https", "X-Forwarded-For: 192.0.2.1"};
             rig.ask("GET", "shop.example", "/", said);
             rig.ask("GET", "shop.example", "/");
@@ -318,8 +328,8 @@ class SitesTest {
             String host, String target, String field, int status, String purged) throws Exception {
         try (FakeOrigin origin = site("shop")) {
             List<Rule> rules = List.of(route("", origin));
-            Site two = new Site(List.of("a.example.com", "b.example.com"), true, rules);
-            Site other = new Site(List.of("c.example.com"), true, rules);
+            Site two = new Site(List.of("a.example.com", "b.example.com"), true, false, rules);
+            Site other = new Site(List.of("c.example.com"), true, false, rules);
             HostMap<Site> sites =
                     new HostMap<>(
                             Map.of(
@@ -355,7 +365,7 @@ class SitesTest {
         Rule forSessions =
                 all.when(Conditions.of(NamedPattern.Place.COOKIE, "session"))
                         .with(RouteKey.CACHE, false);
-        Site site = new Site(List.of("shop.example"), true, List.of(forSessions, all));
+        Site site = new Site(List.of("shop.example"), true, false, List.of(forSessions, all));
         return new HostMap<>(Map.of("shop.example", site));
     }
 

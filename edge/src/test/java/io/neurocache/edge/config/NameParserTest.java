@@ -24,7 +24,7 @@ class NameParserTest {
     private static NameParser parser(String sites, Integer... ports) {
         Map<String, Site> byHost = new LinkedHashMap<>();
         for (String hosts : sites.equals("any") ? new String[0] : sites.split(" and ", -1)) {
-            Site site = new Site(List.of(hosts.split(" ", -1)), false, List.of(ALL));
+            Site site = new Site(List.of(hosts.split(" ", -1)), false, false, List.of(ALL));
             site.hosts().forEach(host -> byHost.put(host, site));
         }
         List<Rule> general = byHost.isEmpty() ? List.of(ALL) : List.of();

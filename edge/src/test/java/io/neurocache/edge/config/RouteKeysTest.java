@@ -97,6 +97,7 @@ final class RouteKeysTest {
                 new Site(
                         List.of("a.example", "www.a.example"),
                         false,
+                        false,
                         List.of(
                                 Rules.of(Glob.of("img/**"), ORIGIN),
                                 rule(beta, shared),
@@ -140,10 +141,12 @@ final class RouteKeysTest {
                 new Site(
                         List.of("www.example.com"),
                         false,
+                        false,
                         List.of(rule(Conditions.NONE, KeyNormalizer.NONE)));
         Site wildcard =
                 new Site(
                         List.of("*.example.com"),
+                        false,
                         false,
                         List.of(rule(Conditions.NONE, ignoring(false, "z"))));
         Routes routes =
@@ -175,7 +178,7 @@ final class RouteKeysTest {
 
     private static long sharedBy(String... hosts) {
         Rule shared = rule(Conditions.NONE, new KeyNormalizer(List.of(), false, hosts[0]));
-        Site site = new Site(List.of(hosts), false, List.of(shared));
+        Site site = new Site(List.of(hosts), false, false, List.of(shared));
         return new Routes(new HostMap<>(Map.of(hosts[0], site)), List.of(), List.of())
                 .all()
                 .getFirst()

@@ -89,8 +89,9 @@ final class RoutesTest {
 
     @Test
     void theHostsOfASiteUseOnlyItsRoutes() {
-        Site shop = new Site(List.of("shop.example", "::1"), false, List.of(of("a"), of("**")));
-        Site others = new Site(List.of("*.example"), false, List.of(of("**")));
+        Site shop =
+                new Site(List.of("shop.example", "::1"), false, false, List.of(of("a"), of("**")));
+        Site others = new Site(List.of("*.example"), false, false, List.of(of("**")));
         Routes routes = sites(others, shop);
 
         assertSame(shop.rules().getFirst(), first(routes, "shop.example", "a"));

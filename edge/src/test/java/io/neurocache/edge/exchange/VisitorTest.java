@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
@@ -18,7 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class VisitorTest {
     private static final Routes ROUTES =
-            new Routes(List.of(), List.of(AddressRange.parse("10.0.0.0/8")));
+            new Routes(
+                    new HostMap<>(Map.of()), List.of(), List.of(AddressRange.parse("10.0.0.0/8")));
 
     private static Visitor resolve(String connection, String reported) {
         Visitor connected =

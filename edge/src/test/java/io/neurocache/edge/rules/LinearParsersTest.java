@@ -3,6 +3,7 @@ package io.neurocache.edge.rules;
 import static io.neurocache.edge.testing.LinearTime.assertLinear;
 
 import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.CookieFilter;
 import io.neurocache.edge.config.NamedPattern;
 import io.neurocache.edge.config.Routes;
@@ -35,7 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LinearParsersTest {
     private static final int CHARS = 16 << 10;
     private static final Routes PROXIES =
-            new Routes(List.of(), List.of(AddressRange.parse("0.0.0.0/0")));
+            new Routes(
+                    new HostMap<>(Map.of()), List.of(), List.of(AddressRange.parse("0.0.0.0/0")));
 
     /** What is repeated, after what comes first. */
     private static final List<List<String>> SHAPES =

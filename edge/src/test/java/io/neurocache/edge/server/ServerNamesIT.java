@@ -113,7 +113,7 @@ final class ServerNamesIT {
         for (String host : hosts) {
             byHost.put(host, TestCertificates.in(folder).ofHost(host));
         }
-        return new ServerCertificates(OWN, new HostMap<>(byHost));
+        return new ServerCertificates(OWN, new HostMap<>(byHost), new HostMap<>(Map.of()));
     }
 
     private static String firstName(X509Certificate certificate) throws Exception {

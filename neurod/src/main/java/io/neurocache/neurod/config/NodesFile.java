@@ -31,7 +31,7 @@ public final class NodesFile {
 
     /** Reads the file. Returns its valid parts and adds the errors of the others. */
     static Nodes read(Path file, ConfigErrors configErrors) {
-        Node root = YamlFile.read(file, "\"nodes:\" and a list of nodes", configErrors);
+        Node root = new YamlFile(file, "\"nodes:\" and a list of nodes", configErrors).read();
         boolean isShort = isShortForm(root);
         YamlMapping mapping =
                 YamlMapping.of(

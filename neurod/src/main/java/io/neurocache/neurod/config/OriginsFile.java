@@ -43,11 +43,11 @@ public final class OriginsFile {
 
     /** Returns the valid parts of the file and adds the errors of the others. */
     static Origins read(Path file, ConfigErrors configErrors) {
-        return origins(file, YamlFile.read(file, EXPECTED, configErrors), configErrors);
+        return origins(file, new YamlFile(file, EXPECTED, configErrors).read(), configErrors);
     }
 
     static Origins parse(Path file, String text, ConfigErrors configErrors) {
-        return origins(file, YamlFile.parse(file, text, EXPECTED, configErrors), configErrors);
+        return origins(file, new YamlFile(file, EXPECTED, configErrors).parse(text), configErrors);
     }
 
     private static Origins origins(Path file, @Nullable Node root, ConfigErrors configErrors) {

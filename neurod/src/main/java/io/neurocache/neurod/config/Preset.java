@@ -104,7 +104,7 @@ enum Preset {
      */
     List<Rule> around(Rule rule, int line, ConfigErrors configErrors) {
         String file = "preset " + Units.label(this);
-        Node node = YamlFile.parse(Path.of(file), yaml + COMMON, "routes", configErrors);
+        Node node = new YamlFile(Path.of(file), "routes", configErrors).parse(yaml + COMMON);
         YamlMapping mapping =
                 Objects.requireNonNull(
                         YamlMapping.of(Path.of(file), configErrors, node, file, List.of()));

@@ -209,7 +209,7 @@ public record SiteEditor(String text) {
     }
 
     private MappingNode root() {
-        if (YamlFile.parse(OriginsFile.SHARED, text, "", new ConfigErrors())
+        if (new YamlFile(OriginsFile.SHARED, "", new ConfigErrors()).parse(text)
                 instanceof MappingNode root) {
             return root;
         }

@@ -93,7 +93,7 @@ final class SitesReader {
         List<OriginAddress> origins = byHost.list(key, RouteKey.MAX_ORIGINS, OriginAddress::parse);
         if (!origins.isEmpty()) {
             Rule rule = defaults(byHost.line(key)).with(RouteKey.ORIGIN, origins);
-            add(byHost, key, new Site(hosts, false, List.of(rule)));
+            add(byHost, key, new Site(hosts, false, false, List.of(rule)));
         }
     }
 

@@ -36,41 +36,31 @@ final class YamlFile {
     static final int MAX_FILE_BYTES = 1 << 20;
     private static final int MAX_DEPTH = 20;
 
+    private final Path file;
     private final String name;
     private final String expected;
     private final ConfigErrors configErrors;
     private @Nullable Event last;
 
-    private YamlFile(Path file, String expected, ConfigErrors configErrors) {
+    /**
+     * Creates a parser. What is expected describes the content, for the error about an empty file.
+     */
+    YamlFile(Path file, String expected, ConfigErrors configErrors) {
+        this.file = file;
         this.name = file.toString();
         this.expected = expected;
         this.configErrors = configErrors;
     }
 
-    /**
-     * Reads the tree. Returns null if errors were added.
-     *
-     * @param expected describes the content, for the error about an empty file
-     */
-    static @Nullable Node read(Path file, String expected, ConfigErrors configErrors) {
-        YamlFile reader = new YamlFile(file, expected, configErrors);
-        @Nullable String text = reader.text(file);
-        return text == null ? null : reader.compose(text);
-    }
-
-    static @Nullable Node parse(
-            Path file, String text, String expected, ConfigErrors configErrors) {
-        return new YamlFile(file, expected, configErrors).compose(text);
-    }
-
-    private @Nullable String text(Path file) {
+    /** Reads the tree. Returns null if errors were added. */
+    @Nullable Node read() {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
             if (bytes.length > MAX_FILE_BYTES) {
                 configErrors.add(name, "file is larger than " + Units.formatSize(MAX_FILE_BYTES));
                 return null;
             }
-            return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            return parse(UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
         } catch (NoSuchFileException _) {
             configErrors.add(name, "no such file");
         } catch (AccessDeniedException _) {
@@ -83,7 +73,8 @@ final class YamlFile {
         return null;
     }
 
-    private @Nullable Node compose(String text) {
+    /** Does the same for a text in place of the file. */
+    @Nullable Node parse(String text) {
         LoaderOptions options = new LoaderOptions();
         options.setNestingDepthLimit(MAX_DEPTH);
         options.setCodePointLimit(MAX_FILE_BYTES);

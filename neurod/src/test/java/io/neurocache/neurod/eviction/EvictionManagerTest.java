@@ -116,7 +116,7 @@ class EvictionManagerTest {
         EvictionPolicy policy =
                 new EvictionManager(Eviction.PPO, objective, SLAB_BYTES, folder.resolve("none"))
                         .open(new MapWords());
-        return oddObjectsKept(policy, new OriginCost(.01, 0), new OriginCost(.09, 0));
+        return oddObjectsKept(policy, new OriginCost(.01, 0, null), new OriginCost(.09, 0, null));
     }
 
     private static int oddObjectsKept(EvictionPolicy policy, OriginCost odd, OriginCost even) {

@@ -11,6 +11,7 @@ import com.aayushatharva.brotli4j.encoder.BrotliOutputStream;
 import io.neurocache.base.Check;
 import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.RouteKey;
@@ -40,6 +41,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -99,7 +101,8 @@ class EdgeWarmerTest implements PredictionListener {
     }
 
     private static Routes routes(Rule rule) {
-        return new Routes(List.of(rule), List.of(AddressRange.parse("127.0.0.1")));
+        return new Routes(
+                new HostMap<>(Map.of()), List.of(rule), List.of(AddressRange.parse("127.0.0.1")));
     }
 
     /** The validator never changes, as at an origin that relies on purges. */
@@ -293,7 +296,12 @@ class EdgeWarmerTest implements PredictionListener {
                 Rules.of(
                         Glob.of("/elsewhere/**"),
                         List.of(OriginAddress.parse(origin.address() + "/other")));
-        rig.edge().activate(new Routes(List.of(closed, elsewhere, rule()), local));
+        rig.edge()
+                .activate(
+                        new Routes(
+                                new HostMap<>(Map.of()),
+                                List.of(closed, elsewhere, rule()),
+                                local));
         open("/a.m3u8", "#EXTM3U\n1.ts\n" + uri + "\n8.ts\n9.ts\n10.ts\n");
         play("/1.ts", "/9.ts");
         assertEquals(
@@ -682,7 +690,10 @@ class EdgeWarmerTest implements PredictionListener {
         Rule api = Rules.of(Glob.of("/api/**"), List.of(withPath)).with(RouteKey.MAX_REQUESTS, 4);
         rig.edge()
                 .activate(
-                        new Routes(List.of(api, rule()), List.of(AddressRange.parse("127.0.0.1"))));
+                        new Routes(
+                                new HostMap<>(Map.of()),
+                                List.of(api, rule()),
+                                List.of(AddressRange.parse("127.0.0.1"))));
         get("/api/a");
         makePopular("/");
         pass(11);

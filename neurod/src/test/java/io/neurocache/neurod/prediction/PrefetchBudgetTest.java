@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -159,7 +161,10 @@ class PrefetchBudgetTest {
             rig =
                     VirtualEdge.startObserved(
                             folder,
-                            new Routes(List.of(rule), List.of(AddressRange.parse("127.0.0.1"))),
+                            new Routes(
+                                    new HostMap<>(Map.of()),
+                                    List.of(rule),
+                                    List.of(AddressRange.parse("127.0.0.1"))),
                             new EdgeObservers(
                                     requests,
                                     Unobserved.EVICTIONS,

@@ -40,7 +40,8 @@ class TrafficSamplerTest {
 
     private static Route route(String host) {
         var rule = Rules.of(Glob.of("**"), List.of(OriginAddress.parse("http://origin.example")));
-        var sites = new HostMap<>(Map.of(host, new Site(List.of(host), true, List.of(rule))));
+        var sites =
+                new HostMap<>(Map.of(host, new Site(List.of(host), true, false, List.of(rule))));
         return new Routes(sites, List.of(), List.of()).all().getFirst().route();
     }
 
