@@ -28,7 +28,6 @@ public final class RateLimiter {
 
     private final AtomicLongArray slots = new AtomicLongArray(SLOTS);
 
-    /** Creates a limiter that knows no clients. */
     public RateLimiter() {}
 
     /**

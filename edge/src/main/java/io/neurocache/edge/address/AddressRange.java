@@ -18,11 +18,7 @@ public record AddressRange(InetAddress first, int bits) {
         }
     }
 
-    /**
-     * Parses an address or a range in CIDR notation.
-     *
-     * @throws IllegalArgumentException when the text is neither; the message says what is accepted
-     */
+    /** Parses an address or a range in CIDR notation. */
     public static AddressRange parse(String text) {
         int slash = text.indexOf('/');
         String address = slash < 0 ? text : text.substring(0, slash);

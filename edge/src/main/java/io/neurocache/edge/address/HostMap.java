@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Values by host name. An exact name wins over a wildcard: {@code *.example.com} matches one label
  * before {@code example.com}, not for the bare domain. {@link #ANY} comes last.
- *
- * <p>Immutable.
  */
 public final class HostMap<T> {
     /** Matches every host. */
@@ -23,11 +21,7 @@ public final class HostMap<T> {
 
     private final Map<String, T> values = new LinkedHashMap<>();
 
-    /**
-     * Creates a map.
-     *
-     * @param values by host, in any spelling that {@link #normalized} accepts
-     */
+    /** Takes hosts in any spelling that {@link #normalized} accepts. */
     public HostMap(Map<String, T> values) {
         values.forEach((host, value) -> this.values.put(normalized(host), value));
     }

@@ -29,12 +29,7 @@ public record HostPort(String host, int port) {
         }
     }
 
-    /**
-     * Parses {@code host:port} or {@code [ipv6]:port}.
-     *
-     * @throws IllegalArgumentException when the text is not valid; the message says what is
-     *     accepted
-     */
+    /** Parses {@code host:port} or {@code [ipv6]:port}. */
     public static HostPort parse(String text) {
         int colon = text.lastIndexOf(':');
         Check.argument(colon >= 0, "no port; write HOST:PORT, such as 127.0.0.1:8080");

@@ -44,9 +44,6 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
      * Parses {@code http://host[:port][/path]} or {@code https://host[:port][/path]}, with or
      * without a trailing slash, or {@code unix:/path}. With a port, the scheme may be left out: it
      * is https for 443, else http. A port alone is one of localhost.
-     *
-     * @throws IllegalArgumentException when the text is not valid; the message says what is
-     *     accepted
      */
     public static OriginAddress parse(String url) {
         if (url.startsWith(UNIX)) {

@@ -8,7 +8,6 @@ import java.util.regex.Pattern;
 /**
  * Why a call to an origin or peer failed.
  *
- * @param kind the category
  * @param origin the last origin or peer tried, as {@code host:port}
  * @param detail a description for the log, including the limit that was exceeded, if any
  */

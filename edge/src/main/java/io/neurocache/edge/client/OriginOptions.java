@@ -8,8 +8,6 @@ import java.util.List;
 /**
  * The options of an {@code OriginPool}.
  *
- * @param pooling limits on connections
- * @param health when to avoid an address
  * @param authorities PEM files of certificate authorities to trust in addition to those of the JDK;
  *     read when the first origin with TLS is used
  */
@@ -77,7 +75,6 @@ public record OriginOptions(Pooling pooling, Health health, List<Path> authoriti
      *
      * @param firstPenalty how long an address is tried last after a failure; doubles with each
      *     further one
-     * @param maxPenalty the maximum penalty
      * @param probeInterval the time between two health checks of an address
      * @param probeWhileUsedWithin health checks stop when an address was not used for this long,
      *     unless it fails

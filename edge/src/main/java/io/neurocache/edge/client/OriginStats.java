@@ -20,27 +20,17 @@ public final class OriginStats {
     /** By the site's use of the address that has failed. */
     private final Map<Object, Outage> outages = new ConcurrentHashMap<>();
 
-    /** How a call ended. */
+    /** How a call ended: with a class of status, or in an {@link OriginFailure}. */
     public enum Result {
-        /** A switch to another protocol. */
         SWITCHED("1xx"),
-        /** The request succeeded. */
         SUCCESS("2xx"),
-        /** A redirect, or a confirmation of the stored response. */
         REDIRECT("3xx"),
-        /** The origin blames the client. */
         CLIENT_ERROR("4xx"),
-        /** The origin blames itself. */
         SERVER_ERROR("5xx"),
-        /** No connection: rejected, unreachable, host not resolved, or TLS failed. */
         CONNECT("connect"),
-        /** No response in time. */
         TIMEOUT("timeout"),
-        /** The connection closed before the end of the response. */
         RESET("reset"),
-        /** The response violated the protocol or a limit. */
         INVALID("invalid"),
-        /** Not sent, because too many calls were in progress. */
         OVERLOADED("overloaded"),
         /** No longer needed before there was a response. */
         CANCELED("canceled");

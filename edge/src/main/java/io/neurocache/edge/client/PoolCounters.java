@@ -7,7 +7,6 @@ public final class PoolCounters {
     /** Connections opened, including TLS handshakes. */
     public final LongAdder connects = new LongAdder();
 
-    /** Connections that could not be opened. */
     public final LongAdder failedConnects = new LongAdder();
 
     /** Requests sent again because a peer had not processed them. */

@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>So a further rule can only remove a restriction by naming it.
- *
- * <p>Immutable.
  */
 final class Combination {
     /** Keys that only act between the client and the cache. */

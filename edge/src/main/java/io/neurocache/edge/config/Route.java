@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * What holds for one request: the value of each {@link RouteKey} after all rules that match it have
  * been combined.
- *
- * <p>Immutable.
  */
 public final class Route {
     private static final Glob EVERYTHING = Glob.of("**");

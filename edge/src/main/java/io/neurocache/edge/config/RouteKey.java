@@ -47,8 +47,6 @@ public final class RouteKey<T> {
 
     private static final List<RouteKey<?>> KEYS = new ArrayList<>();
 
-    // ---- Where requests go.
-
     public static final RouteKey<List<OriginAddress>> ORIGIN =
             list("origin", MAX_ORIGINS, OriginAddress::parse);
 
@@ -136,8 +134,6 @@ public final class RouteKey<T> {
     public static final RouteKey<BusyHours> BUSY =
             string("busy", BusyHours::parse).scope(Scope.BESIDE_ORIGIN);
 
-    // ---- Access.
-
     public static final RouteKey<List<AddressRange>> ALLOW =
             list("allow", 1000, AddressRange::parse).addingUp(Match.POSSIBLE);
 
@@ -171,8 +167,6 @@ public final class RouteKey<T> {
 
     public static final RouteKey<List<String>> LIFT =
             list("lift", 64, RouteKey::liftable).addingUp(Match.CERTAIN);
-
-    // ---- Caching.
 
     public static final RouteKey<Boolean> CACHE =
             onOrOff("cache").byDefault(true).opensUnless(isOn -> !isOn);
@@ -257,8 +251,6 @@ public final class RouteKey<T> {
 
     public static final RouteKey<Boolean> PREFETCH =
             onOrOff("prefetch").byDefault(true).opensUnless(isOn -> !isOn);
-
-    // ---- Header fields and metrics.
 
     public static final RouteKey<Map<Target, List<String>>> HEADERS =
             of("headers", FieldChanges::read)
@@ -361,8 +353,6 @@ public final class RouteKey<T> {
         return equals(other) ? !addsUp : equals(TTL) && other.equals(TTL_BY_STATUS);
     }
 
-    // ---- The parts of a definition.
-
     private RouteKey<T> byDefault(T value) {
         defaultValue = value;
         return this;
@@ -437,8 +427,6 @@ public final class RouteKey<T> {
     private static Map<String, String> users(Mapping from, String key) {
         return entries(from, key, 1000, (_, hash) -> AccessRules.passwordHash(hash));
     }
-
-    // ---- Parsers.
 
     /** Reads a nested mapping. The parser gets each name and value. */
     private static <V> Map<String, V> entries(

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * One entry of origins.yaml, or of a preset: which requests it is for, and the keys that it sets.
  * The rules that match a request combine to its {@link Route}.
- *
- * <p>Immutable.
  */
 public final class Rule {
     private final Glob pattern;

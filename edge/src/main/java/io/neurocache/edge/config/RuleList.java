@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * so the results are kept in a tree: each matching rule leads one node down. Clients can reach
  * exponentially many nodes, so the tree is dropped when it is full.
  *
- * <p>Takes no lock once a combination is known.
+ * <p>Safe from any thread; takes no lock once a combination is known.
  */
 final class RuleList {
     private static final List<RouteKey<?>> OF_CACHE_KEY =

@@ -45,7 +45,7 @@ public interface Exchange {
 
     /**
      * Whether the client is a process on this host that runs as root or as the user of this
-     * process. The first call for a connection may take some milliseconds. False by default.
+     * process. The first call for a connection may take some milliseconds.
      */
     default boolean isFromOwnUser() {
         return false;
@@ -88,7 +88,7 @@ public interface Exchange {
 
     /**
      * Limits the request body; called before {@link #receiveBody}. If it turns out to be longer,
-     * the receiver fails, and never sees its end. Does nothing by default.
+     * the receiver fails, and never sees its end.
      *
      * @param reject sends the response in that case, unless one has started, which is aborted
      */
@@ -161,9 +161,7 @@ public interface Exchange {
      */
     boolean isWritable();
 
-    /**
-     * Changes the fields of the final response, whichever part creates it. Does nothing by default.
-     */
+    /** Changes the fields of the final response, whichever part creates it. */
     default void changeResponse(IntFunction<FieldChanges> byStatus) {}
 
     /** Sets the route, if any, and the cache key in the {@link RequestRecord}. */
@@ -193,7 +191,7 @@ public interface Exchange {
      *
      * @return false if memory is short and the client holds most of it, or if the exchange is over.
      *     The handler must not keep the bytes then. It need not respond: the server aborts the
-     *     exchange. True by default
+     *     exchange
      */
     default boolean hold(long bytes) {
         return true;
@@ -201,8 +199,7 @@ public interface Exchange {
 
     /**
      * Charges the client for the socket and the memory of a connection to an origin, until the end
-     * of the exchange. If the client loses, the server aborts the exchange. Does nothing by
-     * default.
+     * of the exchange. If the client loses, the server aborts the exchange.
      */
     default void holdOriginConnection() {}
 

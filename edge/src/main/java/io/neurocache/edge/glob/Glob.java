@@ -32,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The pattern is compiled to one automaton whose states are bits (the shift-and algorithm), so a
  * match reads each character of the key once. The cost is the length of the key times the number of
  * 64-bit words that hold the states. Patterns of up to 64 states match without allocating.
- *
- * <p>Immutable.
  */
 public final class Glob {
     public static final int MAX_PATTERN_CHARS = 1024;

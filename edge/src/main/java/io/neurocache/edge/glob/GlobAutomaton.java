@@ -19,8 +19,6 @@ import java.util.function.IntPredicate;
  * and the one after {@code **}{@code /}, which may match no segment. {@code **}{@code /} takes
  * three states, so that once a segment has begun only a slash ends it: {@code skip} (leads to the
  * loop, or past everything), the loop, and the slash.
- *
- * <p>Immutable.
  */
 final class GlobAutomaton {
     /**

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/** One element of a pattern without braces. Immutable. */
+/** One element of a pattern without braces. */
 final class GlobElement {
     static final GlobElement SLASH = new GlobElement(c -> c == '/', false, true);
     static final GlobElement DOT = new GlobElement(c -> c == '.', false, true);
@@ -41,9 +41,7 @@ final class GlobElement {
         };
     }
 
-    /**
-     * Converts the tokens of a pattern without braces to elements; see {@link Glob} for the rules.
-     */
+    /** Converts the tokens of a pattern for paths, by the rules of {@link Glob}. */
     static List<GlobElement> parse(List<GlobElement> tokens) {
         List<GlobElement> elements = new ArrayList<>();
         if (isBareExtension(tokens)) {

@@ -1,5 +1,2 @@
-/**
- * Patterns for paths and names: matched without backtracking, and compared with each other. Safe
- * from any thread.
- */
+/** Immutable patterns for paths and names: matched without backtracking, and compared. */
 package io.neurocache.edge.glob;

@@ -20,7 +20,6 @@ public interface EvictionPolicy {
      * Returns whether to admit an object that was fetched, given what would be evicted for it.
      * Called once per fetch, before {@link #added}.
      *
-     * @param keyHash of its key
      * @param bytes of its body
      * @param fetchNanos how long the fetch took, which is what a hit saves
      * @param cost of fetches from its origins, which a hit saves, too
@@ -30,8 +29,6 @@ public interface EvictionPolicy {
     /**
      * Records that an object entered the cache.
      *
-     * @param id in the slab
-     * @param keyHash of its key
      * @param bytes that it occupies in the slab
      */
     void added(int id, long keyHash, long bytes);

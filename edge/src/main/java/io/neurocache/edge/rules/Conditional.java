@@ -46,9 +46,6 @@ public final class Conditional {
                 || fields.contains(IF_UNMODIFIED_SINCE);
     }
 
-    /**
-     * Returns whether a request is conditional or for a range, so that the response may be partial.
-     */
     public static boolean mayGetPartialResponse(Fields fields) {
         return fields.contains("Range") || isConditional(fields);
     }

@@ -266,9 +266,7 @@ public record Freshness(
         return Math.floorDiv(millis, 1000L) * 1000;
     }
 
-    /**
-     * Returns the age at a time: the initial age plus the time since the response arrived (§4.2.3).
-     */
+    /** Returns the age at a time (§4.2.3). */
     public long currentAgeMillis(long nowMillis) {
         long residentTime = Math.max(0, nowMillis - responseTimeMillis);
         return correctedInitialAgeMillis + residentTime;

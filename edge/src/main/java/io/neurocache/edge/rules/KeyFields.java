@@ -26,11 +26,7 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
         cookies = List.copyOf(cookies);
     }
 
-    /**
-     * Checks the name of a field.
-     *
-     * @throws IllegalArgumentException if it cannot select a response
-     */
+    /** Checks that a field can select a response, or throws {@link IllegalArgumentException}. */
     public static String name(String text) {
         Check.argument(!text.equalsIgnoreCase(COOKIE), "name the cookies in key-cookies");
         Check.argument(

@@ -42,10 +42,6 @@ public record StorePolicy(
      */
     public static final long DEFAULT_ERROR_TTL_MILLIS = 500;
 
-    /**
-     * Lifetimes are estimated, errors are stored briefly, and responses with cookies are not
-     * stored.
-     */
     public static final StorePolicy DEFAULT =
             new StorePolicy(
                     ESTIMATED,

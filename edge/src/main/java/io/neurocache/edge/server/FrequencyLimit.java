@@ -18,11 +18,7 @@ final class FrequencyLimit {
 
     private boolean isExceeded;
 
-    /**
-     * Creates a full bucket.
-     *
-     * @param onExcess called for the first event above the limit
-     */
+    /** Creates a full bucket, with an action for the first event above the limit. */
     FrequencyLimit(long nowNanos, Runnable onExcess) {
         this.fullNanos = nowNanos;
         this.onExcess = onExcess;

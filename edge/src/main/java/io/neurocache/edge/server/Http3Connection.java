@@ -54,11 +54,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private boolean hasSentGoAway;
     private boolean draining;
 
-    /**
-     * Sets up a new connection.
-     *
-     * @param charged who is charged until the handshake is complete
-     */
+    /** Sets up a connection, for which a client is charged until its handshake is complete. */
     Http3Connection(ServerContext serverContext, QuicChannel channel, Object charged) {
         this.serverContext = serverContext;
         this.channel = channel;

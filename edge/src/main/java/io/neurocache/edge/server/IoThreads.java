@@ -58,11 +58,6 @@ public final class IoThreads implements AutoCloseable {
         NIO
     }
 
-    /**
-     * Starts event loops.
-     *
-     * @param count the number of threads, at least 1
-     */
     public static IoThreads start(Transport transport, int count) {
         Check.argument(count >= 1, "the number of event loops must be at least 1");
         return new IoThreads(transport == Transport.BEST && Epoll.isAvailable(), count);
@@ -81,17 +76,14 @@ public final class IoThreads implements AutoCloseable {
         return epoll;
     }
 
-    /** Returns the class of listening TCP channels for these event loops. */
     public Class<? extends ServerSocketChannel> serverChannel() {
         return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
-    /** Returns the class of outgoing TCP channels for these event loops. */
     public Class<? extends SocketChannel> clientChannel() {
         return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
     }
 
-    /** Returns the class of UDP channels for these event loops. */
     public Class<? extends DatagramChannel> datagramChannel() {
         return epoll ? EpollDatagramChannel.class : NioDatagramChannel.class;
     }

@@ -9,11 +9,7 @@ public final class ListenException extends IOException {
 
     private final InetSocketAddress address;
 
-    /**
-     * Creates an exception.
-     *
-     * @param protocol TCP or UDP
-     */
+    /** The protocol is TCP or UDP. */
     public ListenException(String protocol, InetSocketAddress address, Throwable cause) {
         super("cannot listen on " + protocol + " " + address, cause);
         this.address = address;

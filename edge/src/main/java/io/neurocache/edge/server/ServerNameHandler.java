@@ -56,11 +56,7 @@ final class ServerNameHandler extends SniHandler {
     private final TcpGuard guard;
     private boolean isChallenge;
 
-    /**
-     * Creates a handler.
-     *
-     * @param contexts those in use when the connection was accepted
-     */
+    /** Takes the contexts that were in use when the connection was accepted. */
     ServerNameHandler(ServerContext serverContext, TlsContexts contexts, TcpGuard guard) {
         super(contexts::tcp, MAX_CLIENT_HELLO_BYTES, serverContext.timeouts.header().toMillis());
         this.serverContext = serverContext;

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param listener where it listens, on TCP and UDP, and for whom
  * @param certificates the certificates for TLS and HTTP/3; without them the server is plaintext
  *     only
- * @param limits limits on what clients may send or open
- * @param timeouts how long to wait for clients
  * @param responses receives the end of each response
  * @param challenges responds to TLS-ALPN-01 challenges of certificate authorities
  */

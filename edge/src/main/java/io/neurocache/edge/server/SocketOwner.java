@@ -54,11 +54,7 @@ final class SocketOwner {
         return known.get();
     }
 
-    /**
-     * Returns the same for a port of this host.
-     *
-     * @param tables the directory with the kernel's tables of sockets
-     */
+    /** Returns the same for a port of this host, given the directory of the kernel's tables. */
     static boolean isOwnUser(Path tables, int port, boolean isUdp) {
         if (!Files.exists(tables.resolve("tcp"))) {
             return true;

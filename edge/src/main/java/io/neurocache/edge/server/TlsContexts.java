@@ -86,11 +86,7 @@ record TlsContexts(
         return new HostMap<>(byHost);
     }
 
-    /**
-     * Returns the context for a server name, or null if no site has that name.
-     *
-     * @param name null if the client sent no name
-     */
+    /** Returns the context for the name that a client has sent, if any; null if no site has it. */
     @Nullable SslContext tcp(@Nullable String name) {
         return name == null || sites == null ? own : sites.find(name);
     }

@@ -6,11 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 
-/**
- * Where the server certificate comes from. Each call of {@code load} returns the current one.
- *
- * <p>Immutable.
- */
+/** Where the server certificate comes from. Each call of {@code load} returns the current one. */
 public sealed interface CertificateSource {
 
     /**

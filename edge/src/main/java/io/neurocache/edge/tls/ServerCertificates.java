@@ -21,7 +21,6 @@ public record ServerCertificates(
         @Nullable HostMap<ServerCertificate> sites,
         HostMap<List<X509Certificate>> clientAuthorities) {
 
-    /** Creates a choice of one. */
     public static ServerCertificates of(ServerCertificate own) {
         return new ServerCertificates(own, null, new HostMap<>(Map.of()));
     }

@@ -50,10 +50,7 @@ final class ConfigErrors {
         throw new ConfigException(errors);
     }
 
-    /**
-     * Quotes a value for a message. Long values are cut, control characters are replaced, and the
-     * secrets in a URL are masked.
-     */
+    /** Quotes a value for a message, cut and without secrets or control characters. */
     static String quoted(String value) {
         String harmless = UrlText.of(value).replaceAll("//[^/@]*@", "//***@");
         boolean isLong = harmless.length() > MAX_SHOWN_CHARS;

@@ -19,10 +19,6 @@ sealed interface Connector permits TcpConnector, QuicConnector {
         return false;
     }
 
-    /**
-     * Creates an attempt to open a connection.
-     *
-     * @param call gets the connection first; null if no call has priority
-     */
+    /** Creates an attempt whose connection goes first to a call, if one is given. */
     ConnectAttempt attempt(ConnectionPool owner, @Nullable PooledCall call, long timeoutNanos);
 }

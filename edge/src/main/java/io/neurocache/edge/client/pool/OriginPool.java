@@ -61,11 +61,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
         }
     }
 
-    /**
-     * Creates a pool for the event loops of a group, which the caller must close.
-     *
-     * @param sockets creates TCP sockets for these event loops
-     */
+    /** Creates a pool for the event loops of a group, which the caller must close. */
     public OriginPool(
             EventLoopGroup group,
             ChannelFactory<? extends Channel> sockets,

@@ -56,7 +56,6 @@ final class PeerTracker {
         this.nanoTime = nanoTime;
     }
 
-    /** Returns the peers in the order to try them: lowest recent latency first. */
     List<PeerAddress> order(Collection<PeerAddress> candidates) {
         long now = nanoTime.getAsLong();
         return LoadBalancer.sort(new ArrayList<>(candidates), peer -> rank(peer, now));

@@ -40,11 +40,7 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
     private boolean isDraining;
     private @Nullable String closeReason;
 
-    /**
-     * Creates an open connection.
-     *
-     * @param maxResets the number of reset streams after which it accepts no more requests
-     */
+    /** Creates a connection that accepts no more requests after a number of reset streams. */
     SharedConnection(ConnectionPool owner, int maxResets) {
         this.owner = owner;
         this.resetsLeft = maxResets;

@@ -102,8 +102,6 @@ abstract class SharedStream extends OriginExchange {
         }
     }
 
-    // ---- The response.
-
     /**
      * Handles a field section.
      *
@@ -185,8 +183,6 @@ abstract class SharedStream extends OriginExchange {
             current.ended(Objects.requireNonNullElse(trailers, Fields.EMPTY));
         }
     }
-
-    // ---- The end of the stream.
 
     /** The server has not processed the request, so that it may be sent again. */
     void refused(String reason) {

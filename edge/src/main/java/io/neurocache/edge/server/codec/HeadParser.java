@@ -98,7 +98,6 @@ final class HeadParser {
         return scanned;
     }
 
-    /** Returns the number of field lines so far. */
     int fieldCount() {
         return fieldCount;
     }
@@ -242,10 +241,7 @@ final class HeadParser {
         fields.add(field);
     }
 
-    /**
-     * Returns whether a field holds credentials, which no other client sends and which are not
-     * cached.
-     */
+    /** No other client sends the same credentials, so they are not cached. */
     private static boolean isPersonal(Field field) {
         return field.isNamed("Cookie")
                 || field.isNamed("Authorization")

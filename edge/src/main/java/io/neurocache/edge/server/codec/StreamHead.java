@@ -68,10 +68,7 @@ public final class StreamHead {
         return pseudoSeen ? null : fields.build();
     }
 
-    /**
-     * Adds a regular field. Cookies may be split into several fields (RFC 9113 §8.2.3), which are
-     * joined here.
-     */
+    /** Joins cookies, which may be split into several fields (RFC 9113 §8.2.3). */
     private void regular(String name, String value) {
         if (!name.equals("cookie")) {
             fields.add(recent(name, value));

@@ -42,9 +42,7 @@ public record ServerTimeouts(
                 Duration.ofMinutes(65));
     }
 
-    /**
-     * Returns how often to check deadlines: a fraction of the shortest one, between 20 ms and 1 s.
-     */
+    /** Returns how often to check deadlines. */
     public Duration sweepPeriod() {
         Duration shortest =
                 Collections.min(List.of(header, idle, stalledWrite, uploadGrace, silence));
