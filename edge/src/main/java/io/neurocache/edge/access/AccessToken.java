@@ -1,5 +1,6 @@
 package io.neurocache.edge.access;
 
+import io.neurocache.base.Check;
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Tokens;
 import java.util.HexFormat;
@@ -22,14 +23,12 @@ public record AccessToken(String hash) {
      *     that is not allowed in a bearer token (RFC 6750 §2.1)
      */
     public static AccessToken of(String secret) {
-        if (secret.length() < MIN_CHARS || secret.length() > MAX_CHARS) {
-            throw new IllegalArgumentException(
-                    "a token must have " + MIN_CHARS + " to " + MAX_CHARS + " characters");
-        }
-        if (!secret.chars().allMatch(c -> Tokens.isAlphanumericOr("-._~+/=", c))) {
-            throw new IllegalArgumentException(
-                    "a token may only contain A-Z, a-z, 0-9 and the characters -._~+/=");
-        }
+        Check.argument(
+                secret.length() >= MIN_CHARS && secret.length() <= MAX_CHARS,
+                "a token must have " + MIN_CHARS + " to " + MAX_CHARS + " characters");
+        Check.argument(
+                secret.chars().allMatch(c -> Tokens.isAlphanumericOr("-._~+/=", c)),
+                "a token may only contain A-Z, a-z, 0-9 and the characters -._~+/=");
         return new AccessToken(hashOf(secret));
     }
 

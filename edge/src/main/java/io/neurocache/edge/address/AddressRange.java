@@ -1,5 +1,6 @@
 package io.neurocache.edge.address;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.http.Tokens;
 import java.net.InetAddress;
 import java.util.List;
@@ -13,19 +14,16 @@ import java.util.List;
 public record AddressRange(InetAddress first, int bits) {
     public AddressRange {
         int length = first.getAddress().length * Byte.SIZE;
-        if (bits < 0 || bits > length) {
-            throw new IllegalArgumentException("a prefix length must be 0 to " + length);
-        }
+        Check.argument(bits >= 0 && bits <= length, "a prefix length must be 0 to " + length);
     }
 
     /** Parses an address or a range in CIDR notation. */
     public static AddressRange parse(String text) {
         int slash = text.indexOf('/');
         String address = slash < 0 ? text : text.substring(0, slash);
-        if (!HostPort.isLiteralAddress(address)) {
-            throw new IllegalArgumentException(
-                    "must be an address or a range, such as 127.0.0.1 or 10.0.0.0/8");
-        }
+        Check.argument(
+                HostPort.isLiteralAddress(address),
+                "must be an address or a range, such as 127.0.0.1 or 10.0.0.0/8");
         InetAddress first = InetAddress.ofLiteral(address);
         if (slash < 0) {
             return new AddressRange(first, first.getAddress().length * Byte.SIZE);

@@ -34,11 +34,10 @@ public record HostPort(String host, int port) {
         int colon = text.lastIndexOf(':');
         Check.argument(colon >= 0, "no port; write HOST:PORT, such as 127.0.0.1:8080");
         String host = text.substring(0, colon);
-        if (host.isEmpty() || host.equals("*")) {
-            throw new IllegalArgumentException(
-                    "no host; write 127.0.0.1:PORT for this machine only, 0.0.0.0:PORT or"
-                            + " [::]:PORT for all interfaces");
-        }
+        Check.argument(
+                !host.isEmpty() && !host.equals("*"),
+                "no host; write 127.0.0.1:PORT for this machine only, 0.0.0.0:PORT or"
+                        + " [::]:PORT for all interfaces");
         int port = parsePort(text.substring(colon + 1));
         if (host.startsWith("[") && host.endsWith("]")) {
             String literal = host.substring(1, host.length() - 1);

@@ -61,14 +61,16 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
         }
         int schemeEnd = url.indexOf("://");
         String scheme = schemeEnd < 0 ? "" : url.substring(0, schemeEnd).toLowerCase(Locale.ROOT);
-        if (!scheme.equals("http") && !scheme.equals("https")) {
-            throw new IllegalArgumentException(
-                    "an origin must be http://HOST[:PORT][/PATH], the same with https, HOST:PORT or"
-                            + " unix:/PATH");
-        }
+        Check.argument(
+                scheme.equals("http") || scheme.equals("https"),
+                "an origin must be http://HOST[:PORT][/PATH], the same with https, HOST:PORT or"
+                        + " unix:/PATH");
         String rest = url.substring(schemeEnd + "://".length());
         Check.argument(!rest.startsWith(UNIX + "/"), "a socket has no scheme: unix:/run/app.sock");
-        requireAuthorityAndPath(rest);
+        Check.argument(rest.indexOf('@') < 0, "an origin must not contain a user name or password");
+        Check.argument(
+                rest.indexOf('?') < 0 && rest.indexOf('#') < 0,
+                "an origin must not have a query or a fragment");
         if (rest.endsWith("/")) {
             rest = rest.substring(0, rest.length() - 1);
         }
@@ -83,13 +85,6 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
                 HostPort.parse(
                         hasPort ? authority : authority + ":" + (tls ? HTTPS_PORT : HTTP_PORT));
         return new OriginAddress(tls, server.host(), server.port(), path);
-    }
-
-    private static void requireAuthorityAndPath(String text) {
-        Check.argument(text.indexOf('@') < 0, "an origin must not contain a user name or password");
-        Check.argument(
-                text.indexOf('?') < 0 && text.indexOf('#') < 0,
-                "an origin must not have a query or a fragment");
     }
 
     public boolean isSocket() {

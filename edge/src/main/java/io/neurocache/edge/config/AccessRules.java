@@ -55,13 +55,10 @@ public record AccessRules(
         public static final Duration MAX_PERIOD = Duration.ofDays(1);
 
         public RateLimit {
-            if (requests < 1
-                    || requests > MAX_REQUESTS
-                    || period.compareTo(Duration.ofSeconds(1)) < 0
-                    || period.compareTo(MAX_PERIOD) > 0) {
-                throw new IllegalArgumentException(
-                        "must be 1 to " + MAX_REQUESTS + " requests in 1s to 1d");
-            }
+            boolean isPeriod = period.toSeconds() >= 1 && period.compareTo(MAX_PERIOD) <= 0;
+            Check.argument(
+                    requests >= 1 && requests <= MAX_REQUESTS && isPeriod,
+                    "must be 1 to " + MAX_REQUESTS + " requests in 1s to 1d");
         }
 
         /** Parses a limit such as {@code 100/1m} or {@code 10/s}. Its ID is 0. */

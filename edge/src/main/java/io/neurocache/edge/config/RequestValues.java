@@ -37,15 +37,11 @@ public record RequestValues(RequestHead request, Client client, Map<String, Stri
                     entry("args", RequestValues::query));
 
     private static final Map<String, Function<Client, String>> OF_CLIENT =
-            Map.of(
-                    "remote_addr",
-                    client -> client.forwardedFor().split(",", 2)[0],
-                    "proxy_add_x_forwarded_for",
-                    Client::forwardedFor,
-                    "request_id",
-                    Client::requestId,
-                    "server_protocol",
-                    client -> "HTTP/" + client.version().number());
+            Map.ofEntries(
+                    entry("remote_addr", client -> client.forwardedFor().split(",", 2)[0]),
+                    entry("proxy_add_x_forwarded_for", Client::forwardedFor),
+                    entry("request_id", Client::requestId),
+                    entry("server_protocol", client -> "HTTP/" + client.version().number()));
 
     /** What the edge itself knows about the sender of a request. */
     public interface Client {

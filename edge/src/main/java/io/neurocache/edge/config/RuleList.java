@@ -107,13 +107,7 @@ final class RuleList {
         }
         // A rewrite gives a page of the origin a second URL. The restrictions of the first apply.
         String target = rewrite.apply(path.target());
-        RequestHead rewritten =
-                new RequestHead(
-                        request.method(),
-                        request.scheme(),
-                        request.authority(),
-                        target,
-                        request.fields());
+        RequestHead rewritten = request.withTarget(target);
         Route direct = match(authority, UrlPath.of(target), rewritten, List.of());
         if (direct == null || direct.restrictions().isEmpty()) {
             return route;

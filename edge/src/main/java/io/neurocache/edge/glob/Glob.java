@@ -4,6 +4,7 @@ import io.neurocache.base.Check;
 import io.neurocache.edge.glob.GlobAutomaton.Spelling;
 import io.neurocache.edge.http.UrlPath;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -86,10 +87,9 @@ public final class Glob {
             UnaryOperator<List<GlobElement>> parser,
             Spelling spelling) {
         Check.argument(!pattern.isEmpty(), "a pattern must not be empty");
-        if (pattern.length() > MAX_PATTERN_CHARS) {
-            throw new IllegalArgumentException(
-                    "a pattern may have at most " + MAX_PATTERN_CHARS + " characters");
-        }
+        Check.argument(
+                pattern.length() <= MAX_PATTERN_CHARS,
+                "a pattern may have at most " + MAX_PATTERN_CHARS + " characters");
         return new Glob(
                 pattern, new GlobScanner(source).scan().stream().map(parser).toList(), spelling);
     }
@@ -120,9 +120,7 @@ public final class Glob {
 
     /** Does the same for a part of a text; {@code end} is exclusive. */
     public boolean matches(CharSequence text, int start, int end) {
-        if (start < 0 || start > end || end > text.length()) {
-            throw new IndexOutOfBoundsException("range outside the text");
-        }
+        Objects.checkFromToIndex(start, end, text.length());
         return everything || automaton.matches(text, start, end);
     }
 

@@ -34,6 +34,10 @@ public record RequestHead(
         return new RequestHead(otherMethod, scheme, authority, target, fields);
     }
 
+    public RequestHead withTarget(String otherTarget) {
+        return new RequestHead(method, scheme, authority, otherTarget, fields);
+    }
+
     /** Returns whether the method is safe (RFC 9110 §9.2.1). */
     public boolean isSafe() {
         return switch (method) {

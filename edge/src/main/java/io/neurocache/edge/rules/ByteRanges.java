@@ -174,12 +174,8 @@ public final class ByteRanges {
         String typeLine = type == null ? "" : "\r\nContent-Type: " + type;
         List<String> texts = new ArrayList<>();
         for (Single part : multi.parts()) {
-            texts.add(
-                    start
-                            + typeLine
-                            + "\r\nContent-Range: "
-                            + contentRange(part, length)
-                            + "\r\n\r\n");
+            String rangeLine = "\r\nContent-Range: " + contentRange(part, length);
+            texts.add(start + typeLine + rangeLine + "\r\n\r\n");
         }
         texts.add(start + "--\r\n");
         return texts;

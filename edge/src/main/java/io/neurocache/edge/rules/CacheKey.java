@@ -128,11 +128,8 @@ public final class CacheKey {
      * @param vary the selecting fields of any response under the key
      */
     public static String ofFetch(String key, long route, VaryKey vary, Fields request) {
-        return key
-                + '\n'
-                + route
-                + '\n'
-                + String.join("\n", VaryKey.valuesOf(vary.names(), request));
+        List<String> values = VaryKey.valuesOf(vary.names(), request);
+        return key + '\n' + route + '\n' + String.join("\n", values);
     }
 
     /**
@@ -146,14 +143,9 @@ public final class CacheKey {
                         > Math.max(name.lastIndexOf(']', path - 1), schemeLength(name))) {
             return Stream.of(name);
         }
+        String start = name.substring(0, path) + ":";
         Stream<String> others =
-                ports.stream()
-                        .map(port ->
-                                canonical(
-                                        name.substring(0, path)
-                                                + ":"
-                                                + port
-                                                + name.substring(path)));
+                ports.stream().map(port -> canonical(start + port + name.substring(path)));
         return Stream.concat(Stream.of(name), others).distinct();
     }
 

@@ -88,11 +88,9 @@ public final class PemFiles {
         List<X509Certificate> authorities = readAll(file);
         for (X509Certificate each : authorities) {
             if (each.getBasicConstraints() < 0) {
+                String name = each.getSubjectX500Principal().getName();
                 throw new InvalidCertificateException(
-                        file
-                                + ": "
-                                + each.getSubjectX500Principal().getName()
-                                + " is not a certificate authority");
+                        file + ": " + name + " is not a certificate authority");
             }
         }
         return authorities;
@@ -122,12 +120,8 @@ public final class PemFiles {
         List<X509Certificate> chain = Certificates.read(file);
         if (chain.size() > MAX_CHAIN) {
             throw new InvalidCertificateException(
-                    file
-                            + ": "
-                            + chain.size()
-                            + " certificates; at most "
-                            + MAX_CHAIN
-                            + " are allowed");
+                    "%s: %s certificates; at most %s are allowed"
+                            .formatted(file, chain.size(), MAX_CHAIN));
         }
         return chain;
     }

@@ -62,10 +62,7 @@ public record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
     /** Hides the key. */
     @Override
     public String toString() {
-        return "ServerCertificate["
-                + leaf().getSubjectX500Principal().getName()
-                + ", expires "
-                + expiresAt()
-                + "]";
+        return "ServerCertificate[%s, expires %s]"
+                .formatted(leaf().getSubjectX500Principal().getName(), expiresAt());
     }
 }

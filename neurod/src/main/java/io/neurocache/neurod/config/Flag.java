@@ -50,17 +50,12 @@ enum Flag {
 
     /** The headings of the help, by the first flag below each. */
     static final Map<Flag, String> HEADINGS =
-            Map.of(
-                    ACME,
-                    "Sites",
-                    ID,
-                    "Node",
-                    SLAB_SIZE,
-                    "Cache",
-                    EDGE_LISTEN,
-                    "Edge",
-                    LOG_LEVEL,
-                    "Log");
+            Map.ofEntries(
+                    Map.entry(ACME, "Sites"),
+                    Map.entry(ID, "Node"),
+                    Map.entry(SLAB_SIZE, "Cache"),
+                    Map.entry(EDGE_LISTEN, "Edge"),
+                    Map.entry(LOG_LEVEL, "Log"));
 
     final String label;
     final String help;

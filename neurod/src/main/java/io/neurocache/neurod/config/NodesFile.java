@@ -77,9 +77,8 @@ public final class NodesFile {
         } else if (voters > Configuration.MAX_VOTERS) {
             mapping.addAtValue(
                     "nodes",
-                    "at most "
-                            + Configuration.MAX_VOTERS
-                            + " nodes can vote; give the others \"role: learner\"");
+                    "at most %s nodes can vote; give the others \"role: learner\""
+                            .formatted(Configuration.MAX_VOTERS));
         }
     }
 

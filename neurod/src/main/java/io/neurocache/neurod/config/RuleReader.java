@@ -126,9 +126,8 @@ final class RuleReader {
                 && weights.size() != origins.size()) {
             mapping.addAtValue(
                     "weights",
-                    "weights must contain one number for each of the "
-                            + origins.size()
-                            + " origins");
+                    "weights must contain one number for each of the %s origins"
+                            .formatted(origins.size()));
         }
         for (RouteKey<?> key : RouteKey.all()) {
             if (key.scope() == RouteKey.Scope.BESIDE_ORIGIN
@@ -149,10 +148,8 @@ final class RuleReader {
             String first = destinations.getFirst().name();
             mapping.addAtKey(
                     first,
-                    first
-                            + " has no effect beside "
-                            + destinations.getLast().name()
-                            + "; give it to the routes that are served");
+                    "%s has no effect beside %s; give it to the routes that are served"
+                            .formatted(first, destinations.getLast().name()));
         }
         RateLimit limit = rule.find(RouteKey.RATE_LIMIT);
         if (limit != null) {
@@ -215,11 +212,9 @@ final class RuleReader {
                         .orElse(null);
         if (smaller != null
                 && covering.stream().noneMatch(other -> other.lifts(RouteKey.MAX_UPLOAD))) {
-            return "max-upload of "
-                    + route
-                    + " is never reached, because line "
-                    + smaller.source().line()
-                    + " has a smaller one; add lift: max-upload";
+            return ("max-upload of %s is never reached, because line %s has a smaller one;"
+                            + " add lift: max-upload")
+                    .formatted(route, smaller.source().line());
         }
         Rule decider =
                 covering.stream()
@@ -230,11 +225,9 @@ final class RuleReader {
                 Stream.of(RouteKey.TTL, RouteKey.TTL_BY_STATUS, RouteKey.DEFAULT_TTL)
                         .anyMatch(rule::has);
         return hasLifetime && !decider.equals(rule) && !decider.get(RouteKey.CACHE, true)
-                ? "the lifetime of "
-                        + route
-                        + " is never used, because line "
-                        + decider.source().line()
-                        + " turns the cache off; add cache: on"
+                ? ("the lifetime of %s is never used, because line %s turns the cache off;"
+                                + " add cache: on")
+                        .formatted(route, decider.source().line())
                 : null;
     }
 

@@ -69,8 +69,7 @@ public final class S3Signer {
             }
         });
         fields.add("Authorization", authorization);
-        return new RequestHead(
-                head.method(), head.scheme(), head.authority(), path, fields.build());
+        return head.withTarget(path).withFields(fields.build());
     }
 
     /**
@@ -108,15 +107,8 @@ public final class S3Signer {
         for (String part : scope.split("/", -1)) {
             key = hmac(key, part);
         }
-        return ALGORITHM
-                + " Credential="
-                + access.accessKey()
-                + "/"
-                + scope
-                + ",SignedHeaders="
-                + names
-                + ",Signature="
-                + hex(hmac(key, text));
+        return "%s Credential=%s/%s,SignedHeaders=%s,Signature=%s"
+                .formatted(ALGORITHM, access.accessKey(), scope, names, hex(hmac(key, text)));
     }
 
     /** Returns the byte of an escape as one character. */

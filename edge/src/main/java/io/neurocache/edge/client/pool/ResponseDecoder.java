@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseDecoder;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
+import io.neurocache.base.Check;
 import io.neurocache.edge.http.ResponseCheck;
 import io.neurocache.edge.http.Tokens;
 
@@ -71,9 +72,8 @@ final class ResponseDecoder extends HttpResponseDecoder {
     @Override
     protected HttpMessage createMessage(String[] words) {
         boolean version = words[0].equals("HTTP/1.1") || words[0].equals("HTTP/1.0");
-        if (!version || !isStatus(words[1])) {
-            throw new IllegalArgumentException("the status line is not HTTP/1.x");
-        }
+        boolean status = words[1].length() == 3 && Tokens.digits(words[1], Long.MAX_VALUE) >= 100;
+        Check.argument(version && status, "the status line is not HTTP/1.x");
         return super.createMessage(words);
     }
 
@@ -83,13 +83,7 @@ final class ResponseDecoder extends HttpResponseDecoder {
      */
     @Override
     protected AsciiString splitHeaderName(byte[] line, int start, int length) {
-        if (line[start + length] != ':') {
-            throw new IllegalArgumentException("a field name contains a space");
-        }
+        Check.argument(line[start + length] == ':', "a field name contains a space");
         return super.splitHeaderName(line, start, length);
-    }
-
-    private static boolean isStatus(String word) {
-        return word.length() == 3 && Tokens.digits(word, Long.MAX_VALUE) >= 100;
     }
 }
