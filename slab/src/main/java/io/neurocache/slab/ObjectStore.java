@@ -1,6 +1,7 @@
 package io.neurocache.slab;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.InvariantViolation;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -380,7 +381,13 @@ final class ObjectStore {
             if (!descriptors.isLive(handle)) {
                 return false;
             }
-            index.remove(low, Descriptors.id(handle));
+            try {
+                index.remove(low, Descriptors.id(handle));
+            } catch (InvariantViolation noEntry) {
+                // The file has lost both the hash and the key, so nothing can remove the object.
+                disk.fail("a descriptor is damaged");
+                return false;
+            }
             descriptors.unlink(handle);
         }
         return afterUnlink(handle);

@@ -285,6 +285,23 @@ class VolumesTest {
         }
     }
 
+    /** Otherwise the object stays the next victim, and every fill that needs space fails. */
+    @Test
+    void aVictimWhoseDescriptorReadsAsZerosFailsItsVolume() throws IOException {
+        try (Slab slab = open("a")) {
+            assertTrue(TestSlab.put(slab, "k", body(1, 100)));
+            long handle = slab.acquire(bytes("k"));
+            int id = slab.id(handle);
+            for (int at = 0; at < Descriptors.BYTES; at += Long.BYTES) {
+                slab.store(handle).mappedMemory.putLong(slab.at(handle) + at, 0);
+            }
+            slab.release(handle);
+
+            assertFalse(slab.removeById(id));
+            assertEquals("a descriptor is damaged", slab.volumes().getFirst().failure());
+        }
+    }
+
     private static void truncate(Path file) throws IOException {
         try (RandomAccessFile raw = new RandomAccessFile(file.toFile(), "rw")) {
             raw.setLength(0);
