@@ -2,7 +2,9 @@ package io.neurocache.raft.transport;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.neurocache.raft.Message;
@@ -11,10 +13,12 @@ import io.neurocache.raft.wire.ErrorReply;
 import io.neurocache.raft.wire.PeerFrame;
 import io.neurocache.raft.wire.PeerReader;
 import io.neurocache.raft.wire.WireException;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -28,8 +32,9 @@ import org.slf4j.LoggerFactory;
  * An outgoing connection to another server, for messages to it. The other server sends its messages
  * on a connection of its own, or on this one if it does not know this server's address.
  *
- * <p>Its {@link Dialer} reconnects automatically. Messages are dropped while it is disconnected or
- * the other side reads too slowly; Raft resends what matters.
+ * <p>It makes one attempt to connect at a time, and repeats it with exponential backoff and jitter.
+ * Messages are dropped while it is disconnected or the other side reads too slowly; Raft resends
+ * what matters.
  *
  * <p>Both sides send a Hello first. This side repeats it every second and closes the connection
  * after {@value #MAX_UNANSWERED_HELLOS} seconds without any reply. TCP alone would detect the end
@@ -41,6 +46,9 @@ public final class PeerLink {
     /** Messages are dropped when more bytes are waiting for the socket. */
     private static final long MAX_PENDING_BYTES = 64L << 20;
 
+    private static final int CONNECT_MILLIS = 1000;
+    private static final long MIN_WAIT_MILLIS = 50;
+    private static final long MAX_WAIT_MILLIS = 1000;
     private static final long HELLO_MILLIS = 1000;
 
     /** The number of Hellos without any reply after which the connection is closed. */
@@ -59,8 +67,16 @@ public final class PeerLink {
     private final int to;
     private final Function<PeerFrame.Hello, String> rejectionOf;
     private final Listener listener;
-    private final Dialer dialer;
+    private final Bootstrap bootstrap;
     private final Deque<Long> roundTrips = new ArrayDeque<>();
+    private String host = "";
+    private int port;
+    private @Nullable Channel connecting;
+    private @Nullable Future<?> reconnect;
+    private long waitMillis = MIN_WAIT_MILLIS;
+    private boolean isResolving;
+    private boolean isStopped;
+    private boolean isFailureLogged;
     private @Nullable Connection connection;
 
     /** The last valid Hello of the other side; null without a connection. */
@@ -116,7 +132,12 @@ public final class PeerLink {
         this.to = hello.get().to();
         this.rejectionOf = rejectionOf;
         this.listener = listener;
-        this.dialer = new Dialer(network, initializer(), from, to);
+        this.bootstrap =
+                network.bootstrap()
+                        .clone(network.loop())
+                        .handler(initializer())
+                        .option(ChannelOption.TCP_NODELAY, true)
+                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
     }
 
     private long nanoTime() {
@@ -124,10 +145,86 @@ public final class PeerLink {
     }
 
     /** Connects to an address, or reconnects if the address has changed. */
-    public void connectTo(String host, int port) {
-        if (dialer.setAddress(host, port)) {
+    public void connectTo(String newHost, int newPort) {
+        if (host.equals(newHost) && port == newPort) {
+            return;
+        }
+        boolean isFirst = host.isEmpty();
+        host = newHost;
+        port = newPort;
+        if (isFirst) {
+            resolve();
+        } else {
             closeOpen();
         }
+    }
+
+    private void resolve() {
+        reconnect = null;
+        if (isStopped) {
+            return;
+        }
+        isResolving = true;
+        String name = host;
+        int number = port;
+        network.resolver()
+                .execute(() -> {
+                    InetSocketAddress address = new InetSocketAddress(name, number);
+                    // The address may change during the lookup.
+                    runOnLoop(() -> {
+                        if (name.equals(host) && number == port) {
+                            resolved(address);
+                        } else {
+                            resolve();
+                        }
+                    });
+                });
+    }
+
+    private void runOnLoop(Runnable task) {
+        try {
+            network.loop().execute(task);
+        } catch (RejectedExecutionException e) {
+            log.debug("n{} is shutting down, stopped connecting to n{}", from, to);
+        }
+    }
+
+    private void resolved(InetSocketAddress address) {
+        isResolving = false;
+        if (isStopped) {
+            return;
+        }
+        if (address.isUnresolved()) {
+            connectFailed("unknown host");
+            return;
+        }
+        ChannelFuture attempt = bootstrap.connect(address);
+        connecting = attempt.channel();
+        var _ = attempt.addListener(done -> connected(done));
+    }
+
+    private void connected(Future<?> attempt) {
+        if (!attempt.isSuccess()) {
+            connecting = null;
+            connectFailed(String.valueOf(attempt.cause().getMessage()));
+        }
+    }
+
+    private void connectFailed(String reason) {
+        if (!isFailureLogged) {
+            isFailureLogged = true;
+            log.debug("n{} cannot connect to n{} at {}:{}: {}", from, to, host, port, reason);
+        }
+        scheduleReconnect();
+    }
+
+    private void scheduleReconnect() {
+        if (isStopped || isResolving || reconnect != null || connecting != null) {
+            return;
+        }
+        long wait = waitMillis / 2 + network.random().nextLong(waitMillis);
+        waitMillis = Math.min(2 * waitMillis, MAX_WAIT_MILLIS);
+        reconnect = network.loop().schedule(this::resolve, wait, TimeUnit.MILLISECONDS);
     }
 
     private ChannelInitializer<Channel> initializer() {
@@ -137,8 +234,8 @@ public final class PeerLink {
                 network.pipelines()
                         .initClient(
                                 channel,
-                                dialer.host(),
-                                dialer.port(),
+                                host,
+                                port,
                                 buffers -> new Connection(channel, buffers),
                                 PeerLink.this::untrusted);
             }
@@ -153,10 +250,10 @@ public final class PeerLink {
     /** Logs each reason only once, as connecting is retried forever. */
     private void warnOnce(String format, String reason) {
         if (nanoTime() - createdNanos < QUIET_NANOS) {
-            log.debug(format, from, to, dialer.host(), dialer.port(), reason);
+            log.debug(format, from, to, host, port, reason);
         } else if (!lastWarning.equals(reason)) {
             lastWarning = reason;
-            log.warn(format, from, to, dialer.host(), dialer.port(), reason);
+            log.warn(format, from, to, host, port, reason);
         }
     }
 
@@ -205,15 +302,18 @@ public final class PeerLink {
 
     /** Closes the connection for good. */
     public void close() {
-        dialer.stop();
+        isStopped = true;
+        if (reconnect != null) {
+            reconnect.cancel(false);
+        }
         closeOpen();
     }
 
     private void closeOpen() {
         if (connection != null) {
             connection.close();
-        } else {
-            dialer.abortAttempt();
+        } else if (connecting != null) {
+            var _ = connecting.close();
         }
     }
 
@@ -231,8 +331,8 @@ public final class PeerLink {
         @Override
         protected void opened() {
             connection = this;
-            dialer.opened();
-            if (dialer.isStopped()) {
+            connecting = null;
+            if (isStopped) {
                 this.close();
                 return;
             }
@@ -240,7 +340,7 @@ public final class PeerLink {
                     network.loop()
                             .scheduleWithFixedDelay(
                                     this::sendHello, 0, HELLO_MILLIS, TimeUnit.MILLISECONDS);
-            log.debug("n{} connected to n{} at {}:{}", from, to, dialer.host(), dialer.port());
+            log.debug("n{} connected to n{} at {}:{}", from, to, host, port);
         }
 
         private void sendHello() {
@@ -290,7 +390,8 @@ public final class PeerLink {
                 if (!helloSentNanos.isEmpty()) {
                     keepLatest(roundTrips, nanoTime() - helloSentNanos.removeFirst());
                 }
-                dialer.resetBackoff();
+                waitMillis = MIN_WAIT_MILLIS;
+                isFailureLogged = false;
                 lastWarning = "";
                 listener.connected(reply);
             } else {
@@ -323,7 +424,9 @@ public final class PeerLink {
             if (nextHello != null) {
                 nextHello.cancel(false);
             }
-            dialer.disconnected();
+            // Also after a connection that was never authenticated.
+            connecting = null;
+            scheduleReconnect();
         }
     }
 }
