@@ -15,7 +15,6 @@ import io.neurocache.raft.store.SnapshotException;
 import io.neurocache.raft.store.SnapshotStore.SnapshotOutput;
 import io.neurocache.raft.store.StorageConfig;
 import io.neurocache.raft.store.StorageListener;
-import io.neurocache.raft.store.StorageStatus;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,17 +43,7 @@ public final class ClusterRecovery {
     /** More elections than a cluster has after a backup. */
     private static final long SKIPPED_TERMS = 1 << 16;
 
-    private static final StorageListener IGNORED =
-            new StorageListener() {
-                @Override
-                public void persisted(long ticket) {}
-
-                @Override
-                public void restored(SnapshotMeta snapshot) {}
-
-                @Override
-                public void statusChanged(StorageStatus status) {}
-            };
+    private static final StorageListener IGNORED = new StorageListener() {};
 
     private final KvStateMachine machine;
 

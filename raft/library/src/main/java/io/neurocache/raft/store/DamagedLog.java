@@ -4,7 +4,6 @@ import io.neurocache.raft.Configuration;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.Payload;
 import io.neurocache.raft.SnapshotMeta;
-import io.neurocache.raft.store.LogRecovery.SegmentScan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -107,7 +106,7 @@ final class DamagedLog {
         return new LogRecovery.Recovered(
                 map,
                 new SegmentHeader(state.logId(), newest, 1, 0, 0, false),
-                new SegmentScan.Scanned(SegmentHeader.BYTES, true, true, SegmentHeader.BYTES),
+                new LogRecovery.Scanned(SegmentHeader.BYTES, true, true, SegmentHeader.BYTES),
                 true,
                 snapshot.lastIncludedIndex(),
                 snapshot.lastIncludedTerm());

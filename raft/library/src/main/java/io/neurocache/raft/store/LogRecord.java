@@ -1,7 +1,6 @@
 package io.neurocache.raft.store;
 
 import io.neurocache.base.Crc32c;
-import io.neurocache.raft.store.LogRecovery.SegmentScan;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * always detects that.)
  *
  * <p>A record proves that everything before {@code batchStart} was on disk when it was written.
- * {@link SegmentScan} relies on that.
+ * {@link LogRecovery} relies on that.
  *
  * @param index the index of the entry; for a seal, that of the last entry before it
  * @param term the term of the entry; for a seal, that of the last entry before it

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Reads the segments of the log in order and determines which entries are valid.
  *
  * <p>Changes no file. It reports corruption with file and offset and never skips entries to repair
- * it. The one exception is a torn last batch, see {@link SegmentScan}. Confined to the thread that
- * opens storage.
+ * it. The one exception is a torn last batch, see {@link #scan}. Confined to the thread that opens
+ * storage.
  */
 final class LogRecovery {
     private static final int MAX_WINDOW_BYTES = 1 << 20;
@@ -34,10 +34,22 @@ final class LogRecovery {
     record Recovered(
             SparseLogIndex map,
             SegmentHeader newest,
-            SegmentScan.Scanned scanned,
+            Scanned scanned,
             boolean isSuperseded,
             long lastIndex,
             long lastTerm) {}
+
+    /**
+     * The result of a scan.
+     *
+     * @param end the offset for the next record
+     * @param isEnded whether the segment was completed
+     * @param isSealed whether the last record is a seal
+     * @param tornEnd the end of valid records of a torn batch after {@code end}; {@code end} if no
+     *     batch is torn. They must be overwritten before anything is appended. Otherwise a later
+     *     record that ends exactly where one of them starts would make it valid again
+     */
+    record Scanned(int end, boolean isEnded, boolean isSealed, int tornEnd) {}
 
     private final Segments segments;
     private final HardStateFiles.Content state;
@@ -62,7 +74,7 @@ final class LogRecovery {
         for (Segment segment : valid.subList(0, valid.size() - 1)) {
             replay(segment, false);
         }
-        SegmentScan.Scanned scanned = replay(valid.getLast(), true);
+        Scanned scanned = replay(valid.getLast(), true);
         if (map.baseIndex() > snapshot.lastIncludedIndex()) {
             throw StorageException.missing(
                     "%s starts with entry %s, but earlier ones are missing: the snapshot ends with entry %s"
@@ -85,8 +97,7 @@ final class LogRecovery {
     }
 
     /** Checks that the log still has the entry that it was sealed with. */
-    private void checkEnd(
-            Segment newest, SegmentScan.Scanned scanned, long lastIndex, long lastTerm)
+    private void checkEnd(Segment newest, Scanned scanned, long lastIndex, long lastTerm)
             throws StorageException {
         SegmentHeader header = newest.header();
         boolean hasRestarted = header.isRestart() && header.generation() > state.generation();
@@ -161,7 +172,7 @@ final class LogRecovery {
         return valid;
     }
 
-    private SegmentScan.Scanned replay(Segment segment, boolean isLast) throws IOException {
+    private Scanned replay(Segment segment, boolean isLast) throws IOException {
         SegmentHeader header = segment.header();
         if (header.firstIndex() != map.lastIndex() + 1
                 || header.termBefore() != map.term(map.lastIndex())) {
@@ -172,9 +183,7 @@ final class LogRecovery {
                             + map.lastIndex());
         }
         try (Disk.DiskFile file = segments.open(header.generation(), Disk.Access.READ)) {
-            RecordReader reader = new RecordReader(segment.path(), file, header, window);
-            return SegmentScan.scan(
-                    reader, isLast, (offset, record) -> replay(segment, offset, record));
+            return scan(segment, new RecordReader(segment.path(), file, header, window), isLast);
         }
     }
 
@@ -222,77 +231,51 @@ final class LogRecovery {
      *
      * <p>For the last batch, the proof is a {@link LogRecord#SEAL}, which the writer adds when it
      * is idle or closed.
+     *
+     * @throws StorageException of kind CORRUPT, with the offset of the first invalid record
      */
-    static final class SegmentScan {
-        /** Receives every valid record in the order written. */
-        interface Visitor {
-            void visit(int offset, LogRecord record) throws IOException;
+    private Scanned scan(Segment segment, RecordReader reader, boolean isLast) throws IOException {
+        reader.seek(SegmentHeader.BYTES);
+        LogRecord last = null;
+        LogRecord record = reader.head();
+        while (record != null && reader.isIntact(record)) {
+            replay(segment, reader.position(), record);
+            reader.skip(record);
+            last = record;
+            record = record.type() == LogRecord.END ? null : reader.head();
         }
+        int end = reader.position();
+        boolean isEnded = last != null && last.type() == LogRecord.END;
+        if (isEnded) {
+            return new Scanned(end, true, true, end);
+        }
+        if (!isLast) {
+            throw StorageException.corrupt(
+                    reader.path(), end, "a record is invalid, although a later segment exists");
+        }
+        int tornEnd = tornEnd(reader, end, record);
+        return new Scanned(end, false, last != null && last.isSeal(), tornEnd);
+    }
 
-        /**
-         * The result of a scan.
-         *
-         * @param end the offset for the next record
-         * @param isEnded whether the segment was completed
-         * @param isSealed whether the last record is a seal
-         * @param tornEnd the end of valid records of a torn batch after {@code end}; {@code end} if
-         *     no batch is torn. They must be overwritten before anything is appended. Otherwise a
-         *     later record that ends exactly where one of them starts would make it valid again
-         */
-        record Scanned(int end, boolean isEnded, boolean isSealed, int tornEnd) {}
-
-        private SegmentScan() {}
-
-        /**
-         * Scans the segment from the first record.
-         *
-         * @param isLast whether this is the last segment
-         * @throws StorageException of kind CORRUPT, with the offset of the first invalid record
-         */
-        static Scanned scan(RecordReader reader, boolean isLast, Visitor visitor)
-                throws IOException {
-            reader.seek(SegmentHeader.BYTES);
-            LogRecord last = null;
+    /** Searches the rest of the segment for records that reveal its end. */
+    private static int tornEnd(RecordReader reader, int end, @Nullable LogRecord first)
+            throws IOException {
+        int tornEnd = first == null ? end : end + LogRecord.HEAD_BYTES;
+        while (reader.skipUnit()) {
             LogRecord record = reader.head();
-            while (record != null && reader.isIntact(record)) {
-                visitor.visit(reader.position(), record);
-                reader.skip(record);
-                last = record;
-                record = record.type() == LogRecord.END ? null : reader.head();
+            if (record == null) {
+                continue;
             }
-            int end = reader.position();
-            boolean isEnded = last != null && last.type() == LogRecord.END;
-            if (isEnded) {
-                return new Scanned(end, true, true, end);
-            }
-            if (!isLast) {
+            if (record.batchStart() > end) {
                 throw StorageException.corrupt(
-                        reader.path(), end, "a record is invalid, although a later segment exists");
+                        reader.path(),
+                        end,
+                        "a record is invalid that was on disk before the one at byte "
+                                + reader.position()
+                                + " was written");
             }
-            int tornEnd = tornEnd(reader, end, record);
-            return new Scanned(end, false, last != null && last.isSeal(), tornEnd);
+            tornEnd = reader.position() + LogRecord.HEAD_BYTES;
         }
-
-        /** Searches the rest of the segment for records that reveal its end. */
-        private static int tornEnd(RecordReader reader, int end, @Nullable LogRecord first)
-                throws IOException {
-            int tornEnd = first == null ? end : end + LogRecord.HEAD_BYTES;
-            while (reader.skipUnit()) {
-                LogRecord record = reader.head();
-                if (record == null) {
-                    continue;
-                }
-                if (record.batchStart() > end) {
-                    throw StorageException.corrupt(
-                            reader.path(),
-                            end,
-                            "a record is invalid that was on disk before the one at byte "
-                                    + reader.position()
-                                    + " was written");
-                }
-                tornEnd = reader.position() + LogRecord.HEAD_BYTES;
-            }
-            return tornEnd;
-        }
+        return tornEnd;
     }
 }

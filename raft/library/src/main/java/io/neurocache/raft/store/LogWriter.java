@@ -4,6 +4,7 @@ import io.neurocache.base.Check;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.store.SpareSegments.DiskFullRetry;
+import io.neurocache.raft.store.StorageOpening.Opened;
 import io.neurocache.raft.store.WriteQueue.PersistRequest;
 import java.io.IOException;
 import java.time.Duration;
@@ -68,14 +69,8 @@ final class LogWriter implements Disk.Writer {
     /** How many bytes the next spare segment trails the log. */
     private long spareLagBytes;
 
-    /** The files that the writer uses. They are opened before it starts and closed when it ends. */
-    record Files(
-            HardStateFiles state,
-            SpareSegments spares,
-            SegmentAppender appender,
-            SnapshotStore snapshots) {}
-
-    LogWriter(Segments segments, StorageListener listener, LongSupplier nanoClock, Files files) {
+    /** Takes over the hard state, spares and appender, which it closes when it ends. */
+    LogWriter(Segments segments, StorageListener listener, LongSupplier nanoClock, Opened files) {
         this.segments = segments;
         this.queue = new WriteQueue(segments.disk());
         this.config = segments.config();

@@ -74,9 +74,9 @@ public final class RaftStorage implements AutoCloseable {
         this.lock = lock;
         this.writer = writer;
         this.view = opened.view();
-        this.snapshots = opened.files().snapshots();
-        this.hardState = opened.files().state().content().hardState();
-        this.directoryId = Math.max(1, opened.files().state().content().logId() & Long.MAX_VALUE);
+        this.snapshots = opened.snapshots();
+        this.hardState = opened.state().content().hardState();
+        this.directoryId = Math.max(1, opened.state().content().logId() & Long.MAX_VALUE);
         this.damage = opened.damage();
         this.maxPayloadBytes = SegmentAppender.maxPayloadBytes(config.segmentBytes());
         this.lastQueuedIndex = view.lastIndex();
@@ -137,7 +137,7 @@ public final class RaftStorage implements AutoCloseable {
         try {
             Segments segments = new Segments(disk, absolute, config);
             StorageOpening.Opened opened = new StorageOpening(segments, isRepairable).open();
-            LogWriter writer = new LogWriter(segments, listener, nanoClock, opened.files());
+            LogWriter writer = new LogWriter(segments, listener, nanoClock, opened);
             RaftStorage storage = new RaftStorage(config, nanoClock, lock, opened, writer);
             writer.start();
             return storage;

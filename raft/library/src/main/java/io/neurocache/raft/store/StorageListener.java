@@ -12,14 +12,14 @@ public interface StorageListener {
      * Reports that everything up to this ticket is on disk. Call {@link RaftStorage#settle} on the
      * core's thread before notifying the core.
      */
-    void persisted(long ticket);
+    default void persisted(long ticket) {}
 
     /**
      * Reports that the received snapshot is installed and the log was dropped ({@link
      * RaftStorage#restore}).
      */
-    void restored(SnapshotMeta snapshot);
+    default void restored(SnapshotMeta snapshot) {}
 
     /** Reports a new status. {@link StorageStatus.Failed} occurs once and is the last one. */
-    void statusChanged(StorageStatus status);
+    default void statusChanged(StorageStatus status) {}
 }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
@@ -22,11 +21,20 @@ import java.util.function.Predicate;
  */
 final class StorageOpening {
     /** The parts of an open storage. The receiver closes them. */
-    record Opened(LogWriter.Files files, LogView view, String damage) {}
+    record Opened(
+            HardStateFiles state,
+            SpareSegments spares,
+            SegmentAppender appender,
+            SnapshotStore snapshots,
+            LogView view,
+            String damage) {}
 
     private final Segments segments;
     private final Predicate<Configuration> isRepairable;
     private final Deque<Closeable> open = new ArrayDeque<>();
+
+    /** Why the log had to restart; empty if it is intact. */
+    private String damage = "";
 
     StorageOpening(Segments segments, Predicate<Configuration> isRepairable) {
         this.segments = segments;
@@ -113,8 +121,7 @@ final class StorageOpening {
         if (state.content().generation() == 0 && segments.generations().isEmpty()) {
             makeFirstSegment(state, spares);
         }
-        List<StorageException> damage = new ArrayList<>(1);
-        LogRecovery.Recovered found = recover(state, snapshots, damage);
+        LogRecovery.Recovered found = recover(state, snapshots);
         if (found.newest().generation() > state.content().generation()) {
             state.keepGeneration(found.newest().generation(), found.lastIndex(), found.lastTerm());
         }
@@ -136,18 +143,14 @@ final class StorageOpening {
         segments.syncDirectory();
         LogView view = new LogView(segments, found, snapshot);
         adoptTerm(state, view.term(view.lastIndex()));
-        String reason = damage.isEmpty() ? "" : String.valueOf(damage.getFirst().getMessage());
-        return new Opened(new LogWriter.Files(state, spares, appender, snapshots), view, reason);
+        return new Opened(state, spares, appender, snapshots, view, damage);
     }
 
     /**
      * Recovers the log. If it or the snapshot is damaged, records in the hard state what the log
      * had, and restarts it after the snapshot. A leader sends the rest.
-     *
-     * @param damage receives the reason for a restart
      */
-    private LogRecovery.Recovered recover(
-            HardStateFiles state, SnapshotStore snapshots, List<StorageException> damage)
+    private LogRecovery.Recovered recover(HardStateFiles state, SnapshotStore snapshots)
             throws IOException {
         SnapshotMeta snapshot = snapshots.current();
         LogRecovery recovery = new LogRecovery(segments, state.content(), snapshot);
@@ -177,7 +180,7 @@ final class StorageOpening {
         if (snapshots.damage() != null) {
             snapshots.setAside();
         }
-        damage.add(found);
+        damage = String.valueOf(found.getMessage());
         return log.restarted();
     }
 

@@ -287,7 +287,7 @@ class CorruptionTest {
 
     private boolean isRepairing(MemoryDisk damaged, String when) throws IOException {
         StorageOpening.Opened opened = openRepairable(damaged);
-        HardState hardState = opened.files().state().content().hardState();
+        HardState hardState = opened.state().content().hardState();
         assertEquals(!opened.damage().isEmpty(), hardState.isRepairing(), when);
         if (!hardState.isRepairing()) {
             assertEquals(71, opened.view().lastIndex(), when);
@@ -297,7 +297,7 @@ class CorruptionTest {
         assertEquals(opened.view().snapshot().lastIncludedIndex(), opened.view().lastIndex(), when);
         StorageOpening.Opened again = openRepairable(damaged);
         assertEquals("", again.damage(), when);
-        assertEquals(hardState, again.files().state().content().hardState(), when);
+        assertEquals(hardState, again.state().content().hardState(), when);
         return true;
     }
 
@@ -395,7 +395,7 @@ class CorruptionTest {
         LogView log = opened.view();
         assertEquals(71, log.lastIndex(), when);
         assertTrue(expected.equals(log.read(6, 71, Long.MAX_VALUE)), when);
-        assertEquals(HARD_STATE, opened.files().state().content().hardState(), when);
+        assertEquals(HARD_STATE, opened.state().content().hardState(), when);
         return false;
     }
 }
