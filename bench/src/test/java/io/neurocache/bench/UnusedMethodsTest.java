@@ -40,7 +40,6 @@ class UnusedMethodsTest {
                     "RaftNode.persistedIndex",
                     "RaftNode.term",
                     "RaftNode.votedFor",
-                    "Driver.isBehind",
                     // The simulations run the log writer without its thread.
                     "Disk$Writer.idleNanos",
                     // Audits walk the internal structures.

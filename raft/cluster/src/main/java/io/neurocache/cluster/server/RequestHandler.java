@@ -18,7 +18,6 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.Message;
-import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.server.ClientReceiver;
 import io.neurocache.raft.server.Driver;
 import io.neurocache.raft.server.PortConnection;
@@ -413,7 +412,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     }
 
     @Override
-    public void restored(SnapshotMeta snapshot) {
+    public void restored() {
         caches.setStateMachine(kv(), driver.nanoTime());
         listener.membersChanged(status.members());
     }

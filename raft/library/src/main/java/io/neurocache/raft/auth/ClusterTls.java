@@ -194,18 +194,12 @@ public final class ClusterTls {
     /** Returns whether the peer's certificate may be used by a server. */
     public static boolean isServer(SSLSession session) {
         try {
-            return session.getPeerCertificates()[0] instanceof X509Certificate leaf
-                    && mayServe(leaf);
-        } catch (SSLPeerUnverifiedException e) {
-            return false;
-        }
-    }
-
-    private static boolean mayServe(X509Certificate certificate) {
-        try {
-            List<String> usages = certificate.getExtendedKeyUsage();
+            if (!(session.getPeerCertificates()[0] instanceof X509Certificate leaf)) {
+                return false;
+            }
+            List<String> usages = leaf.getExtendedKeyUsage();
             return usages == null || usages.contains(SERVER_AUTH);
-        } catch (CertificateParsingException e) {
+        } catch (SSLPeerUnverifiedException | CertificateParsingException _) {
             return false;
         }
     }

@@ -391,7 +391,7 @@ public final class Driver implements PeerLink.Listener {
                 snapshot.lastIncludedIndex());
         applier.restored();
         snapshots.restored(nanoClock.getAsLong());
-        listener.restored(snapshot);
+        listener.restored();
         completed(new Event.SnapshotRestored(snapshot));
     }
 
@@ -641,10 +641,5 @@ public final class Driver implements PeerLink.Listener {
 
     Connections connections() {
         return connections;
-    }
-
-    /** Returns whether committed entries wait for disk space in the state machine. */
-    boolean isBehind() {
-        return applier.isBehind();
     }
 }

@@ -58,13 +58,10 @@ public final class Peers {
 
     /** Sets this server's own port, which is known only after binding if it was 0. */
     void setPort(int port) {
-        for (MemberAddress member : config.members()) {
-            if (member.id() == config.id() && member.port() == 0) {
-                MemberAddress self =
-                        new MemberAddress(
-                                member.id(), member.host(), port, member.service(), member.kind());
-                initialAddresses.put(member.id(), new MemberEndpoints(self.raft(), self.service()));
-            }
+        MemberEndpoints own = initialAddresses.get(config.id());
+        if (own != null) {
+            String raft = own.raft().replaceFirst(":0$", ":" + port);
+            initialAddresses.put(config.id(), new MemberEndpoints(raft, own.service()));
         }
     }
 

@@ -4,10 +4,11 @@ import io.neurocache.base.Check;
 import io.neurocache.raft.Event;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
 
 /**
  * Linearizable reads. All reads of one event loop iteration are confirmed by the core together.
@@ -19,11 +20,10 @@ final class PendingReads {
             new ErrorReply(ErrorCode.TIMEOUT, "no majority confirmed the leader in time");
 
     private List<Confirmation> batch = new ArrayList<>();
-    private final Deque<Batch> submitted = new ArrayDeque<>();
-
     private boolean hasUrgentRead;
 
-    private record Batch(long readId, List<Confirmation> reads) {}
+    /** The batches that the core has yet to confirm, by their id and oldest first. */
+    private final SequencedMap<Long, List<Confirmation>> submitted = new LinkedHashMap<>();
 
     void add(Confirmation read) {
         batch.add(read);
@@ -42,7 +42,7 @@ final class PendingReads {
     /** Starts a batch with all reads added so far; {@link #ready} or {@link #rejected} ends it. */
     Event submit(long id) {
         Event read = hasUrgentRead ? new Event.ReadRequested(id) : new Event.LazyReadRequested(id);
-        submitted.addLast(new Batch(id, batch));
+        submitted.put(id, batch);
         batch = new ArrayList<>();
         hasUrgentRead = false;
         return read;
@@ -57,27 +57,20 @@ final class PendingReads {
         take(readId).forEach(read -> read.failed(reason));
     }
 
+    /** Returns no reads if their deadline passed before the core replied. */
     private List<Confirmation> take(long readId) {
-        for (var batches = submitted.iterator(); batches.hasNext(); ) {
-            Batch next = batches.next();
-            if (next.readId() == readId) {
-                batches.remove();
-                return next.reads();
-            }
-        }
-        // The deadline passed before the core replied.
-        return List.of();
+        return Objects.requireNonNullElse(submitted.remove(readId), List.of());
     }
 
     void expire(long nowNanos) {
-        while (!submitted.isEmpty() && isOver(submitted.getFirst(), nowNanos)) {
-            submitted.removeFirst().reads().forEach(read -> read.failed(NOT_CONFIRMED));
+        while (!submitted.isEmpty() && isOver(submitted.firstEntry().getValue(), nowNanos)) {
+            submitted.pollFirstEntry().getValue().forEach(read -> read.failed(NOT_CONFIRMED));
         }
     }
 
     /** All reads of a batch arrived in the same iteration, so the first deadline applies to all. */
-    private static boolean isOver(Batch batch, long nowNanos) {
-        Check.invariant(!batch.reads().isEmpty(), "an empty batch of reads was submitted");
-        return batch.reads().getFirst().deadlineNanos() - nowNanos <= 0;
+    private static boolean isOver(List<Confirmation> batch, long nowNanos) {
+        Check.invariant(!batch.isEmpty(), "an empty batch of reads was submitted");
+        return batch.getFirst().deadlineNanos() - nowNanos <= 0;
     }
 }

@@ -2,7 +2,6 @@ package io.neurocache.raft.server;
 
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Message;
-import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.wire.WireException;
 
 /**
@@ -25,7 +24,7 @@ public interface RaftListener {
     void applied();
 
     /** Called after a leader's snapshot has replaced the state machine's content. */
-    void restored(SnapshotMeta snapshot);
+    void restored();
 
     // ---- The cluster.
 

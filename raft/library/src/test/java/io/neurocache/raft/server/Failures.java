@@ -2,7 +2,6 @@ package io.neurocache.raft.server;
 
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Message;
-import io.neurocache.raft.SnapshotMeta;
 import java.util.Collection;
 
 /** A listener that collects only the messages of servers that stop by themselves. */
@@ -27,7 +26,7 @@ record Failures(Collection<String> messages) implements RaftListener {
     public void applied() {}
 
     @Override
-    public void restored(SnapshotMeta snapshot) {}
+    public void restored() {}
 
     @Override
     public void becameLeader(long term) {}

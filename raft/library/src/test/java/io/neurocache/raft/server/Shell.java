@@ -177,7 +177,7 @@ final class Shell implements StorageListener, AutoCloseable {
 
     /** Returns whether committed entries could not be applied. */
     boolean isBehind() {
-        return driver.isBehind();
+        return machine.appliedIndex() < driver.node().lastApplied();
     }
 
     Snapshots snapshots() {
