@@ -26,20 +26,23 @@ public final class RaftSettings {
 
     public static ClusterServerConfig of(Settings settings, String version, Path directory)
             throws StartException {
-        RaftServerConfig config =
-                RaftServerConfig.of(
-                        settings.id(),
-                        settings.raftListen().resolve(),
-                        initialMembers(settings),
-                        directory);
+        InetSocketAddress listen = settings.raftListen().resolve();
+        List<MemberAddress> members = initialMembers(settings);
         PortSecurity security =
                 StartException.attempt(
                         "cannot secure the Raft port",
                         "see --raft-secret-file and --raft-tls-cert in neurod --help",
                         settings::readSecurity);
         Timing timing = settings.timing();
-        return ClusterServerConfig.of(config.with(security, timing.electionTimeout()), version)
-                .withLease(timing.lease());
+        RaftServerConfig raft =
+                RaftServerConfig.of(
+                        settings.id(),
+                        listen,
+                        members,
+                        directory,
+                        security,
+                        timing.electionTimeout());
+        return ClusterServerConfig.of(raft, version, timing.lease());
     }
 
     /** Returns whether nodes.yaml lists other nodes, apart from those that wait to be added. */

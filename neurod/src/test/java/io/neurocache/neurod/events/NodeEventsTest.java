@@ -27,12 +27,14 @@ import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.json.JsonReader;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.RaftServerConfig;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -70,8 +72,15 @@ class NodeEventsTest {
 
     private ClusterServerConfig config() {
         return ClusterServerConfig.of(
-                RaftServerConfig.of(1, new InetSocketAddress(0), List.of(), folder.resolve("raft")),
-                "0.1.0");
+                RaftServerConfig.of(
+                        1,
+                        new InetSocketAddress(0),
+                        List.of(),
+                        folder.resolve("raft"),
+                        PortSecurity.NONE,
+                        Duration.ZERO),
+                "0.1.0",
+                ClusterServerConfig.LEASE);
     }
 
     @Test

@@ -40,14 +40,9 @@ public record ClusterServerConfig(
         Check.argument(maxAbsence.isPositive(), "maxAbsence must be positive");
     }
 
-    /** Returns the defaults: 5 s request timeout, 10 s leases. */
-    public static ClusterServerConfig of(RaftServerConfig server, String version) {
+    /** Adds the defaults to an operator's settings, such as a request timeout of 5 s. */
+    public static ClusterServerConfig of(RaftServerConfig server, String version, Duration lease) {
         return new ClusterServerConfig(
-                server, version, DEFAULT_REQUEST_TIMEOUT, LEASE, DEFAULT_MAX_REQUESTS, MAX_ABSENCE);
-    }
-
-    public ClusterServerConfig withLease(Duration other) {
-        return new ClusterServerConfig(
-                server, version, requestTimeout, other, maxRequests, maxAbsence);
+                server, version, DEFAULT_REQUEST_TIMEOUT, lease, DEFAULT_MAX_REQUESTS, MAX_ABSENCE);
     }
 }

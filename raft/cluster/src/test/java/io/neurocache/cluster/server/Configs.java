@@ -18,7 +18,7 @@ final class Configs {
 
     static ClusterServerConfig withSnapshotBytes(ClusterServerConfig config, long bytes) {
         RaftServerConfig raft = config.server();
-        return with(config, raft, raft.listen(), raft.cluster(), raft.members(), bytes);
+        return with(config, raft.security(), raft.listen(), raft.cluster(), raft.members(), bytes);
     }
 
     static ClusterServerConfig withTimeout(ClusterServerConfig config, Duration timeout) {
@@ -42,13 +42,26 @@ final class Configs {
     }
 
     static ClusterServerConfig withSecurity(ClusterServerConfig config, PortSecurity security) {
-        return with(config, config.server().with(security, config.server().electionTimeout()));
+        RaftServerConfig raft = config.server();
+        return with(
+                config,
+                security,
+                raft.listen(),
+                raft.cluster(),
+                raft.members(),
+                raft.snapshotBytes());
     }
 
     static ClusterServerConfig withMembers(
             ClusterServerConfig config, List<MemberAddress> members) {
         RaftServerConfig raft = config.server();
-        return with(config, raft, raft.listen(), raft.cluster(), members, raft.snapshotBytes());
+        return with(
+                config,
+                raft.security(),
+                raft.listen(),
+                raft.cluster(),
+                members,
+                raft.snapshotBytes());
     }
 
     /** Returns a copy for another cluster and other members, on any free port. */
@@ -56,7 +69,7 @@ final class Configs {
             ClusterServerConfig config, String cluster, List<MemberAddress> members) {
         RaftServerConfig raft = config.server();
         InetSocketAddress any = new InetSocketAddress(raft.listen().getAddress(), 0);
-        return with(config, raft, any, cluster, members, raft.snapshotBytes());
+        return with(config, raft.security(), any, cluster, members, raft.snapshotBytes());
     }
 
     private static ClusterServerConfig with(ClusterServerConfig config, RaftServerConfig raft) {
@@ -71,11 +84,12 @@ final class Configs {
 
     private static ClusterServerConfig with(
             ClusterServerConfig config,
-            RaftServerConfig raft,
+            PortSecurity security,
             InetSocketAddress listen,
             String cluster,
             List<MemberAddress> members,
             long snapshotBytes) {
+        RaftServerConfig raft = config.server();
         return with(
                 config,
                 new RaftServerConfig(
@@ -91,7 +105,7 @@ final class Configs {
                         snapshotBytes,
                         raft.snapshotAge(),
                         raft.memoryBytes(),
-                        raft.security(),
+                        security,
                         VersionRange.OF_BUILD));
     }
 

@@ -12,6 +12,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.server.RaftServerConfig;
 import io.neurocache.raft.wire.ErrorCode;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -233,8 +235,11 @@ class RaftServerIT {
                                 1,
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                 List.of(new MemberAddress(1, "127.0.0.1", 7000, "")),
-                                directory),
-                        "test");
+                                directory,
+                                PortSecurity.NONE,
+                                Duration.ZERO),
+                        "test",
+                        ClusterServerConfig.LEASE);
         ClusterServer server = new ClusterServer(config);
         assertIsNotRunning(server);
         server.close();

@@ -123,8 +123,11 @@ public final class SimulatedServer {
             RaftConfig raft,
             StorageConfig storage,
             long snapshotBytes,
-            VersionRange versions) {
-        RaftServerConfig production = RaftServerConfig.of(id, listen, members, directory);
+            VersionRange versions,
+            Duration lease) {
+        RaftServerConfig production =
+                RaftServerConfig.of(
+                        id, listen, members, directory, PortSecurity.NONE, Duration.ZERO);
         return ClusterServerConfig.of(
                 new RaftServerConfig(
                         id,
@@ -142,7 +145,8 @@ public final class SimulatedServer {
                         32 << 20,
                         PortSecurity.NONE,
                         versions),
-                "simulated");
+                "simulated",
+                lease);
     }
 
     /** Returns a copy of a configuration in which the leader drops silent nodes sooner. */

@@ -284,15 +284,15 @@ public final class SimHost implements ClusterListener {
                                 random.between(tuning().leaseMillis(), 2 * tuning().leaseMillis()));
         ClusterServerConfig config =
                 SimulatedServer.config(
-                                member,
-                                Network.address(id),
-                                founders,
-                                directory,
-                                plan.raft(),
-                                plan.storage(member),
-                                plan.snapshotBytes(),
-                                build)
-                        .withLease(lease);
+                        member,
+                        Network.address(id),
+                        founders,
+                        directory,
+                        plan.raft(),
+                        plan.storage(member),
+                        plan.snapshotBytes(),
+                        build,
+                        lease);
         return plan.isJoining()
                 ? SimulatedServer.withAbsence(config, Duration.ofMillis(plan.absenceMillis()))
                 : config;

@@ -80,9 +80,14 @@ public record RaftServerConfig(
         Check.argument(memoryBytes >= 1 << 20, "memoryBytes must be at least 1 MiB", memoryBytes);
     }
 
-    /** Returns the defaults: 10 ms ticks, a snapshot per 256 MiB or day. */
+    /** Adds the defaults to an operator's settings: 10 ms ticks, a snapshot per 256 MiB or day. */
     public static RaftServerConfig of(
-            int id, InetSocketAddress listen, List<MemberAddress> members, Path directory) {
+            int id,
+            InetSocketAddress listen,
+            List<MemberAddress> members,
+            Path directory,
+            PortSecurity security,
+            Duration electionTimeout) {
         return new RaftServerConfig(
                 id,
                 "neurocache",
@@ -92,11 +97,11 @@ public record RaftServerConfig(
                 RaftConfig.DEFAULT,
                 StorageConfig.of(id),
                 Duration.ofMillis(10),
-                Duration.ZERO,
+                electionTimeout,
                 DEFAULT_SNAPSHOT_BYTES,
                 Duration.ofDays(1),
                 Runtime.getRuntime().maxMemory() / HEAP_DIVISOR,
-                PortSecurity.NONE,
+                security,
                 VersionRange.OF_BUILD);
     }
 
@@ -108,24 +113,5 @@ public record RaftServerConfig(
             (each.kind() == MemberAddress.Kind.VOTER ? voters : learners).add(each.id());
         }
         return new Configuration(voters, Collections.emptySortedSet(), learners);
-    }
-
-    /** Returns a copy with the settings that an operator chooses. */
-    public RaftServerConfig with(PortSecurity otherSecurity, Duration otherTimeout) {
-        return new RaftServerConfig(
-                id,
-                cluster,
-                listen,
-                members,
-                directory,
-                raft,
-                storage,
-                tick,
-                otherTimeout,
-                snapshotBytes,
-                snapshotAge,
-                memoryBytes,
-                otherSecurity,
-                versions);
     }
 }

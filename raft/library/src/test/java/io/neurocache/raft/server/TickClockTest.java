@@ -2,6 +2,7 @@ package io.neurocache.raft.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.raft.auth.PortSecurity;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +14,13 @@ class TickClockTest {
 
     private final TickClock clock =
             new TickClock(
-                    RaftServerConfig.of(1, new InetSocketAddress(0), List.of(), Path.of("unused")),
+                    RaftServerConfig.of(
+                            1,
+                            new InetSocketAddress(0),
+                            List.of(),
+                            Path.of("unused"),
+                            PortSecurity.NONE,
+                            Duration.ZERO),
                     0);
 
     @Test
