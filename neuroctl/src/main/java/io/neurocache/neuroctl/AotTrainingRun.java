@@ -70,10 +70,8 @@ final class AotTrainingRun {
         while (true) {
             byte[] payload = in.readNBytes(Frames.checked(in.readInt()));
             Request request = new RequestReader().read(payload, 0, payload.length);
-            ByteSink sink = new ByteSink();
-            int frame = sink.beginFrame();
-            new ReplyFrame(request.id(), reply(request)).write(sink);
-            sink.endFrame(frame);
+            ByteSink sink =
+                    new ByteSink().frame(new ReplyFrame(request.id(), reply(request))::write);
             socket.getOutputStream().write(sink.array(), 0, sink.length());
         }
     }

@@ -132,10 +132,7 @@ final class Connection implements AutoCloseable {
     }
 
     private byte[] exchange(Consumer<ByteSink> payload) throws IOException {
-        ByteSink sink = new ByteSink();
-        int start = sink.beginFrame();
-        payload.accept(sink);
-        sink.endFrame(start);
+        ByteSink sink = new ByteSink().frame(payload);
         socket.getOutputStream().write(sink.array(), 0, sink.length());
         return read(Frames.checked(ByteBuffer.wrap(read(Frames.LENGTH_BYTES)).getInt()));
     }

@@ -63,10 +63,8 @@ public final class FakeServer implements AutoCloseable {
                 if (reply.isEmpty()) {
                     return;
                 }
-                ByteSink sink = new ByteSink();
-                int frame = sink.beginFrame();
-                new ReplyFrame(request.id(), reply.get()).write(sink);
-                sink.endFrame(frame);
+                ByteSink sink =
+                        new ByteSink().frame(new ReplyFrame(request.id(), reply.get())::write);
                 socket.getOutputStream().write(sink.array(), 0, sink.length());
             }
         } catch (IOException _) {

@@ -64,9 +64,7 @@ final class Client implements AutoCloseable {
 
     void send(Request request) throws IOException {
         sink.reset();
-        int start = sink.beginFrame();
-        request.write(sink);
-        sink.endFrame(start);
+        sink.frame(request::write);
         socket.getOutputStream().write(sink.array(), 0, sink.length());
     }
 
@@ -83,9 +81,7 @@ final class Client implements AutoCloseable {
     /** Sends text as a frame. */
     void sendFrame(String text) throws IOException {
         sink.reset();
-        int start = sink.beginFrame();
-        sink.ascii(text);
-        sink.endFrame(start);
+        sink.frame(out -> out.ascii(text));
         socket.getOutputStream().write(sink.array(), 0, sink.length());
     }
 

@@ -350,10 +350,8 @@ class PortSecretIT {
         try (Client client = servers.client(1)) {
             ByteSink sink = new ByteSink();
             for (int i = 1; i <= 100; i++) {
-                int start = sink.beginFrame();
                 ByteString key = ByteString.utf8("k" + i);
-                new KvRequest.Put(i, key, key, WriteId.NONE).write(sink);
-                sink.endFrame(start);
+                sink.frame(new KvRequest.Put(i, key, key, WriteId.NONE)::write);
             }
             client.sendRaw(java.util.Arrays.copyOf(sink.array(), sink.length()));
             int written = 0;

@@ -35,18 +35,14 @@ final class ClientSocket implements Network.Socket {
     }
 
     void send(Request request) {
-        int frame = unsent.beginFrame();
-        request.write(unsent);
-        unsent.endFrame(frame);
+        unsent.frame(request::write);
         flush();
     }
 
     /** Sends a request as JSON, which may be invalid. */
     void send(String json) {
         byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
-        int frame = unsent.beginFrame();
-        unsent.write(bytes, 0, bytes.length);
-        unsent.endFrame(frame);
+        unsent.frame(out -> out.write(bytes, 0, bytes.length));
         flush();
     }
 

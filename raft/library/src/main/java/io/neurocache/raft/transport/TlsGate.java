@@ -93,10 +93,9 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
     private static void replyInPlaintext(ChannelHandlerContext ctx) {
         ChannelHandlerContext tls = ctx.pipeline().context(SslHandler.class);
         if (tls != null) {
-            ByteSink sink = new ByteSink();
-            int start = sink.beginFrame();
-            CERTIFICATE_REQUIRED.write(WireException.NO_ID, sink);
-            sink.endFrame(start);
+            ByteSink sink =
+                    new ByteSink()
+                            .frame(out -> CERTIFICATE_REQUIRED.write(WireException.NO_ID, out));
             var _ = tls.writeAndFlush(Unpooled.copiedBuffer(sink.array(), 0, sink.length()));
         }
     }

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.function.Consumer;
 
 /**
  * A growing byte array with methods for writing JSON and frames.
@@ -42,24 +43,17 @@ public final class ByteSink {
         length = 0;
     }
 
-    /** Reserves space for a frame's length prefix; the payload is written next. */
-    public int beginFrame() {
+    /** Writes a frame: its length, and the payload that the function writes to this sink. */
+    public ByteSink frame(Consumer<ByteSink> payload) {
         int start = length;
         ensure(Frames.LENGTH_BYTES);
         length += Frames.LENGTH_BYTES;
-        return start;
-    }
-
-    /**
-     * Fills in the length prefix of a complete frame.
-     *
-     * @param start the result of {@link #beginFrame}
-     */
-    public void endFrame(int start) {
-        int payload = length - start - Frames.LENGTH_BYTES;
-        Check.state(payload > 0, "a frame must not be empty");
-        Check.state(payload <= Frames.MAX_BYTES, "the frame is too large");
-        ByteBuffer.wrap(array).putInt(start, payload);
+        payload.accept(this);
+        int bytes = length - start - Frames.LENGTH_BYTES;
+        Check.state(bytes > 0, "a frame must not be empty");
+        Check.state(bytes <= Frames.MAX_BYTES, "the frame is too large");
+        ByteBuffer.wrap(array).putInt(start, bytes);
+        return this;
     }
 
     /** Writes one byte. */

@@ -61,9 +61,7 @@ class FramesTest {
     void sinkWritesConsecutiveFrames() throws WireException {
         ByteSink sink = new ByteSink();
         for (int length : new int[] {1, 300, 70_000}) {
-            int frame = sink.beginFrame();
-            sink.write(new byte[length], 0, length);
-            sink.endFrame(frame);
+            sink.frame(out -> out.write(new byte[length], 0, length));
         }
 
         int at = 0;
@@ -78,14 +76,13 @@ class FramesTest {
 
     @Test
     void sinkRejectsEmptyAndOversizedFrames() {
-        ByteSink empty = new ByteSink();
-        int frame = empty.beginFrame();
-        assertThrows(IllegalStateException.class, () -> empty.endFrame(frame));
 
-        ByteSink full = new ByteSink();
-        int tooLong = full.beginFrame();
-        full.write(new byte[(16 << 20) + 1], 0, (16 << 20) + 1);
-        assertThrows(IllegalStateException.class, () -> full.endFrame(tooLong));
+        assertThrows(IllegalStateException.class, () -> new ByteSink().frame(_ -> {}));
+
+        byte[] tooLong = new byte[(16 << 20) + 1];
+        assertThrows(
+                IllegalStateException.class,
+                () -> new ByteSink().frame(out -> out.write(tooLong, 0, tooLong.length)));
     }
 
     @ParameterizedTest
