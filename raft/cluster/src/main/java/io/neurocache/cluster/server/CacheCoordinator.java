@@ -80,10 +80,10 @@ final class CacheCoordinator {
 
     /** Reports the edges of all members to the cache, after one of them or the members changed. */
     void edgesChanged(KvStateMachine kv) {
-        reportedEdgesVersion = kv.edgesVersion();
+        reportedEdgesVersion = kv.edges().version();
         if (cache != null) {
             cache.edgesChanged(
-                    kv.edges().stream()
+                    kv.edges().known().stream()
                             .filter(edge -> node.configuration().contains(edge.member()))
                             .toList());
         }
@@ -99,7 +99,7 @@ final class CacheCoordinator {
 
     /** Returns whether entries have changed the edges since they were last reported. */
     boolean hasNewEdges(KvStateMachine kv) {
-        return kv.edgesVersion() != reportedEdgesVersion;
+        return kv.edges().version() != reportedEdgesVersion;
     }
 
     /** Reports the applied index to the cache, and the edges if entries have changed them. */
@@ -177,7 +177,7 @@ final class CacheCoordinator {
 
     /** Handles an applied change of the nodes that may hold leases. */
     void holdersChanged(KvStateMachine kv, long nowNanos) {
-        leases.update(kv.leaseHolders(), nowNanos);
+        leases.update(kv.edges().holders(), nowNanos);
     }
 
     /**

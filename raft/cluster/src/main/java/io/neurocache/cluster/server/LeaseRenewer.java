@@ -188,7 +188,7 @@ final class LeaseRenewer {
 
     private void follow(KvStateMachine kv, long nowNanos) {
         long applied = kv.appliedIndex();
-        LeaseHolder holder = kv.leaseHolder(node.id());
+        LeaseHolder holder = kv.edges().holder(node.id());
         long index = holder == null ? 0 : holder.index();
         if (own != 0 && own <= applied && own != index) {
             own = 0;

@@ -1,6 +1,7 @@
 package io.neurocache.cluster.server;
 
 import io.neurocache.cluster.protocol.JoiningNode;
+import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.HardState;
@@ -175,7 +176,7 @@ final class Membership {
             id = id % JoiningNode.MAX_ID + 1;
         } while (members.contains(id)
                 || members.joins().contains(id)
-                || state.kv().leaseHolder(id) != null);
+                || state.kv().edges().holder(id) != null);
         return id;
     }
 
@@ -232,7 +233,9 @@ final class Membership {
         observations = latest;
         observedNanos = nowNanos;
         Map<Integer, String> zones = new HashMap<>();
-        state.kv().edges().forEach(edge -> zones.put(edge.member(), edge.identity().zone()));
+        for (KnownEdge edge : state.kv().edges().known()) {
+            zones.put(edge.member(), edge.identity().zone());
+        }
         return new Autopilot(members, node.id(), peers, zones, maxAbsence);
     }
 

@@ -128,7 +128,7 @@ final class Status {
     /** Returns the members, with their roles and addresses. */
     List<Reply.Member> members() {
         Map<Integer, KnownEdge> edges =
-                state.kv().edges().stream()
+                state.kv().edges().known().stream()
                         .collect(Collectors.toMap(KnownEdge::member, edge -> edge));
         SortedMap<Integer, MemberEndpoints> addresses = driver.peers().addresses();
         List<Reply.Member> members = new ArrayList<>();

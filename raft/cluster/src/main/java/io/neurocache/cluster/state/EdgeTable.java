@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A removed member's entry is dropped. As a server may announce its edge before it is a member,
  * there can be more edges than members. Above a limit, the oldest announcement is dropped.
  */
-final class EdgeTable {
+public final class EdgeTable {
     private static final int MAX_EDGES = 2 * Configuration.MAX_MEMBERS;
 
     /** The latest announcement of each member. */
@@ -34,6 +34,8 @@ final class EdgeTable {
 
     /** A member's announcement and its log index. */
     record Announcement(long index, KnownEdge edge) {}
+
+    EdgeTable() {}
 
     /** Stores an announcement; a drained edge stays drained. */
     void put(long index, EdgeIdentity edge) {
@@ -105,18 +107,23 @@ final class EdgeTable {
         holders.put(holder.member(), holder);
     }
 
-    @Nullable LeaseHolder holder(int member) {
+    public @Nullable LeaseHolder holder(int member) {
         return holders.get(member);
     }
 
     /** Returns a copy of all holders, ordered by member id. */
-    List<LeaseHolder> holders() {
+    public List<LeaseHolder> holders() {
         return List.copyOf(holders.values());
     }
 
     /** Returns a number that changes whenever the announcements may have changed. */
-    long version() {
+    public long version() {
         return version;
+    }
+
+    /** Returns the announced edges, ordered by member id. */
+    public List<KnownEdge> known() {
+        return edges.values().stream().map(Announcement::edge).toList();
     }
 
     /** Returns a copy of all announcements, ordered by member id. */

@@ -5,9 +5,7 @@ import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
-import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.protocol.KvRequest;
-import io.neurocache.cluster.protocol.LeaseHolder;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
@@ -135,24 +133,8 @@ public final class KvStateMachine {
         return purges;
     }
 
-    /** Returns the nodes that may serve from their caches, ordered by member id. */
-    public List<LeaseHolder> leaseHolders() {
-        return edges.holders();
-    }
-
-    /** Returns one of the {@link #leaseHolders}, or null. */
-    public @Nullable LeaseHolder leaseHolder(int member) {
-        return edges.holder(member);
-    }
-
-    /** Returns a number that changes whenever {@link #edges} may have changed. */
-    public long edgesVersion() {
-        return edges.version();
-    }
-
-    /** Returns the announced edges, ordered by member id. */
-    public List<KnownEdge> edges() {
-        return edges.list().stream().map(EdgeTable.Announcement::edge).toList();
+    public EdgeTable edges() {
+        return edges;
     }
 
     /**
@@ -163,17 +145,14 @@ public final class KvStateMachine {
      */
     public @Nullable KvResult apply(Entry entry) {
         appliedTerm = entry.term();
-        return switch (entry.payload()) {
-            case Payload.Command(ByteString command) -> apply(entry.index(), command);
-            case Payload.Reconfigure(Configuration members) -> {
-                reconfigure(entry.index(), members);
-                yield null;
+        switch (entry.payload()) {
+            case Payload.Command(ByteString command) -> {
+                return apply(entry.index(), command);
             }
-            case Payload.Noop() -> {
-                skip(entry.index());
-                yield null;
-            }
-        };
+            case Payload.Reconfigure(Configuration members) -> reconfigure(entry.index(), members);
+            case Payload.Noop() -> skip(entry.index());
+        }
+        return null;
     }
 
     /** Skips an entry that is not a command. */
