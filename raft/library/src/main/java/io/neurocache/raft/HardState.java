@@ -38,11 +38,7 @@ public record HardState(
 
     /** Creates the state of a server with a complete log. */
     public HardState(long currentTerm, int votedFor) {
-        this(currentTerm, votedFor, 0, 0);
-    }
-
-    public HardState(long currentTerm, int votedFor, long repairIndex, long repairTerm) {
-        this(currentTerm, votedFor, repairIndex, repairTerm, Checkpoint.NONE);
+        this(currentTerm, votedFor, 0, 0, Checkpoint.NONE);
     }
 
     /** Returns whether a leader has yet to replace entries that a damaged disk has lost. */

@@ -3,7 +3,6 @@ package io.neurocache.raft;
 import io.neurocache.raft.Effect.Rejection;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * commits by the same rule as any other.
  */
 public final class Leader implements Role {
+    final Replication replication;
+    final ReadQueue reads;
     private final ServerState serverState;
     private final RaftLog log;
-    private final Replication replication;
     private final HeartbeatRounds heartbeatRounds;
-    private final ReadQueue reads;
 
     /**
      * The first index of this term. Only entries from here on are committed by counting replicas.
@@ -60,10 +59,6 @@ public final class Leader implements Role {
         } else {
             append(new Payload.Noop());
         }
-    }
-
-    List<PeerStatus> peers() {
-        return replication.status();
     }
 
     private void append(Payload payload) {
@@ -291,11 +286,6 @@ public final class Leader implements Role {
         }
     }
 
-    /** Returns the index above which entries must be kept for some member. */
-    long retainedAbove() {
-        return replication.retainedAbove();
-    }
-
     /**
      * Commits entries and confirms reads, given what became known in this step. Nothing has been
      * sent yet.
@@ -371,11 +361,6 @@ public final class Leader implements Role {
 
     private void sendTimeoutNow(int id) {
         serverState.send(new Message.TimeoutNow(serverState.id, id, serverState.currentTerm()));
-    }
-
-    /** Releases the reads whose index will be applied by the end of this step. */
-    void answerReads() {
-        reads.answer();
     }
 
     /**

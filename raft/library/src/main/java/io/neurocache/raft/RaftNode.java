@@ -172,7 +172,7 @@ public final class RaftNode {
             }
         }
         if (role() instanceof Leader leader) {
-            leader.answerReads();
+            leader.reads.answer();
         }
         return serverState.takeEffects();
     }
@@ -208,7 +208,7 @@ public final class RaftNode {
     private void compact() {
         long upTo = log.snapshot().lastIncludedIndex() - serverState.config.keptEntries();
         if (role() instanceof Leader leader) {
-            upTo = Math.min(upTo, leader.retainedAbove());
+            upTo = Math.min(upTo, leader.replication.retainedAbove());
         }
         if (upTo > log.compactedIndex()) {
             log.compactTo(upTo);
@@ -358,6 +358,6 @@ public final class RaftNode {
 
     /** Returns the leader's view of the other members; empty if this server is not the leader. */
     public List<PeerStatus> peers() {
-        return role() instanceof Leader leader ? leader.peers() : List.of();
+        return role() instanceof Leader leader ? leader.replication.status() : List.of();
     }
 }

@@ -73,7 +73,7 @@ class RaftRepairTest {
     @Test
     void remembersTheDamageWithEachTermAndVote() {
         assertTrue(votesFor(9, 2));
-        assertEquals(new HardState(3, 2, 5, 2), server.hardState());
+        assertEquals(new HardState(3, 2, 5, 2, HardState.Checkpoint.NONE), server.hardState());
         server.crash();
         assertTrue(server.node.isRepairing());
     }
@@ -100,7 +100,9 @@ class RaftRepairTest {
     void repeatedDamageKeepsTheMostUpToDateLog() {
         assertEquals(DAMAGED, DAMAGED.repairing(4, 2));
         assertEquals(DAMAGED, DAMAGED.repairing(9, 1));
-        assertEquals(new HardState(2, HardState.NONE, 3, 3), DAMAGED.repairing(3, 3));
+        assertEquals(
+                new HardState(2, HardState.NONE, 3, 3, HardState.Checkpoint.NONE),
+                DAMAGED.repairing(3, 3));
     }
 
     @Test
