@@ -146,9 +146,10 @@ public record Configuration(
                 voters, Collections.emptySortedSet(), learners, known, remaining, clusterId, joins);
     }
 
-    // ---- Targets of a change. The leader adds the IDs, and the joint configuration in between.
-
-    /** Returns a target with these members, of which those without a vote are learners. */
+    /**
+     * Returns the target of a change, whose members without a vote are learners. The leader adds
+     * the IDs, and the joint configuration in between.
+     */
     public Configuration withRoles(Collection<Integer> newVoters, Collection<Integer> members) {
         SortedSet<Integer> others = new TreeSet<>(members);
         others.removeAll(newVoters);
@@ -190,8 +191,6 @@ public record Configuration(
         return new Configuration(
                 voters, outgoing, learners, addresses, directoryIds, clusterId, other);
     }
-
-    // ---- Queries.
 
     /** Returns whether commits and elections need two majorities. */
     public boolean isJoint() {

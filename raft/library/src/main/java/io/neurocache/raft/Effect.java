@@ -76,25 +76,15 @@ public sealed interface Effect {
     /** This server was elected in this term. */
     record BecameLeader(long term) implements Effect {}
 
-    /**
-     * This server stopped being the leader.
-     *
-     * @param term the term in which it was the leader
-     */
+    /** This server stopped being the leader of this term. */
     record SteppedDown(long term, StepDownCause cause) implements Effect {}
 
-    /**
-     * The known leader has changed.
-     *
-     * @param leader the id of the leader, or {@link HardState#NONE}
-     */
+    /** The known leader has changed, perhaps to {@link HardState#NONE}. */
     record LeaderChanged(long term, int leader) implements Effect {}
 
     /**
      * A message from a peer was ignored, because it contradicts what this server knows. No correct
      * server sends one.
-     *
-     * @param reason what is wrong with the message
      */
     record Ignored(Message message, String reason) implements Effect {}
 

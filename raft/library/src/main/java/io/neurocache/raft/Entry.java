@@ -7,11 +7,8 @@ import java.util.Objects;
 /**
  * An entry of the replicated log (§5.3).
  *
- * <p>Immutable; safe from any thread.
- *
  * @param term the term in which the leader appended the entry, from 1
  * @param index the position in the log, from 1
- * @param payload the content
  */
 public record Entry(long term, long index, Payload payload) {
 

@@ -111,9 +111,7 @@ public sealed interface Event {
      */
     record SnapshotWritten(long lastIncludedIndex, long nextOffset) implements Event {}
 
-    /**
-     * The result of {@link Effect.Restore}: the state machine has been loaded from the snapshot.
-     */
+    /** The state machine has been loaded from the snapshot of an {@link Effect.Restore}. */
     record SnapshotRestored(SnapshotMeta snapshot) implements Event {}
 
     /**

@@ -10,8 +10,6 @@ import java.util.List;
  * leader has replaced them, it votes as if it still had them, and does not campaign. So its votes
  * are those of a server that has lost nothing.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param currentTerm the latest term the server has seen; 0 before the first
  * @param votedFor the candidate that received its vote in that term, or {@link #NONE}
  * @param repairIndex the index of the last entry of the lost log; 0 while the log is complete

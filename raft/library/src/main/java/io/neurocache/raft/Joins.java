@@ -9,8 +9,6 @@ import java.util.TreeMap;
  * The servers that have joined a cluster by themselves, as opposed to those that an operator has
  * listed or added. The core carries this record in its {@link Configuration} but does not use it.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param lastId the id that the last new server got; 0 if none has joined
  * @param directories the ID of each such server's data directory. A server that is listed here but
  *     is no member was removed for good

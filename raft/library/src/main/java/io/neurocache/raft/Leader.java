@@ -192,7 +192,6 @@ public final class Leader implements Role {
         return transferee != HardState.NONE;
     }
 
-    /** Advances the leader's timers by one tick. */
     void tick() {
         if (serverState.ticks() >= nextHeartbeatAt) {
             heartbeat();
@@ -249,7 +248,6 @@ public final class Leader implements Role {
         }
     }
 
-    /** Processes a follower's report of how much of a snapshot it has stored. */
     void snapshotAcknowledged(Message.InstallSnapshotReply reply) {
         Progress member = recordReply(reply, reply.round());
         if (member != null) {
@@ -270,7 +268,6 @@ public final class Leader implements Role {
         return member;
     }
 
-    /** Sends a chunk of a snapshot that the shell has read. */
     void snapshotRead(Event.SnapshotRead event) {
         Progress member = replication.get(event.to());
         if (member != null && member.snapshot() != null) {

@@ -37,17 +37,11 @@ final class LogTail {
         this.next = first;
     }
 
-    /**
-     * Returns the index of the oldest entry; the index after the log's last entry if the tail is
-     * empty.
-     */
     long first() {
         return first;
     }
 
-    /**
-     * Returns the index of the newest entry; the index before {@link #first} if the tail is empty.
-     */
+    /** Returns the index of the newest entry; one before {@link #first} if the tail is empty. */
     long last() {
         return next - 1;
     }

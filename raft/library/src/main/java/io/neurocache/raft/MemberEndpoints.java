@@ -5,8 +5,6 @@ import java.util.Objects;
 /**
  * The addresses of a member. The core carries them but does not use them.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param raft the address of its Raft port as host:port, at most {@link #MAX_CHARS} characters
  * @param service the address of the application as host:port, or empty. The library carries it but
  *     does not use it

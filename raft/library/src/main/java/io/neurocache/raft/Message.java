@@ -111,7 +111,6 @@ public sealed interface Message {
      * One chunk of a snapshot (figure 13).
      *
      * @param offset the position of the chunk in the snapshot, in bytes
-     * @param data the chunk
      * @param done whether this is the last chunk
      */
     record InstallSnapshot(

@@ -3,8 +3,6 @@ package io.neurocache.raft;
 /**
  * A leader's view of another member.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param matchIndex the index up to which the member's log is known to be persisted and equal to
  *     the leader's
  * @param nextIndex the index of the next entry to send

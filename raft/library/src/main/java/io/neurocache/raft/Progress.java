@@ -99,10 +99,6 @@ final class Progress {
         return lastStoredAt;
     }
 
-    /**
-     * Returns whether entries may be sent: one probe at a time, or as many messages as the window
-     * allows.
-     */
     boolean isReadyForEntries() {
         return switch (state) {
             case PROBE -> !isProbing;
@@ -126,11 +122,7 @@ final class Progress {
         hasReplied = true;
     }
 
-    /**
-     * Records that entries up to {@code lastIndex} are being sent.
-     *
-     * @param bytes the size of these entries
-     */
+    /** Records that entries of this total size are being sent, up to {@code lastIndex}. */
     void sentEntries(long lastIndex, long bytes) {
         Check.invariant(
                 state != PeerStatus.State.SNAPSHOT, "entries sent during a snapshot transfer");

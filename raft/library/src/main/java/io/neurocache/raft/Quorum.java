@@ -71,11 +71,7 @@ final class Quorum {
             votes.putIfAbsent(from, voteGranted);
         }
 
-        /**
-         * Returns the result so far.
-         *
-         * @param needsAll whether a candidate needs all votes instead of majorities
-         */
+        /** Returns the result so far, of an election that needs majorities or all votes. */
         Outcome outcome(Quorum quorum, boolean needsAll) {
             Outcome incoming = outcome(quorum.voters, needsAll);
             if (quorum.outgoing.length == 0 || incoming == Outcome.LOST) {

@@ -6,8 +6,6 @@ import io.neurocache.raft.Effect.Rejection;
 /**
  * The limits and timeouts of the core.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param electionTimeoutTicks the shortest time without a leader before a server campaigns. Each
  *     timeout is drawn from this to twice as many ticks. At least 3 heartbeats: if it is too short,
  *     a pause causes an election; if it is too long, a dead leader is noticed late. {@link

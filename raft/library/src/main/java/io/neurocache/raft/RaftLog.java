@@ -87,7 +87,6 @@ final class RaftLog {
         return snapshot;
     }
 
-    /** Returns the index of the last entry that was compacted. */
     long compactedIndex() {
         return compactedIndex;
     }
@@ -118,14 +117,10 @@ final class RaftLog {
         return configurations.latest();
     }
 
-    /**
-     * Returns the index of the entry with that configuration; 0 for the bootstrap configuration.
-     */
     long configurationIndex() {
         return configurations.latestIndex();
     }
 
-    /** Returns the term of the entry with that configuration; 0 for the bootstrap one. */
     long configurationTerm() {
         return configurations.latestTerm();
     }
@@ -298,10 +293,7 @@ final class RaftLog {
         return writtenIndex < lastIndex();
     }
 
-    /**
-     * Returns the entries that have not been passed to storage yet, to be written under this
-     * ticket.
-     */
+    /** Returns the entries that storage does not have yet, to be written under this ticket. */
     List<Entry> takeUnwritten(long ticket) {
         if (!hasUnwritten()) {
             return List.of();
@@ -312,7 +304,6 @@ final class RaftLog {
         return entries;
     }
 
-    /** Records that the write with this ticket, and all earlier ones, are on disk. */
     void persisted(long ticket) {
         while (!writes.isEmpty() && writes.getFirst().ticket() <= ticket) {
             persistedIndex = Math.max(persistedIndex, writes.removeFirst().lastIndex());
@@ -345,7 +336,6 @@ final class RaftLog {
         return new SnapshotMeta(lastApplied, term(lastApplied), configurations.at(lastApplied));
     }
 
-    /** Records a new snapshot of the state machine. */
     void snapshotTaken(SnapshotMeta taken) {
         long index = taken.lastIncludedIndex();
         Check.invariant(
@@ -360,7 +350,6 @@ final class RaftLog {
         configurations.dropBefore(index);
     }
 
-    /** Compacts the entries up to this index. */
     void compactTo(long index) {
         Check.invariant(index > compactedIndex, "the entries are already compacted up to", index);
         Check.invariant(index <= snapshot.lastIncludedIndex(), "no snapshot covers", index);

@@ -58,12 +58,10 @@ public final class RaftNode {
     private long reportedTerm;
 
     /**
-     * Starts as a follower without a leader. Reads the log after the snapshot once, to find the
-     * configurations.
+     * Starts as a follower without a leader, from the stored state. Reads the log after the
+     * snapshot once, to find the configurations.
      *
      * @param id the id of this server, from 1
-     * @param log the stored log
-     * @param hardState the stored hard state
      * @param bootstrap the initial members, used while storage has no configuration; empty for a
      *     server that waits to be added
      * @param random draws the election timeouts
@@ -265,10 +263,7 @@ public final class RaftNode {
         return serverState.currentTerm();
     }
 
-    /**
-     * Returns the candidate that received this server's vote in the current term, or {@link
-     * HardState#NONE}.
-     */
+    /** Returns its vote in the current term, or {@link HardState#NONE}. */
     public int votedFor() {
         return serverState.votedFor();
     }

@@ -35,7 +35,6 @@ final class RoleTransitions {
         return role;
     }
 
-    /** Returns the known leader, or {@link HardState#NONE}. */
     int leader() {
         return switch (role) {
             case Leader _ -> serverState.id;
@@ -44,7 +43,6 @@ final class RoleTransitions {
         };
     }
 
-    /** Advances the role's timers by one tick. */
     void tick() {
         switch (role) {
             case Follower follower -> {

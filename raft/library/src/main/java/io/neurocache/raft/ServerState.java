@@ -235,7 +235,6 @@ final class ServerState {
         }
     }
 
-    /** Returns whether a leader has yet to replace entries that a damaged disk has lost. */
     boolean isRepairing() {
         return hardState.isRepairing();
     }

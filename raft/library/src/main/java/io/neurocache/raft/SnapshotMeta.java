@@ -5,8 +5,6 @@ import java.util.Objects;
 /**
  * The position and the configuration of a snapshot (§7).
  *
- * <p>Immutable; safe from any thread.
- *
  * @param lastIncludedIndex the index of the last entry that the snapshot replaces; 0 if there is no
  *     snapshot
  * @param lastIncludedTerm the term of that entry

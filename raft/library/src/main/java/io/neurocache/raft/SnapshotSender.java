@@ -37,7 +37,6 @@ final class SnapshotSender {
         read(0);
     }
 
-    /** Returns the index of the last entry that the snapshot includes. */
     long index() {
         return snapshot.lastIncludedIndex();
     }

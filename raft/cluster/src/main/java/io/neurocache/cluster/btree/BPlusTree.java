@@ -83,8 +83,6 @@ public final class BPlusTree implements AutoCloseable {
         return new BPlusTree(pages, root.page(), root.keys());
     }
 
-    // ---- Reading.
-
     /** Returns the number of keys. */
     public long count() {
         return count;
@@ -169,8 +167,6 @@ public final class BPlusTree implements AutoCloseable {
         }
     }
 
-    // ---- Inserting.
-
     /**
      * Copies a key and its value into the tree.
      *
@@ -241,8 +237,6 @@ public final class BPlusTree implements AutoCloseable {
         return split;
     }
 
-    // ---- Removing.
-
     /**
      * Removes a key; returns whether it existed.
      *
@@ -307,8 +301,6 @@ public final class BPlusTree implements AutoCloseable {
         pages.free(from.number());
         return true;
     }
-
-    // ---- Ending.
 
     /**
      * Writes everything to disk and then the mark, so that {@link #openMarked} finds the content.

@@ -139,8 +139,6 @@ record Page(int number, ByteBuffer chunk, int base) {
         return liveBytes() < CAPACITY / 4;
     }
 
-    // ---- Search.
-
     /** Returns the index of the cell with this key; {@code -(insertion point) - 1} if none. */
     int find(ByteString key) {
         int low = 0;
@@ -187,8 +185,6 @@ record Page(int number, ByteBuffer chunk, int base) {
         }
         return length - keyLength;
     }
-
-    // ---- Cells.
 
     /** Returns the offset of a cell in the chunk. */
     private int cell(int index) {

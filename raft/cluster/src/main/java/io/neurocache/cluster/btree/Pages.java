@@ -108,8 +108,6 @@ final class Pages implements AutoCloseable {
                 number, chunks[number / PAGES_A_CHUNK], number % PAGES_A_CHUNK * Page.BYTES);
     }
 
-    // ---- Allocation.
-
     /**
      * Makes sure that this many pages can be allocated, so that a change never fails halfway.
      *
@@ -199,13 +197,11 @@ final class Pages implements AutoCloseable {
         chunks = more;
     }
 
-    // ---- Chains of overflow pages, for long values. A new value gets a new chain.
-
     static int chainLength(ByteString value) {
         return Math.ceilDiv(value.length(), PART_BYTES);
     }
 
-    /** Writes a value to new pages, which must be reserved. Returns the first one. */
+    /** Writes a long value to a new chain of reserved overflow pages. Returns the first one. */
     int writeChain(ByteString value) {
         int next = NONE;
         for (int from = (chainLength(value) - 1) * PART_BYTES; from >= 0; from -= PART_BYTES) {
@@ -237,8 +233,6 @@ final class Pages implements AutoCloseable {
             number = next;
         }
     }
-
-    // ---- The header.
 
     /** Writes the pages to disk, and then the header. */
     void writeHeader(long mark, Root root) throws IOException {

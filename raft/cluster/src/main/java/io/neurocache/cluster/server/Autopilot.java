@@ -181,8 +181,6 @@ record Autopilot(
         return 2 * voters.stream().filter(id -> !is(id, State.AWAY)).count() > voters.size();
     }
 
-    // ---- Single members.
-
     private boolean isStable(int id) {
         Duration quarter = maxAbsence.dividedBy(4);
         Duration least = quarter.compareTo(MAX_STABLE_TIME) < 0 ? quarter : MAX_STABLE_TIME;

@@ -65,8 +65,6 @@ final class CacheCoordinator {
         return node.role() instanceof Leader;
     }
 
-    // ---- The local cache.
-
     /** Takes over a new state machine: at the start, and after a leader's snapshot was loaded. */
     void setStateMachine(KvStateMachine kv, long nowNanos) {
         holdersChanged(kv, nowNanos);
@@ -150,8 +148,6 @@ final class CacheCoordinator {
             callback.accept(reply);
         }
     }
-
-    // ---- All members, while this server leads.
 
     /**
      * Handles an applied purge.

@@ -8,11 +8,7 @@ import java.util.List;
 /** Receives events of a server. Called on the server's event loop, so it must return at once. */
 public interface ClusterListener {
 
-    /**
-     * The known leader has changed.
-     *
-     * @param leader its id, or {@link io.neurocache.raft.HardState#NONE}
-     */
+    /** The known leader has changed, perhaps to {@link io.neurocache.raft.HardState#NONE}. */
     void leaderChanged(long term, int leader);
 
     /** A message was queued for sending. */
@@ -24,11 +20,7 @@ public interface ClusterListener {
     /** This server, as the leader, has chosen other voters, for the reason in the text. */
     default void votersChosen(String text) {}
 
-    /**
-     * Another server has sent a message that is unrelated to consensus.
-     *
-     * @param body a JSON object
-     */
+    /** Another server has sent a JSON object that is unrelated to consensus. */
     default void receivedSideChannel(int from, ByteString body) {}
 
     /** The server has stopped for good, so its process must exit. Called once. */

@@ -79,13 +79,9 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     }
 
     /**
-     * Opens storage, loads the state and listens. The time it takes grows with the size of the
-     * snapshot and the log. If it throws, the server is closed.
+     * See {@link RaftServer#start}.
      *
      * @param cache gets purges and leases; null for a server without an edge
-     * @throws io.neurocache.raft.store.StorageException if the stored data is damaged or belongs to
-     *     another server
-     * @throws IOException if the port is in use, or a file cannot be read or created
      */
     public void start(ClusterListener listener, @Nullable CacheListener cache) throws IOException {
         raft.start(driver -> {
@@ -253,7 +249,6 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         raft.serveGuests(handler);
     }
 
-    /** Returns the secret and certificates for new connections. */
     public PortSecurity security() {
         return raft.security();
     }

@@ -7,7 +7,6 @@ import java.time.Duration;
 /**
  * The configuration of a server.
  *
- * @param server the configuration of the Raft server
  * @param version the program version, shown in the status
  * @param requestTimeout the time after which a waiting client gets Timeout. It grows with the
  *     election timeout

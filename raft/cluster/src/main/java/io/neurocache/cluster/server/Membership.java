@@ -80,8 +80,6 @@ final class Membership {
         }
     }
 
-    // ---- Nodes that join.
-
     private void join(MemberChanges changes, JoiningNode joining, PendingRequest pending) {
         Configuration members = node.configuration();
         int id = idOf(joining);
@@ -196,8 +194,6 @@ final class Membership {
         return members.withAddresses(driver.peers().addresses())
                 .withAddresses(Map.of(id, endpoints));
     }
-
-    // ---- The autopilot.
 
     /** Starts to watch the members from scratch, as this server has not seen them for a while. */
     void becameLeader(long nowNanos) {

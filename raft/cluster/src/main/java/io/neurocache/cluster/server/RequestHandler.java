@@ -108,8 +108,6 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         return caches;
     }
 
-    // ---- Requests of clients.
-
     @Override
     public ClientReceiver connected(PortConnection connection) {
         return new ClientConnection(this, connection);
@@ -258,8 +256,6 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         }
     }
 
-    // ---- Requests of servers.
-
     @Override
     public void receivedRequest(int from, ByteString command) throws WireException {
         if (!driver.isStopped()) {
@@ -377,8 +373,6 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         }
     }
 
-    // ---- The log.
-
     @Override
     public void applied(Entry entry, KvResult result, @Nullable PendingRequest own) {
         if (own != null && !(result.reply() instanceof Reply.Purged)) {
@@ -416,8 +410,6 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         caches.setStateMachine(kv(), driver.nanoTime());
         listener.membersChanged(status.members());
     }
-
-    // ---- Time and the cluster.
 
     @Override
     public void ticked(long nowNanos) {

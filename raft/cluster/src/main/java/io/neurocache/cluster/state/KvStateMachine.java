@@ -114,10 +114,7 @@ public final class KvStateMachine {
                 .toList();
     }
 
-    /**
-     * Returns a page of the catalog, which may have entries without edges; see {@link
-     * Catalog#scan}.
-     */
+    /** Returns the catalog after a key, which is empty for all. Entries may have no edges. */
     public List<CacheEntry> cacheEntries(ByteString after, int limit) {
         List<CacheEntry> found = new ArrayList<>();
         catalog.scan(after, entry -> found.add(entry) && found.size() < limit);
@@ -128,7 +125,6 @@ public final class KvStateMachine {
         return sessions.size();
     }
 
-    /** Returns the remembered purges. */
     public PurgeHistory purges() {
         return purges;
     }

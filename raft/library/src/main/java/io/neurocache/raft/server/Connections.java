@@ -62,10 +62,7 @@ final class Connections {
         }
     }
 
-    /**
-     * Queues a frame on the connection that this server made to us; false if it has made no
-     * connection.
-     */
+    /** Queues a frame on the connection that a server has made; false if it has made none. */
     boolean send(int to, PeerFrame frame) {
         PortConnection connection = servers.get(to);
         if (connection != null) {

@@ -112,8 +112,6 @@ public final class Driver implements PeerLink.Listener {
         listener.membersChanged();
     }
 
-    // ---- Requests.
-
     /**
      * Proposes a command, together with all others of this event loop iteration.
      *
@@ -173,8 +171,6 @@ public final class Driver implements PeerLink.Listener {
         return peers.send(to, frame) || connections.send(to, frame);
     }
 
-    // ---- The state of the server.
-
     /** Returns the core, to read its state. Only the driver passes events to it. */
     public RaftNode node() {
         return node;
@@ -216,8 +212,6 @@ public final class Driver implements PeerLink.Listener {
     public boolean isStopped() {
         return isStopped;
     }
-
-    // ---- Tasks on the event loop.
 
     /** Runs a task in a later iteration of the event loop, unless the server has stopped then. */
     public void execute(Runnable task) {
@@ -264,8 +258,6 @@ public final class Driver implements PeerLink.Listener {
             crashed(e);
         }
     }
-
-    // ---- Events.
 
     @Override
     public void connected(PeerFrame.Hello reply) {
@@ -432,8 +424,6 @@ public final class Driver implements PeerLink.Listener {
         }
     }
 
-    // ---- Effects.
-
     private void perform(Effect effect) throws IOException {
         switch (effect) {
             case Effect.Send(Message message) -> {
@@ -556,8 +546,6 @@ public final class Driver implements PeerLink.Listener {
                 : new ErrorReply(ErrorCode.NOT_LEADER, "the leader is n" + leader, address);
     }
 
-    // ---- The end.
-
     /** Stops the server after an unexpected exception. */
     void crashed(Throwable cause) {
         if (cause instanceof DamagedStateException) {
@@ -604,8 +592,6 @@ public final class Driver implements PeerLink.Listener {
         peers.close();
     }
 
-    // ---- Event loop iterations.
-
     /** Schedules {@link #flush} after everything that this event loop iteration reads. */
     void scheduleFlush() {
         if (!isFlushScheduled) {
@@ -632,8 +618,6 @@ public final class Driver implements PeerLink.Listener {
             step(batch);
         }
     }
-
-    // ---- The parts.
 
     RaftListener listener() {
         return listener;

@@ -90,11 +90,7 @@ public final class MemberChanges {
         }
     }
 
-    /**
-     * A transfer of leadership in progress.
-     *
-     * @param to the next leader, or {@link HardState#NONE} for any other member
-     */
+    /** A transfer of leadership in progress; to {@link HardState#NONE} for any other member. */
     private record Transfer(Confirmation request, long proposalId, int to) {}
 
     private record OwnRequest(String what, long deadlineNanos) implements Confirmation {
@@ -122,8 +118,6 @@ public final class MemberChanges {
         this.nextId = nextId;
         this.core = core;
     }
-
-    // ---- Requests; this server must be the leader.
 
     /**
      * Returns the members after the change in progress, if any. The core rejects a second change
@@ -204,11 +198,7 @@ public final class MemberChanges {
         return node.configurationIndex() > before;
     }
 
-    /**
-     * Transfers leadership.
-     *
-     * @param member the new leader, or {@link HardState#NONE} for the most up-to-date member
-     */
+    /** Transfers leadership; to the most up-to-date member for {@link HardState#NONE}. */
     public void transferLeadership(int member, Confirmation request) {
         if (transfer != null) {
             request.failed(BUSY);
@@ -260,8 +250,6 @@ public final class MemberChanges {
     private static void reject(Confirmation request, String message) {
         request.failed(new ErrorReply(ErrorCode.INVALID_REQUEST, message));
     }
-
-    // ---- Replies of the core.
 
     /** Returns whether the accepted proposal is a change or transfer of this object. */
     boolean accepted(Effect.Accepted accepted) {

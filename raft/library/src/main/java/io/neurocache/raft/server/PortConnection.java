@@ -52,8 +52,6 @@ public final class PortConnection extends FrameConnection {
         }
     }
 
-    // ---- Frames of another server.
-
     /** Returns the id of the server at the other end, or {@link HardState#NONE} for a client. */
     public int peer() {
         return peer;
@@ -124,8 +122,6 @@ public final class PortConnection extends FrameConnection {
         }
     }
 
-    // ---- Output and flow control.
-
     /** Also schedules a flush. */
     @Override
     public void write(ByteSink payload) {
@@ -156,8 +152,6 @@ public final class PortConnection extends FrameConnection {
     protected void writable() {
         client.sent();
     }
-
-    // ---- Errors and closing.
 
     @Override
     protected void malformed(WireException malformed) {

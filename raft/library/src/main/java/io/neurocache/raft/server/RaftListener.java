@@ -10,15 +10,11 @@ import io.neurocache.raft.wire.WireException;
  */
 public interface RaftListener {
 
-    // ---- Time.
-
     /** Called after each tick. */
     void ticked(long nowNanos);
 
     /** Called at the end of each event loop iteration, before its proposals are submitted. */
     void iterationEnding(long nowNanos);
-
-    // ---- The log.
 
     /** Called after entries have been applied to the state machine, and after each tick. */
     void applied();
@@ -26,23 +22,15 @@ public interface RaftListener {
     /** Called after a leader's snapshot has replaced the state machine's content. */
     void restored();
 
-    // ---- The cluster.
-
     void becameLeader(long term);
 
     void steppedDown();
 
-    /**
-     * The known leader has changed.
-     *
-     * @param leader its id, or {@link io.neurocache.raft.HardState#NONE}
-     */
+    /** The known leader has changed, perhaps to {@link io.neurocache.raft.HardState#NONE}. */
     void leaderChanged(long term, int leader);
 
     /** Called at startup, and when the log gets a new configuration, which may still be lost. */
     void membersChanged();
-
-    // ---- The port.
 
     /** Returns the receiver for the requests of a new connection. */
     ClientReceiver connected(PortConnection connection);
@@ -63,8 +51,6 @@ public interface RaftListener {
 
     /** A message to another server was queued. */
     void sent(Message message);
-
-    // ---- The end.
 
     /** The server stops; all its requests end now. */
     void closed();

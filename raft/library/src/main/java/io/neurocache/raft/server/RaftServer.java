@@ -327,7 +327,6 @@ public final class RaftServer implements AutoCloseable {
         pipelines.serveGuests(handler);
     }
 
-    /** Returns the secret and certificates for new connections. */
     public PortSecurity security() {
         return security;
     }

@@ -82,8 +82,6 @@ public final class Snapshots {
         this.notBeforeNanos = nowNanos;
     }
 
-    // ---- Taking snapshots.
-
     void applied(int bytes) {
         bytesSince += bytes;
         entriesSince++;
@@ -250,8 +248,6 @@ public final class Snapshots {
         entriesSince = 0;
         sinceNanos = nowNanos;
     }
-
-    // ---- Snapshot chunks.
 
     /**
      * Reads a chunk of the snapshot file. One of the callbacks runs later, on the event loop.

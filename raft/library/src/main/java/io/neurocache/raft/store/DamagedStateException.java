@@ -10,11 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class DamagedStateException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /**
-     * Creates the exception.
-     *
-     * @param cause the error that the damage led to; null for a wrong checksum
-     */
+    /** The cause is the error that the damage led to; null for a wrong checksum. */
     public DamagedStateException(Path file, @Nullable Throwable cause) {
         super("the disk has damaged " + file + "; restart the server to repair it", cause);
     }

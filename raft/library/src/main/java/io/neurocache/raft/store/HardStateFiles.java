@@ -262,12 +262,7 @@ final class HardStateFiles implements Closeable {
         write(content.with(hardState));
     }
 
-    /**
-     * Records that this segment may hold entries from now on, and which one the log ends with.
-     *
-     * @param lastIndex the index of the last entry on disk; 0 if the log is empty
-     * @param lastTerm the term of that entry
-     */
+    /** Records that this segment may hold entries now, and the last entry on disk, or 0 and 0. */
     void keepGeneration(int generation, long lastIndex, long lastTerm) throws IOException {
         write(content.with(generation, lastIndex, lastTerm));
     }

@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * @param index the index of the entry; for a seal, that of the last entry before it
  * @param term the term of the entry; for a seal, that of the last entry before it
  * @param length the length of the payload in bytes
- * @param payloadCrc the CRC-32C of the payload
  */
 record LogRecord(long index, long term, byte type, int length, int batchStart, int payloadCrc) {
     static final int HEAD_BYTES = 32;

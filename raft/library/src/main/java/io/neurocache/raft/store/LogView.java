@@ -22,8 +22,6 @@ import java.util.Map;
  * ends before an entry that the disk has damaged since the log was opened. It throws {@link
  * UncheckedIOException} if the disk reports an error; the node must then stop.
  *
- * <p>Entries before the snapshot can be read, too, unless they were compacted.
- *
  * <p>Confined to the thread that drives the core.
  */
 final class LogView implements StableLog {
@@ -178,11 +176,7 @@ final class LogView implements StableLog {
         Check.invariant(at == entries.size(), "some entries have no position; those with one:", at);
     }
 
-    /**
-     * The position of consecutive entries.
-     *
-     * @param offset the offset of the first one
-     */
+    /** Consecutive entries in a segment, and the offset of the first one. */
     record Piece(int generation, int offset, int entries) {}
 
     /** Removes the entries up to this one, which the snapshot covers. */

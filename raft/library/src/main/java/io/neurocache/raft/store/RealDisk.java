@@ -20,10 +20,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/**
- * The file system. Its only state is a background thread, which ends when idle; safe from any
- * thread.
- */
+/** The file system. Its only state is a background thread, which ends when idle. */
 final class RealDisk implements Disk {
     private static final long IDLE_SECONDS = 1;
 

@@ -100,10 +100,7 @@ public final class SnapshotStore implements Closeable {
         return path;
     }
 
-    /**
-     * Returns the metadata of the installed snapshot; {@link SnapshotMeta#NONE} if no snapshot is
-     * installed.
-     */
+    /** Returns the metadata of the installed snapshot, or {@link SnapshotMeta#NONE}. */
     public SnapshotMeta current() {
         Source source = current;
         return source == null ? SnapshotMeta.NONE : source.meta();

@@ -53,9 +53,7 @@ public record StorageConfig(
         Check.argument(maxRetryWait.toNanos() >= 1, "maxRetryWait must be positive");
     }
 
-    /**
-     * Returns the defaults for a node with its own disk: segments of 64 MiB and batches of 1 MiB.
-     */
+    /** Returns the defaults for a node with its own disk. */
     public static StorageConfig of(int nodeId) {
         return new StorageConfig(
                 nodeId,

@@ -14,10 +14,7 @@ public interface StorageListener {
      */
     default void persisted(long ticket) {}
 
-    /**
-     * Reports that the received snapshot is installed and the log was dropped ({@link
-     * RaftStorage#restore}).
-     */
+    /** Reports that a {@link RaftStorage#restore} is on disk. */
     default void restored(SnapshotMeta snapshot) {}
 
     /** Reports a new status. {@link StorageStatus.Failed} occurs once and is the last one. */

@@ -59,8 +59,6 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
         this.memory = new ConnectionMemory(buffers);
     }
 
-    // ---- Events.
-
     /** The connection is open, and its TLS handshake has succeeded. */
     protected abstract void opened();
 
@@ -92,8 +90,6 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
         return PortPipelines.mayBeServer(channel);
     }
 
-    // ---- Memory.
-
     /** Starts to charge the connection to the address of its client. */
     protected void startCharging() {
         memory.open(channel, this::revoke);
@@ -114,8 +110,6 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
             var _ = channel.pipeline().firstContext().close();
         }
     }
-
-    // ---- Reading.
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
@@ -285,8 +279,6 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
         isPaused = false;
         deliverPartial();
     }
-
-    // ---- Writing.
 
     /** Returns an empty sink for the next {@link #write}. All connections of the loop share it. */
     public ByteSink sink() {

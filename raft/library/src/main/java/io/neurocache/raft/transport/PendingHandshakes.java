@@ -79,7 +79,6 @@ public final class PendingHandshakes {
         }
     }
 
-    /** Returns the number of connections that are not authenticated yet. */
     int size() {
         return waiting.size();
     }

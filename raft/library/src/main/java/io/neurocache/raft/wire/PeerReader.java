@@ -46,10 +46,8 @@ public final class PeerReader {
     }
 
     /**
-     * Reads a frame. The result shares no bytes with the array.
+     * Reads the payload of a frame. The result shares no bytes with the array.
      *
-     * @param offset the start of the payload
-     * @param length the size of the payload
      * @throws WireException if the frame is invalid
      */
     public static PeerFrame read(byte[] bytes, int offset, int length) throws WireException {
