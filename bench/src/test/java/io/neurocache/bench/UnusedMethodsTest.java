@@ -43,7 +43,6 @@ class UnusedMethodsTest {
                     // The simulations run the log writer without its thread.
                     "Disk$Writer.idleNanos",
                     // Audits walk the internal structures.
-                    "BPlusTree.pages",
                     "BPlusTree.root",
                     "Pages.inUse",
                     // Limits on memory, which have no other visible effect.

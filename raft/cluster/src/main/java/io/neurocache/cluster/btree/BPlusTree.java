@@ -42,7 +42,7 @@ public final class BPlusTree implements AutoCloseable {
      */
     private static final int MAX_NEW_PAGES = 2 * 24 + 1;
 
-    private final Pages pages;
+    final Pages pages;
     private int root;
     private long count;
 
@@ -319,11 +319,6 @@ public final class BPlusTree implements AutoCloseable {
     @Override
     public void close() throws IOException {
         pages.close();
-    }
-
-    /** Returns the pages, for audits in tests. */
-    Pages pages() {
-        return pages;
     }
 
     /** Returns the root page, for audits in tests. */

@@ -117,7 +117,7 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
         connection.memory().releaseRequest(pendingRequest.heldBytes);
         Check.invariant(inFlight >= 0, "a request was answered twice");
         handler.completed(pendingRequest, reply);
-        send(pendingRequest.request().id(), reply);
+        send(pendingRequest.request.id(), reply);
         pauseOrResume();
     }
 

@@ -106,10 +106,10 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
 
     private static void run(
             RequestHandler started, Consumer<RequestHandler> task, Runnable otherwise) {
-        if (started.driver().isStopped()) {
+        if (started.driver.isStopped()) {
             otherwise.run();
         } else {
-            started.driver().isolate(() -> task.accept(started));
+            started.driver.isolate(() -> task.accept(started));
         }
     }
 
@@ -139,7 +139,7 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     public CompletableFuture<Void> returnLease() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         Runnable finish = () -> done.complete(null);
-        execute(running -> running.caches().returnLease(finish), finish);
+        execute(running -> running.caches.returnLease(finish), finish);
         return done;
     }
 
@@ -153,7 +153,7 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         execute(running -> running.takeSnapshot(replies::add), () -> replies.add(NOT_RUNNING));
         Reply reply = replies.poll(SNAPSHOT_MINUTES, TimeUnit.MINUTES);
         if (reply instanceof Reply.Written(long index) && index > 0) {
-            return handler().driver().snapshots().path();
+            return handler().driver.snapshots().path();
         }
         throw new IOException(
                 reply instanceof Reply.Failed failed ? failed.message() : "no snapshot was taken");
@@ -163,7 +163,7 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     public void sendSideChannel(int to, ByteString body) {
         Check.argument(
                 body.length() <= PeerFrame.MAX_SIDE_CHANNEL_BYTES, "body too long", body.length());
-        execute(running -> running.driver().send(to, new PeerFrame.SideChannel(body)), () -> {});
+        execute(running -> running.driver.send(to, new PeerFrame.SideChannel(body)), () -> {});
     }
 
     @Override
@@ -198,27 +198,27 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
 
     @Override
     public NodeStatus status() {
-        return handler().status().latest();
+        return handler().status.latest();
     }
 
     @Override
     public Map<Integer, String> rejections() {
-        return handler().status().rejections();
+        return handler().status.rejections();
     }
 
     @Override
     public Duration electionTimeout() {
-        return Duration.ofNanos(handler().driver().electionTimeoutNanos());
+        return Duration.ofNanos(handler().driver.electionTimeoutNanos());
     }
 
     /** Returns the ID of the Raft directory. The server must have been started. */
     public long directoryId() {
-        return handler().driver().directoryId();
+        return handler().driver.directoryId();
     }
 
     /** Passes the members that this server knows to a callback; none if it is not running. */
     public void readMembers(Consumer<List<Reply.Member>> callback) {
-        query(_ -> handler().status().members(), List.<Reply.Member>of(), callback);
+        query(_ -> handler().status.members(), List.<Reply.Member>of(), callback);
     }
 
     public RaftCounters counters() {
@@ -227,12 +227,12 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
 
     /** Returns the numbers of client requests. Redirects to the leader are not counted. */
     public RequestMetrics requests() {
-        return handler().metrics();
+        return handler().metrics;
     }
 
     /** Returns, on the leader, how many nodes may still serve what a purge has covered; else 0. */
     public int unconfirmedNodes() {
-        return handler().caches().unconfirmedNodes();
+        return handler().caches.unconfirmedNodes();
     }
 
     public InetSocketAddress address() {

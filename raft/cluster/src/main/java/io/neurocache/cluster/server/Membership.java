@@ -70,7 +70,7 @@ final class Membership {
                             pending);
             case MemberRequest.PromoteMember promote -> changes.promote(promote.member(), pending);
             case MemberRequest.RemoveMember(long _, int member) ->
-                    observe(pending.receivedNanos())
+                    observe(pending.receivedNanos)
                             .without(member)
                             .ifPresentOrElse(
                                     target -> changes.change(target, pending),

@@ -13,8 +13,8 @@ final class PendingRequest implements Confirmation {
     private static final Reply FULL =
             new Reply.Failed(ErrorCode.OVERLOADED, "too many replies are waiting to be sent");
 
-    private final Request request;
-    private final long receivedNanos;
+    final Request request;
+    final long receivedNanos;
     private final long deadlineNanos;
     private final ReplySink sink;
     private final RequestHandler handler;
@@ -46,14 +46,6 @@ final class PendingRequest implements Confirmation {
         this.deadlineNanos = deadlineNanos;
         this.sink = sink;
         this.handler = handler;
-    }
-
-    Request request() {
-        return request;
-    }
-
-    long receivedNanos() {
-        return receivedNanos;
     }
 
     @Override

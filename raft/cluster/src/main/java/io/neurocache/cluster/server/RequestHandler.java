@@ -42,15 +42,15 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     private static final Reply INTERNAL_ERROR =
             new Reply.Failed(ErrorCode.INTERNAL, "internal error while serving the request");
 
-    private final Driver driver;
+    final Driver driver;
+    final Status status;
+    final RequestMetrics metrics = new RequestMetrics();
+    final CacheCoordinator caches;
     private final ReplicatedState state;
     private final ClusterListener listener;
     private final LeaderRequests leaderRequests;
-    private final CacheCoordinator caches;
     private final Membership membership;
     private final ClusterVersion version;
-    private final RequestMetrics metrics = new RequestMetrics();
-    private final Status status;
     private final RequestReader reader = new RequestReader();
     private final long timeoutNanos;
     private final int maxRequests;
@@ -88,24 +88,8 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         caches.setStateMachine(state.kv(), driver.nanoTime());
     }
 
-    Driver driver() {
-        return driver;
-    }
-
     KvStateMachine kv() {
         return state.kv();
-    }
-
-    Status status() {
-        return status;
-    }
-
-    RequestMetrics metrics() {
-        return metrics;
-    }
-
-    CacheCoordinator caches() {
-        return caches;
     }
 
     @Override
@@ -138,7 +122,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         Check.invariant(inFlight >= 0, "more replies than requests", inFlight);
         if (!(reply instanceof Reply.NotLeader)) {
             metrics.record(
-                    pendingRequest.request(), driver.nanoTime() - pendingRequest.receivedNanos());
+                    pendingRequest.request, driver.nanoTime() - pendingRequest.receivedNanos);
         }
     }
 
@@ -163,7 +147,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     }
 
     private void serveClient(PendingRequest pendingRequest, ByteString command) {
-        switch (pendingRequest.request()) {
+        switch (pendingRequest.request) {
             case Request.ServerWrite _ ->
                     pendingRequest.reject(
                             ErrorCode.UNAUTHORIZED, "only servers may use this operation");
@@ -175,7 +159,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     }
 
     private void serve(PendingRequest pendingRequest) {
-        switch (pendingRequest.request()) {
+        switch (pendingRequest.request) {
             case KvRequest.Get get -> read(pendingRequest, get.read());
             case KvRequest.Scan scan -> read(pendingRequest, scan.read());
 
@@ -275,7 +259,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     }
 
     private void serveServer(int from, PendingRequest pendingRequest, ByteString command) {
-        switch (pendingRequest.request()) {
+        switch (pendingRequest.request) {
             case Request.ServerWrite write when write.member() != from ->
                     pendingRequest.reject(ErrorCode.UNAUTHORIZED, "this edge is another server's");
             case LeaseRequest.Register register when !caches.mayRegister(register) ->

@@ -109,7 +109,7 @@ class BPlusTreeTest {
                 put(tree, key(i), key(i));
             }
             // A cell of 22 bytes and its slot of two: 24 bytes for each key, in full pages.
-            double fill = 24.0 * keys / ((double) tree.pages().inUse() * Page.BYTES);
+            double fill = 24.0 * keys / ((double) tree.pages.inUse() * Page.BYTES);
             assertTrue(fill > 0.95, "filled " + fill);
             TreeAudit.check(tree);
         }
@@ -121,7 +121,7 @@ class BPlusTreeTest {
             for (int i = 0; i < 20_000; i++) {
                 put(tree, key(i * 7919L % 20_000), new byte[i % 3000]);
             }
-            long used = (long) tree.pages().inUse() * Page.BYTES;
+            long used = (long) tree.pages.inUse() * Page.BYTES;
             for (int i = 0; i < 20_000; i++) {
                 assertTrue(Trees.remove(tree, key(i * 104729L % 20_000)));
                 if (i % 4096 == 0) {
@@ -129,7 +129,7 @@ class BPlusTreeTest {
                 }
             }
             assertTrue(used > 20_000_000, "used " + used);
-            assertEquals(1, tree.pages().inUse());
+            assertEquals(1, tree.pages.inUse());
             assertEquals(0, tree.count());
         }
     }
@@ -140,14 +140,14 @@ class BPlusTreeTest {
             for (int i = 0; i < 50_000; i++) {
                 put(tree, key(i), key(i));
             }
-            int full = tree.pages().inUse();
+            int full = tree.pages.inUse();
             for (int i = 0; i < 50_000; i++) {
                 if (i % 50 != 0) {
                     Trees.remove(tree, key(i));
                 }
             }
             TreeAudit.check(tree);
-            assertTrue(tree.pages().inUse() < full / 10, tree.pages().inUse() + " of " + full);
+            assertTrue(tree.pages.inUse() < full / 10, tree.pages.inUse() + " of " + full);
         }
     }
 

@@ -23,10 +23,10 @@ final class TreeAudit {
 
     /** Fails if the tree is inconsistent. */
     static void check(BPlusTree tree) {
-        TreeAudit audit = new TreeAudit(tree.pages());
+        TreeAudit audit = new TreeAudit(tree.pages);
         long keys = audit.page(tree.root(), null, null, 0);
         assertEquals(tree.count(), keys, "keys in the leaves");
-        assertEquals(tree.pages().inUse(), audit.seen.size(), "pages reached from the root");
+        assertEquals(tree.pages.inUse(), audit.seen.size(), "pages reached from the root");
     }
 
     /**

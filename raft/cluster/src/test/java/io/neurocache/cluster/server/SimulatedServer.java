@@ -167,7 +167,7 @@ public final class SimulatedServer {
 
     /** Returns whether the server has failed or was closed. */
     public boolean isStopped() {
-        return server.handler().driver().isStopped();
+        return server.handler().driver.isStopped();
     }
 
     /** Returns the lease; see {@link ClusterServer#returnLease}. */
@@ -193,7 +193,7 @@ public final class SimulatedServer {
     /** Releases what the process of a server that was killed has left in this one. */
     public void bury() throws IOException {
         // A stopped server keeps nothing for the next start.
-        server.handler().driver().close();
+        server.handler().driver.close();
         server.close();
     }
 
@@ -209,7 +209,7 @@ public final class SimulatedServer {
 
     /** Returns the core. */
     public RaftNode node() {
-        return server.handler().driver().node();
+        return server.handler().driver.node();
     }
 
     /** Returns the index up to which the state machine has applied the log. */
@@ -246,7 +246,7 @@ public final class SimulatedServer {
             // The term is not part of the state.
             kv.saveSessions(
                     new SnapshotMeta(
-                            kv.appliedIndex(), 1, server.handler().driver().node().configuration()),
+                            kv.appliedIndex(), 1, server.handler().driver.node().configuration()),
                     out);
         }
         int keys = kv.scan(ALL_KEYS, 0).hashCode();

@@ -25,10 +25,10 @@ final class Connections {
     /** The minimum time between two warnings about rejected servers, which keep reconnecting. */
     private static final long WARNING_INTERVAL_NANOS = 10_000_000_000L;
 
+    final RaftCounters counters = new RaftCounters();
     private final RaftServerConfig config;
     private final LongSupplier nanoClock;
     private final Peers peers;
-    private final RaftCounters counters = new RaftCounters();
     private final Set<PortConnection> open = new LinkedHashSet<>();
     private final Map<Integer, PortConnection> servers = new HashMap<>();
     private List<PortConnection> unflushed = new ArrayList<>();
@@ -114,10 +114,6 @@ final class Connections {
                     reason,
                     counters.ignoredMessages);
         }
-    }
-
-    RaftCounters counters() {
-        return counters;
     }
 
     void rejectedBy(int server, String message) {

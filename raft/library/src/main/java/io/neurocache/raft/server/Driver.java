@@ -48,13 +48,14 @@ public final class Driver implements PeerLink.Listener {
     /** A checkpoint costs two syncs if anything was committed since the last one. */
     private static final long CHECKPOINT_NANOS = 1_000_000_000L;
 
+    final RaftListener listener;
+    final Connections connections;
     private final EventLoop loop;
     private final LongSupplier nanoClock;
     private final RaftNode node;
     private final RaftStorage storage;
     private final StateMachine machine;
     private final Peers peers;
-    private final Connections connections;
     private final Snapshots snapshots;
     private final PendingWrites writes;
     private final PendingReads reads = new PendingReads();
@@ -63,7 +64,6 @@ public final class Driver implements PeerLink.Listener {
     private final StorageHealth storageHealth;
     private final Applier applier;
     private final ElectionLog electionLog;
-    private final RaftListener listener;
 
     /** The last id of a proposal or a read. */
     private long lastId;
@@ -617,13 +617,5 @@ public final class Driver implements PeerLink.Listener {
             lastId += batch.commands().size();
             step(batch);
         }
-    }
-
-    RaftListener listener() {
-        return listener;
-    }
-
-    Connections connections() {
-        return connections;
     }
 }

@@ -31,12 +31,12 @@ public final class PortConnection extends FrameConnection {
     PortConnection(Channel channel, LoopBuffers buffers, Driver driver) {
         super(channel, buffers);
         this.driver = driver;
-        this.client = driver.listener().connected(this);
+        this.client = driver.listener.connected(this);
     }
 
     @Override
     protected void opened() {
-        driver.connections().opened(this);
+        driver.connections.opened(this);
         startCharging();
     }
 
@@ -90,7 +90,7 @@ public final class PortConnection extends FrameConnection {
                     peer = hello.from();
                     directoryId = hello.directoryId();
                     write(driver.peers().hello(hello.from()));
-                    driver.connections().addServer(this);
+                    driver.connections.addServer(this);
                     driver.accepted(hello);
                 } else {
                     rejectPeer(ErrorCode.UNAUTHORIZED, rejection);
@@ -98,7 +98,7 @@ public final class PortConnection extends FrameConnection {
             }
             case PeerFrame.Refused(var _, String message) -> {
                 if (isPeer()) {
-                    driver.connections().rejectedBy(peer, message);
+                    driver.connections.rejectedBy(peer, message);
                 }
                 close();
             }
@@ -110,7 +110,7 @@ public final class PortConnection extends FrameConnection {
     }
 
     private void rejectPeer(ErrorCode code, String message) {
-        driver.connections().rejectedPeer(toString(), message);
+        driver.connections.rejectedPeer(toString(), message);
         write(new PeerFrame.Refused(code, message));
         close();
     }
@@ -128,7 +128,7 @@ public final class PortConnection extends FrameConnection {
         super.write(payload);
         if (!isFlushScheduled && !isClosed()) {
             isFlushScheduled = true;
-            driver.connections().flushLater(this);
+            driver.connections.flushLater(this);
             driver.scheduleFlush();
         }
     }
@@ -180,6 +180,6 @@ public final class PortConnection extends FrameConnection {
 
     @Override
     protected void closed() {
-        driver.connections().closed(this);
+        driver.connections.closed(this);
     }
 }

@@ -185,7 +185,7 @@ public final class RaftServer implements AutoCloseable {
                 channel,
                 buffers -> new PortConnection(channel, buffers, driver()),
                 reason ->
-                        driver().connections()
+                        driver().connections
                                 .rejectedPeer(String.valueOf(channel.remoteAddress()), reason));
     }
 
@@ -309,7 +309,7 @@ public final class RaftServer implements AutoCloseable {
     }
 
     public RaftCounters counters() {
-        return driver().connections().counters();
+        return driver().connections.counters;
     }
 
     public InetSocketAddress address() {

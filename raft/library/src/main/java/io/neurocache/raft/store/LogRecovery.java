@@ -251,7 +251,7 @@ final class LogRecovery {
         }
         if (!isLast) {
             throw StorageException.corrupt(
-                    reader.path(), end, "a record is invalid, although a later segment exists");
+                    reader.path, end, "a record is invalid, although a later segment exists");
         }
         int tornEnd = tornEnd(reader, end, record);
         return new Scanned(end, false, last != null && last.isSeal(), tornEnd);
@@ -268,7 +268,7 @@ final class LogRecovery {
             }
             if (record.batchStart() > end) {
                 throw StorageException.corrupt(
-                        reader.path(),
+                        reader.path,
                         end,
                         "a record is invalid that was on disk before the one at byte "
                                 + reader.position()

@@ -118,14 +118,12 @@ final class LogView implements StableLog {
             LogRecord record = reader.head();
             if (record == null || (!record.isSeal() && record.index() > index)) {
                 throw StorageException.corrupt(
-                        reader.path(), reader.position(), "missing record of entry " + index);
+                        reader.path, reader.position(), "missing record of entry " + index);
             }
             if (!record.isSeal() && record.index() == index) {
                 if (record.term() != map.term(index)) {
                     throw StorageException.corrupt(
-                            reader.path(),
-                            reader.position(),
-                            "a replaced record of entry " + index);
+                            reader.path, reader.position(), "a replaced record of entry " + index);
                 }
                 Entry entry = reader.entry(record);
                 if (!entries.isEmpty() && bytes + entry.sizeBytes() > maxBytes) {

@@ -42,11 +42,11 @@ final class LogWriter implements Disk.Writer {
     /** How long the log must be idle before a spare segment is filled without need. */
     private static final long QUIET_NANOS = 5_000_000;
 
+    final WriteQueue queue;
     private final Segments segments;
     private final StorageConfig config;
     private final StorageListener listener;
     private final LongSupplier nanoClock;
-    private final WriteQueue queue;
     private final HardStateFiles state;
     private final SpareSegments spares;
     private final SegmentAppender appender;
@@ -87,10 +87,6 @@ final class LogWriter implements Disk.Writer {
     void start() {
         appender.use(this::untilSpaceIsAvailable);
         thread = segments.disk().start("raft-log-" + config.nodeId(), this);
-    }
-
-    WriteQueue queue() {
-        return queue;
     }
 
     long persistedTicket() {

@@ -210,7 +210,7 @@ public final class RaftStorage implements AutoCloseable {
      * peers. Ticks continue, and the effects that they cause are still accepted.
      */
     public boolean hasRoom() {
-        return writer.queue().bytes() < config.maxQueuedBytes();
+        return writer.queue.bytes() < config.maxQueuedBytes();
     }
 
     /**
@@ -221,7 +221,7 @@ public final class RaftStorage implements AutoCloseable {
     public boolean isFull(long bytes) {
         long reserved = config.segmentBytes() / RESERVED_SHARE;
         return status() instanceof StorageStatus.DiskFull
-                && PADDED * (writer.queue().bytes() + bytes) + reserved > writer.roomBytes();
+                && PADDED * (writer.queue.bytes() + bytes) + reserved > writer.roomBytes();
     }
 
     /**
@@ -251,7 +251,7 @@ public final class RaftStorage implements AutoCloseable {
                 "tickets must increase, but the last one was",
                 lastTicket);
         Check.state(
-                writer.queue().bytes() < QUEUE_OVERSHOOT * config.maxQueuedBytes(),
+                writer.queue.bytes() < QUEUE_OVERSHOOT * config.maxQueuedBytes(),
                 "the queue is full: check hasRoom first");
         long index = persist.entries().isEmpty() ? 0 : persist.entries().getFirst().index();
         Check.argument(
@@ -274,7 +274,7 @@ public final class RaftStorage implements AutoCloseable {
         }
         PersistRequest persistRequest = new PersistRequest(persist, nanoClock.getAsLong());
         unsettled.add(persistRequest);
-        writer.queue().put(persistRequest);
+        writer.queue.put(persistRequest);
     }
 
     /**
@@ -303,7 +303,7 @@ public final class RaftStorage implements AutoCloseable {
                 upTo <= snapshot.lastIncludedIndex(), "no snapshot covers the entries up to", upTo);
         view.compact(upTo, snapshot);
         view.closeBefore(view.firstGeneration());
-        writer.queue().release(view.firstGeneration());
+        writer.queue.release(view.firstGeneration());
     }
 
     /**
@@ -316,7 +316,7 @@ public final class RaftStorage implements AutoCloseable {
         view.reset(snapshot);
         view.closeBefore(Integer.MAX_VALUE);
         lastQueuedIndex = snapshot.lastIncludedIndex();
-        writer.queue().put(new WriteQueue.Work.Restore(snapshot));
+        writer.queue.put(new WriteQueue.Work.Restore(snapshot));
     }
 
     private void confine() {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordReader {
     private static final ByteBuffer ZEROS = ByteBuffer.allocate(4096).asReadOnlyBuffer();
 
-    private final Path path;
+    final Path path;
     private final Disk.DiskFile file;
     private final int salt;
     private final int endOfFile;
@@ -44,10 +44,6 @@ final class RecordReader {
     static ByteBuffer newWindow(int bytes) {
         Check.argument(bytes >= LogRecord.HEAD_BYTES, "a window must hold at least a record head");
         return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    Path path() {
-        return path;
     }
 
     /** Returns the offset of the record that {@link #head} reads. */
