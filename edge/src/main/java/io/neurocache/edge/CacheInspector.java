@@ -78,10 +78,13 @@ public final class CacheInspector {
                 from,
                 count,
                 handle -> {
+                    slab.loadHead(slab.id(handle));
                     byte[] slabKey = slab.key(handle);
                     String key = StoredKey.cacheKey(slabKey);
                     StoredHead head =
-                            wanted.test(key) && !StoredKey.isPut(slabKey)
+                            wanted.test(key)
+                                            && !StoredKey.isPut(slabKey)
+                                            && !objects.variants().isPurging(key)
                                     ? store.head(handle)
                                     : null;
                     StoredObject object = head == null ? null : describe(key, handle, head);

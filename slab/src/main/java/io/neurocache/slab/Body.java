@@ -300,18 +300,13 @@ final class Body {
             return Arrays.copyOf(extents, count);
         }
 
-        /**
-         * Returns the bytes from a position of the body on, up to the end of the run or {@code
-         * maxBytes}.
-         */
-        ByteBuffer buffer(MappedMemory memory, long position, int maxBytes) {
+        /** Returns the part of a run from a position of the body on. */
+        Extent from(long position) {
             long skip = position;
             for (int i = 0; i < count; i++) {
                 Extent extent = extents[i];
                 if (skip < extent.length()) {
-                    return memory.buffer(
-                            extent.offset() + skip,
-                            (int) Math.min(maxBytes, extent.length() - skip));
+                    return new Extent(extent.offset() + skip, (int) (extent.length() - skip), 0);
                 }
                 skip -= extent.length();
             }

@@ -2,6 +2,7 @@ package io.neurocache.slab;
 
 import io.neurocache.base.Check;
 import io.neurocache.base.InvariantViolation;
+import java.nio.ByteBuffer;
 
 /**
  * The records that represent objects. Line 1 is in the file, in a slot of 128 bytes. Line 2 is in
@@ -20,9 +21,9 @@ import io.neurocache.base.InvariantViolation;
  *  88 last access as saved, s
  * </pre>
  *
- * <p>The commit word is written last, with release semantics, and cleared first. A descriptor is
- * valid exactly while the word matches the line. The word is a keyed hash, so a body that looks
- * like a descriptor cannot forge it.
+ * <p>The commit word is written last and cleared first. A descriptor is valid exactly while the
+ * word matches the line. The word is a keyed hash, so a body that looks like a descriptor cannot
+ * forge it.
  *
  * <p>A <em>handle</em> is {volume, generation, id}. Every change of the reference count compares
  * the generation, so using a handle after its release raises {@link InvariantViolation}. Kinds:
@@ -138,8 +139,10 @@ final class Descriptors {
      * be any counter.
      */
     long open(long offset, long generation) {
-        mappedMemory.putLong(offset + HEAD, 0);
-        lastAccessSeconds(offset, 0);
+        if (head(offset) != 0) {
+            writeHead(offset, 0, 0);
+        }
+        touch(offset, 0);
         long state = resetLine2(offset, generation, WRITING);
         tables.putLongVolatile(line2(offset) + STATE, state);
         return handle(state, idAt(offset));
@@ -220,7 +223,7 @@ final class Descriptors {
 
     /** Reverts {@link #publish} for an object that did not get into the index. */
     void withdraw(long handle) {
-        mappedMemory.putLongRelease(offset(handle) + COMMIT, 0);
+        mappedMemory.putLong(offset(handle) + COMMIT, 0);
         change(handle, LIVE, WRITING, -1);
     }
 
@@ -231,7 +234,7 @@ final class Descriptors {
     void unlink(long handle) {
         long offset = offset(handle);
         change(handle, LIVE, UNLINKED, isIntact(offset) ? 0 : 1);
-        mappedMemory.putLongRelease(offset + COMMIT, 0);
+        mappedMemory.putLong(offset + COMMIT, 0);
     }
 
     private void change(long handle, long from, long to, int references) {
@@ -271,9 +274,17 @@ final class Descriptors {
 
     // Line 1. The following methods take the offset of a descriptor that the caller keeps alive.
 
-    void writeLengths(long offset, int keyLength, int metaLength, long bodyLength, long millis) {
-        mappedMemory.putLong(offset + LENGTHS, bodyLength << 24 | metaLength);
-        mappedMemory.putLong(offset + TIMES, millis << 16 | keyLength);
+    /** Writes line 1 without the sequence number, the head and the commit word. */
+    void describe(long offset, ObjectStore.Description object, SipHash keyHash, int headCrc) {
+        byte[] key = object.key();
+        ByteBuffer line = MappedMemory.fields(COMMIT);
+        line.putLong(HASH_LOW, keyHash.low(key));
+        line.putInt(HASH_HIGH, ObjectStore.placement(key));
+        line.putInt(HASH_HIGH + Integer.BYTES, (int) keyHash.high(key));
+        line.putLong(LENGTHS, object.bodyLength() << 24 | object.meta().length);
+        line.putLong(TIMES, object.millis() << 16 | key.length);
+        line.putInt(CHECKSUMS, headCrc).putInt(CHECKSUMS + Integer.BYTES, object.bodyCrc());
+        mappedMemory.copyIn(line.array(), offset);
     }
 
     void writeHead(long offset, long head, int extents) {
@@ -289,19 +300,10 @@ final class Descriptors {
         return (mappedMemory.getLong(offset + HEAD) & KEPT) != 0;
     }
 
-    void writeChecksums(long offset, int headCrc, int bodyCrc) {
-        mappedMemory.putLong(offset + CHECKSUMS, ((long) bodyCrc << 32) | (headCrc & 0xffff_ffffL));
-    }
-
-    void writeHash(long offset, long low, long high) {
-        mappedMemory.putLong(offset + HASH_LOW, low);
-        mappedMemory.putLong(offset + HASH_HIGH, high);
-    }
-
     /** Writes the commit word. From now on the object survives a crash. */
     void commit(long offset, long sequence) {
         mappedMemory.putLong(offset + SEQUENCE, sequence);
-        mappedMemory.putLongRelease(offset + COMMIT, code(offset));
+        mappedMemory.putLong(offset + COMMIT, code(offset));
     }
 
     /** Returns whether there is a commit word, valid or not. */
@@ -320,8 +322,7 @@ final class Descriptors {
      */
     boolean isLineIntact(long handle) {
         long offset = offset(handle);
-        long commit = mappedMemory.getLongAcquire(offset + COMMIT);
-        return commit == 0 ? !isLive(handle) : commit == code(offset);
+        return mappedMemory.getLongAcquire(offset + COMMIT) == code(offset) || !isLive(handle);
     }
 
     private long code(long offset) {
@@ -450,7 +451,7 @@ final class Descriptors {
 
     /** Recovery: clears an invalid descriptor. */
     void bury(long offset) {
-        mappedMemory.putLongRelease(offset + COMMIT, 0);
+        mappedMemory.putLong(offset + COMMIT, 0);
         tables.putLong(line2(offset) + STATE, FREE);
     }
 }

@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the pages of a mapped file into memory before they are touched, and knows whether its disk
- * has failed.
+ * Writes a mapped file, brings its pages into memory before they are touched, and knows whether its
+ * disk has failed.
  *
  * <p>Touching a page that is not in memory waits for the disk, reads the device's whole readahead,
  * and raises SIGBUS if that fails. The system calls here can run on another thread, read only what
@@ -84,28 +84,39 @@ final class DiskAccess {
     }
 
     /**
-     * Brings a range whose content is not needed into memory. Unlike a write to the mapping, this
-     * does not read whole pages first. Returns false if the disk has failed or is full.
+     * Brings a range whose content is not needed into memory. Writing it in pieces would first read
+     * each page in which a piece ends. Returns false if the disk has failed or is full.
      */
     boolean erase(long offset, long length) {
         if (file.isPrivate()) {
             memory.zero(offset, length);
         } else {
-            // The write would extend a truncated file, whose holes would then read as zeros.
+
             checkLength();
             transfer(offset, length, ZEROS, FileChannel::write);
         }
         return !isFailed();
     }
 
+    /** Writes bytes. If the disk has failed, throws like a lost page, for {@link #guard}. */
+    void write(ByteBuffer bytes, long offset) {
+        checkLength();
+        transfer(offset, bytes.limit(), bytes, FileChannel::write);
+        if (isFailed()) {
+            throw new InternalError(failure());
+        }
+    }
+
     private interface Transfer {
         int run(FileChannel channel, ByteBuffer bytes, long position) throws IOException;
     }
 
+    /** A buffer that is shorter than the range is used repeatedly. */
     private void transfer(long offset, long length, ByteBuffer buffer, Transfer transfer) {
         try {
             for (long done = 0; done < length && !isFailed(); ) {
-                ByteBuffer part = buffer.slice(0, (int) Math.min(CHUNK_BYTES, length - done));
+                int from = buffer.limit() < length ? 0 : (int) done;
+                ByteBuffer part = buffer.slice(from, (int) Math.min(CHUNK_BYTES, length - done));
                 int count = transfer.run(file.channel(), part, offset + done);
                 if (count < 0) {
                     throw new EOFException("the file was truncated");
@@ -143,6 +154,7 @@ final class DiskAccess {
         }
     }
 
+    /** A write would extend a truncated file, whose holes would then read as zeros. */
     private void checkLength() {
         try {
             if (file.channel().size() < memory.segment().byteSize()) {

@@ -1,12 +1,5 @@
 package io.neurocache.slab;
 
-import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
-
 /**
  * Allocates slots and frees space if the slab is full: first through the eviction policy, then by
  * draining a page.
@@ -16,9 +9,7 @@ import java.util.stream.IntStream;
  * wrong pages. Then the emptiest of some sampled pages is drained. Every attempt therefore ends,
  * and no class keeps the memory forever.
  *
- * <p>Both may wait for the disk, and so does the first write to a slot that is not in memory. So
- * once a class has had such a slot, other threads keep a few of its slots <em>ready</em>: allocated
- * and in memory. A writer waits only if it outruns them. Safe from any thread; holds no lock.
+ * <p>Both may wait for the disk. Safe from any thread; holds no lock.
  */
 final class EvictingAllocator {
     private static final int MAX_EVICTIONS = 64;
@@ -30,41 +21,16 @@ final class EvictingAllocator {
     private static final int PLENTY_DIVISOR = 16;
     private static final int PLENTY_SAMPLES = 4096;
 
-    /** A smaller file stays in memory, and needs its slots for objects. */
-    private static final long MIN_PREPARING_BYTES = 256L << 20;
-
-    /** The ready slots of one class take at most this part of the file. */
-    private static final int READY_PART = 1024;
-
-    private static final int MAX_READY_BYTES = 16 << 20;
-    private static final int MAX_READY_SLOTS = 32;
-
     private final Slab slab;
     private final ObjectStore store;
     private final Reclaimer reclaimer;
     private final PageDrain drain;
-    private volatile List<Ready> ready = List.of();
 
-    EvictingAllocator(Slab slab, ObjectStore store, Reclaimer reclaimer) {
+    EvictingAllocator(Slab slab, ObjectStore store, Reclaimer reclaimer, PageDrain drain) {
         this.slab = slab;
         this.store = store;
         this.reclaimer = reclaimer;
-        this.drain = new PageDrain(store);
-    }
-
-    /** See {@link Volume#prepareSlotsOn}. */
-    void prepareSlotsOn(Executor threads) {
-        if (store.geometry.sizeBytes >= MIN_PREPARING_BYTES) {
-            ready =
-                    IntStream.range(0, store.geometry.classes.count())
-                            .mapToObj(c -> new Ready(c, threads))
-                            .toList();
-        }
-    }
-
-    /** Returns the size of the slots that are allocated but belong to no object yet. */
-    long readyBytes() {
-        return ready.stream().mapToLong(each -> (long) each.slots.size() * each.slotBytes).sum();
+        this.drain = drain;
     }
 
     /** Like {@link #allocate(int)}, for a head that may be too large for any slot. */
@@ -86,18 +52,14 @@ final class EvictingAllocator {
         if (store.disk.isFailed()) {
             return PageAllocator.NONE;
         }
-        Ready prepared = ready.isEmpty() ? null : ready.get(largest);
-        Long first = prepared == null ? null : prepared.slots.poll();
-        long slot = first != null ? first : allocateNow(largest, smallest);
+        long slot = allocateNow(largest, smallest);
         if (slot == PageAllocator.NONE) {
             return slot;
         }
         int bytes = store.geometry.classes.slotBytes(store.pages.classOfSlot(slot));
-        boolean isCold = !store.disk.isLoaded(slot, bytes);
-        if (prepared != null && (isCold || first != null)) {
-            prepared.refillSoon();
-        }
-        return isCold && !store.disk.erase(slot, bytes) ? PageAllocator.NONE : slot;
+        return store.disk.isLoaded(slot, bytes) || store.disk.erase(slot, bytes)
+                ? slot
+                : PageAllocator.NONE;
     }
 
     private long allocateNow(int largest, int smallest) {
@@ -190,42 +152,5 @@ final class EvictingAllocator {
             store.notifyRemoved(id);
         }
         return published;
-    }
-
-    private final class Ready {
-        final Queue<Long> slots = new ConcurrentLinkedQueue<>();
-        final int slotBytes;
-        private final int sizeClass;
-        private final int wanted;
-        private final Executor threads;
-        private final AtomicBoolean isRefilling = new AtomicBoolean();
-
-        Ready(int sizeClass, Executor threads) {
-            this.sizeClass = sizeClass;
-            this.threads = threads;
-            this.slotBytes = store.geometry.classes.slotBytes(sizeClass);
-            long bytes = Math.min(MAX_READY_BYTES, store.geometry.sizeBytes / READY_PART);
-            this.wanted = (int) Math.min(MAX_READY_SLOTS, bytes / Math.max(1, slotBytes));
-        }
-
-        void refillSoon() {
-            if (slots.size() <= wanted / 2 && isRefilling.compareAndSet(false, true)) {
-                threads.execute(this::refill);
-            }
-        }
-
-        private void refill() {
-            try {
-                while (slots.size() < wanted && !store.disk.isFailed()) {
-                    long slot = allocateNow(sizeClass, sizeClass);
-                    if (slot == PageAllocator.NONE || !store.disk.erase(slot, slotBytes)) {
-                        return;
-                    }
-                    slots.add(slot);
-                }
-            } finally {
-                isRefilling.set(false);
-            }
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.neurocache.slab;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.Crc32c;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.function.LongPredicate;
@@ -114,11 +115,23 @@ final class HeadSlots {
         return mappedMemory.getInt(head + HEADER + 8L * extents + 4L * i);
     }
 
-    void writeExtent(long head, int extents, int i, Extent extent) {
-        Check.invariant(extent.length() <= LENGTH_MASK, "extent too long", extent.length());
-        mappedMemory.putLong(
-                head + HEADER + 8L * i, extent.offset() >>> 3 << LENGTH_BITS | extent.length());
-        mappedMemory.putInt(head + HEADER + 8L * extents + 4L * i, extent.crc());
+    /**
+     * Writes a head slot without an inline body. Returns the checksum of what follows its header.
+     */
+    int write(long head, int owner, ObjectStore.Description object) {
+        Extent[] table = object.table();
+        int length = tableBytes(table.length) + object.key().length + object.meta().length;
+        ByteBuffer slot = MappedMemory.fields(HEADER + length).putLong(owner);
+        for (Extent extent : table) {
+            Check.invariant(extent.length() <= LENGTH_MASK, "extent too long", extent.length());
+            slot.putLong(extent.offset() >>> 3 << LENGTH_BITS | extent.length());
+        }
+        for (Extent extent : table) {
+            slot.putInt(extent.crc());
+        }
+        slot.position(HEADER + tableBytes(table.length)).put(object.key()).put(object.meta());
+        mappedMemory.copyIn(slot.array(), head);
+        return Crc32c.of(slot.slice(HEADER, length));
     }
 
     /** Returns the extent table of a written object; empty for an inline body. */

@@ -6,9 +6,15 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Typed access to the mapped file. Every write of the slab goes through this class.
+ * Typed access to the mapped file, or to the tables. Every write of the slab goes through this
+ * class.
+ *
+ * <p>A file is written by system calls, which the mapping then shows. A write to the mapping itself
+ * could wait for the disk in a page fault, and the next garbage collection would stop all threads
+ * until then. Only the tables have atomic changes.
  *
  * <p>Words are little-endian on every machine. Atomic accesses need offsets that are multiples of
  * 8. Each access checks the bounds and that the file is still mapped. Words are accessed through
@@ -36,6 +42,7 @@ class MappedMemory {
     private final MemorySegment segment;
     private final ByteBuffer[] windows;
     private final long bytes;
+    private @Nullable DiskAccess disk;
 
     MappedMemory(MemorySegment segment) {
         this.segment = segment;
@@ -46,6 +53,16 @@ class MappedMemory {
             MemorySegment window = segment.asSlice(start, Math.min(WINDOW_BYTES, bytes - start));
             windows[i] = window.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
         }
+    }
+
+    /** Makes it the memory of a file. Called before it is shared. */
+    final void writeTo(DiskAccess file) {
+        disk = file;
+    }
+
+    /** Returns a little-endian buffer, to write several fields at once. */
+    static ByteBuffer fields(int bytes) {
+        return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     /** Returns the window that contains an offset. It is shared, so use only absolute accesses. */
@@ -105,11 +122,11 @@ class MappedMemory {
     }
 
     void putLong(long offset, long value) {
-        window(offset).putLong(within(offset), value);
-    }
-
-    void putLongRelease(long offset, long value) {
-        LONG.setRelease(window(offset), within(offset), value);
+        if (disk == null) {
+            window(offset).putLong(within(offset), value);
+        } else {
+            disk.write(fields(Long.BYTES).putLong(0, value), offset);
+        }
     }
 
     void putLongVolatile(long offset, long value) {
@@ -117,7 +134,11 @@ class MappedMemory {
     }
 
     void putInt(long offset, int value) {
-        window(offset).putInt(within(offset), value);
+        if (disk == null) {
+            window(offset).putInt(within(offset), value);
+        } else {
+            disk.write(fields(Integer.BYTES).putInt(0, value), offset);
+        }
     }
 
     boolean casLong(long offset, long expected, long value) {
@@ -136,18 +157,22 @@ class MappedMemory {
         return (long) LONG.getAndBitwiseAnd(window(offset), within(offset), ~bits);
     }
 
-    void copyIn(byte[] source, long offset) {
-        window(offset).put(within(offset), source);
+    final void copyIn(byte[] source, long offset) {
+        copyIn(ByteBuffer.wrap(source), offset, source.length);
     }
 
     /** Copies {@code length} bytes from the source and advances its position. */
     void copyIn(ByteBuffer source, long offset, int length) {
-        window(offset).put(within(offset), source, source.position(), length);
+        if (disk == null) {
+            window(offset).put(within(offset), source, source.position(), length);
+        } else {
+            disk.write(source.slice(source.position(), length), offset);
+        }
         source.position(source.position() + length);
     }
 
-    void copyWithin(long from, long to, long length) {
-        MemorySegment.copy(segment, from, segment, to, length);
+    final void copyWithin(long from, long to, long length) {
+        copyIn(buffer(from, (int) length), to, (int) length);
     }
 
     void zero(long offset, long length) {

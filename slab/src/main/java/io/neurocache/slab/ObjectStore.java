@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 /**
  * Publishes, replaces, removes and frees objects.
  *
- * <p>Writers of one key synchronize on one of {@value #STRIPES} locks. It is held for a few writes,
- * and never while bytes are copied, files are accessed or listeners run. Readers take no lock. The
- * steps are ordered so that the slab survives a crash at any point:
+ * <p>Writers of one key synchronize on one of {@value #STRIPES} locks. It is held for a few small
+ * writes, and never while bodies are copied or listeners run. Readers take no lock. The steps are
+ * ordered so that the slab survives a crash at any point:
  *
  * <pre>
  *   publish:  bytes, line 1, commit word, index entry; then, on an overwrite, unlink the old one
@@ -205,31 +205,9 @@ final class ObjectStore {
      * Writes line 1 without the head offset and commit word, and the head slot without an inline
      * body.
      */
-    void describe(long handle, long head, Description description, long millis) {
-        long descriptor = descriptors.offset(handle);
-        byte[] key = description.key();
-        byte[] meta = description.meta();
-        Extent[] table = description.table();
-        int tableBytes = HeadSlots.tableBytes(table.length);
-        long keyOffset = head + SizeClasses.SLOT_HEADER_BYTES + tableBytes;
-        if (table.length % 2 != 0) {
-            mappedMemory.putInt(keyOffset - Integer.BYTES, 0);
-        }
-        for (int i = 0; i < table.length; i++) {
-            headSlots.writeExtent(head, table.length, i, table[i]);
-        }
-        mappedMemory.copyIn(key, keyOffset);
-        mappedMemory.copyIn(meta, keyOffset + key.length);
-        headSlots.writeOwner(head, Descriptors.id(handle));
-        int headCrc =
-                headSlots.crc(
-                        head + SizeClasses.SLOT_HEADER_BYTES,
-                        tableBytes + key.length + meta.length);
-        descriptors.writeLengths(
-                descriptor, key.length, meta.length, description.bodyLength(), millis);
-        descriptors.writeChecksums(descriptor, headCrc, description.bodyCrc());
-        long high = hash.high(key) << Integer.SIZE | Integer.toUnsignedLong(placement(key));
-        descriptors.writeHash(descriptor, hash.low(key), high);
+    void describe(long handle, long head, Description description) {
+        int headCrc = headSlots.write(head, Descriptors.id(handle), description);
+        descriptors.describe(descriptors.offset(handle), description, hash, headCrc);
     }
 
     /**
@@ -339,7 +317,7 @@ final class ObjectStore {
 
     /**
      * Calls {@link HeadSlots#repairOwners} under the key's lock, because an heir takes over slots.
-     * Readers call this after each verification and almost never find anything to repair.
+     * It almost never finds anything to repair.
      */
     void repairOwners(long handle) {
         long descriptor = descriptors.offset(handle);
@@ -442,16 +420,9 @@ final class ObjectStore {
     /** See {@link Slab#verifyExtent}. */
     boolean verifyExtent(long handle, int i) {
         long descriptor = descriptors.offset(handle);
-        boolean isIntact =
-                isDescriptionIntact(handle)
-                        && disk.load(
-                                headSlots.runOffset(descriptor, i),
-                                headSlots.runLength(descriptor, i))
-                        && headSlots.isRunIntact(descriptor, i);
-        if (!isIntact && !disk.isFailed()) {
-            remove(handle);
-        }
-        return isIntact;
+        return isDescriptionIntact(handle)
+                && disk.load(headSlots.runOffset(descriptor, i), headSlots.runLength(descriptor, i))
+                && headSlots.isRunIntact(descriptor, i);
     }
 
     private boolean visit(long descriptor, LongConsumer visitor) {
@@ -504,10 +475,12 @@ final class ObjectStore {
      * @param table the extents of the body; empty if the body is in the head slot
      * @param bodyLength the length of the body in bytes
      * @param bodyCrc the CRC-32C of the whole body
+     * @param millis when it was written
      */
     // A record for its brevity; descriptions are never compared.
     @SuppressWarnings("ArrayRecordComponent")
-    record Description(byte[] key, byte[] meta, Extent[] table, long bodyLength, int bodyCrc) {
+    record Description(
+            byte[] key, byte[] meta, Extent[] table, long bodyLength, int bodyCrc, long millis) {
         /** Returns the number of bytes in the head slot after its header. */
         long headBytes() {
             return HeadSlots.tableBytes(table.length)

@@ -118,7 +118,7 @@ final class PageAllocator {
                     if (!disk.erase(geometry.pageStart(page), geometry.pageBytes)) {
                         return -1;
                     }
-                    mappedMemory.getAndSetBits(markWord(page), 1L << page);
+                    mark(page, 1);
                     tables.putLongVolatile(entry(page), word(sizeClass, 1));
                 }
                 if (classes.slots(sizeClass) > 1) {
@@ -277,6 +277,12 @@ final class PageAllocator {
         }
     }
 
+    /** Records in the file whether a page has descriptors (1) or not (0). */
+    private synchronized void mark(int page, long bit) {
+        long others = mappedMemory.getLong(markWord(page)) & ~(1L << page);
+        mappedMemory.putLong(markWord(page), others | bit << page);
+    }
+
     // Recovery: single-threaded, before the slab is in use.
 
     /** Assigns the pages that the file marks as having descriptors. All their slots are free. */
@@ -317,7 +323,7 @@ final class PageAllocator {
     void rebuildHints() {
         for (int page = geometry.firstDataPage; page < geometry.pages; page++) {
             if (state(page) == word(SizeClasses.DESCRIPTOR, 0)) {
-                mappedMemory.getAndClearBits(markWord(page), 1L << page);
+                mark(page, 0);
                 tables.putLong(entry(page), 0);
             }
             show(page);

@@ -2,6 +2,7 @@ package io.neurocache.slab;
 
 import io.neurocache.base.Hashes;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 
 /**
@@ -22,13 +23,15 @@ final class PageDrain {
     private static final int MAX_SPARING_CANDIDATES = 48;
 
     private final ObjectStore store;
+    private final IntPredicate loadHead;
     private final PageAllocator pages;
     private final Descriptors descriptors;
 
     /** Selects the samples, so that the same requests drain the same pages in each replay. */
     private final AtomicLong draws = new AtomicLong();
 
-    PageDrain(ObjectStore store) {
+    PageDrain(ObjectStore store, IntPredicate loadHead) {
+        this.loadHead = loadHead;
         this.store = store;
         this.pages = store.pages;
         this.descriptors = store.descriptors;
@@ -98,8 +101,11 @@ final class PageDrain {
 
     /** Returns the live object that owns this slot, with a reference, or {@link Slab#NONE}. */
     private long retainOwner(long slot) {
-        int id = store.headSlots.owner(slot);
-        if (!descriptors.isDescriptor(id)) {
+        int id =
+                store.disk.load(slot, SizeClasses.SLOT_HEADER_BYTES)
+                        ? store.headSlots.owner(slot)
+                        : 0;
+        if (!descriptors.isDescriptor(id) || !loadHead.test(id)) {
             return Slab.NONE;
         }
         long handle = descriptors.tryRetainLive(id);

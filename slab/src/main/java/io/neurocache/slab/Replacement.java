@@ -52,8 +52,8 @@ final class Replacement {
             Extent[] table = store.headSlots.table(from);
             long length = descriptors.bodyLength(from);
             Description description =
-                    new Description(key, meta, table, length, descriptors.bodyCrc(from));
-            renewed = renew(old, handle, description, millis);
+                    new Description(key, meta, table, length, descriptors.bodyCrc(from), millis);
+            renewed = renew(old, handle, description);
         } finally {
             if (renewed == Slab.NONE) {
                 // Also if the reclaimer or a listener threw.
@@ -63,7 +63,7 @@ final class Replacement {
         return renewed;
     }
 
-    private long renew(long old, long handle, Description description, long millis) {
+    private long renew(long old, long handle, Description description) {
         long head = space.allocateHead(description.headBytes());
         if (head == PageAllocator.NONE) {
             return Slab.NONE;
@@ -76,10 +76,10 @@ final class Replacement {
             long end = head + SizeClasses.SLOT_HEADER_BYTES + description.headBytes();
             store.mappedMemory.copyWithin(store.headSlots.runOffset(from, 0), end - length, length);
         }
-        store.describe(handle, head, description, millis);
+        store.describe(handle, head, description);
         descriptors.verifiedAtSeconds(to, descriptors.verifiedAtSeconds(from));
         int used = descriptors.lastAccessSeconds(from);
-        descriptors.lastAccessSeconds(to, used == 0 ? (int) (millis / 1000) : used);
+        descriptors.lastAccessSeconds(to, used == 0 ? (int) (description.millis() / 1000) : used);
         return publish(old, handle, head, description);
     }
 

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * SlabWriter#commit(byte[], byte[])} must keep these. Handles, ids and offsets name their volume.
  *
  * <p>Any access may wait for a disk. A thread that must not wait uses {@link #tryAcquire} and
- * {@link #isLoaded(long, int)}, and leaves the rest to other threads.
+ * {@link #isLoaded(long, int)}, and leaves the rest, and every change, to other threads.
  *
  * <p>Safe from any thread, without locks for readers. {@link #acquire}, {@link #retain}, {@link
  * #release} of all but the last reference, and the accessors do not allocate unless noted. They
@@ -80,6 +80,7 @@ public final class Slab implements AutoCloseable {
     private final int openedSeconds;
     private final long maxBodyBytes;
     private final int maxHeadBytes;
+    private volatile LongConsumer removeDamaged = this::remove;
 
     private interface Opener {
         SlabFile open(Path file) throws IOException;
@@ -483,20 +484,32 @@ public final class Slab implements AutoCloseable {
                 return false;
             }
         }
-        markVerified(handle);
+        store(handle).descriptors.verifiedAtSeconds(at(handle), nowSeconds());
         return true;
     }
 
     /** Does the same for the head and one extent, which has at most 4 MiB. */
     public boolean verifyExtent(long handle, int i) {
         var _ = checked(handle, i);
-        return !isLost(handle) && store(handle).verifyExtent(handle, i);
+        boolean isIntact = !isLost(handle) && store(handle).verifyExtent(handle, i);
+        if (!isIntact) {
+            removeDamaged.accept(handle);
+        }
+        return isIntact;
     }
 
-    /** Records that {@link #verifyExtent} has accepted every extent of the object. */
+    /** Sets what removes damaged objects, so that a verification need not wait for a write. */
+    public void removeDamagedBy(LongConsumer remover) {
+        removeDamaged = remover;
+    }
+
+    /**
+     * Records that {@link #verifyExtent} has accepted every extent of the object, and repairs the
+     * headers of its slots after a crash.
+     */
     public void markVerified(long handle) {
         store(handle).descriptors.verifiedAtSeconds(at(handle), nowSeconds());
-        store(handle).repairOwners(handle);
+        volumeOf(handle).runUnlessFailed(() -> store(handle).repairOwners(handle));
     }
 
     /**
@@ -590,7 +603,8 @@ public final class Slab implements AutoCloseable {
 
     /** Marks a referenced object as staged: its last access is 0, also after a crash. */
     public void stage(long handle) {
-        store(handle).descriptors.lastAccessSeconds(at(handle), 0);
+        volumeOf(handle)
+                .runUnlessFailed(() -> store(handle).descriptors.lastAccessSeconds(at(handle), 0));
     }
 
     /**
@@ -601,7 +615,7 @@ public final class Slab implements AutoCloseable {
      *     if the old one is no longer current or the slab is full
      */
     public long replaceMeta(long handle, byte[] meta) {
-        return volumeOf(handle).replacement.replace(handle, null, meta.clone(), clock.millis());
+        return replace(handle, null, meta);
     }
 
     /**
@@ -614,9 +628,12 @@ public final class Slab implements AutoCloseable {
      * @return as for {@link #replaceMeta}
      */
     public long rename(long handle, byte[] key, byte[] meta) {
-        return volumeOf(handle)
-                .replacement
-                .replace(handle, checkedCopy(key), meta.clone(), clock.millis());
+        return replace(handle, checkedCopy(key), meta);
+    }
+
+    private long replace(long handle, byte @Nullable [] key, byte[] meta) {
+        volumeOf(handle).writeMarks();
+        return volumeOf(handle).replacement.replace(handle, key, meta.clone(), clock.millis());
     }
 
     static byte[] checkedCopy(byte[] key) {

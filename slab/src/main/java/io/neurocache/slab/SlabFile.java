@@ -124,6 +124,9 @@ final class SlabFile implements AutoCloseable {
         MappedMemory tables = memoryOf.apply(VirtualMemory.zeros(geometry.tablesBytes, arena));
         MappedMemory memory = memoryOf.apply(channel.map(mode, 0, geometry.sizeBytes, arena));
         DiskAccess access = new DiskAccess(this, memory, config);
+        if (!isPrivate()) {
+            memory.writeTo(access);
+        }
         if (isChanged) {
             superblock.write(memory);
         }

@@ -27,7 +27,7 @@ public record SlabStats(
                 unassigned += geometry.pageBytes;
             }
         }
-        used = Math.max(0, used - volume.space.readyBytes());
+
         return new SlabStats(
                 slabBytes + geometry.sizeBytes,
                 dataBytes + geometry.dataBytes(),

@@ -31,6 +31,7 @@ public final class SlabWriter {
         ENDED
     }
 
+    private final Volume volume;
     private final ObjectStore store;
     private final EvictingAllocator space;
     private byte[] key;
@@ -46,6 +47,7 @@ public final class SlabWriter {
 
     SlabWriter(Volume volume, byte[] key, byte @Nullable [] givenMeta, long expected, long millis) {
         this.key = Slab.checkedCopy(key);
+        this.volume = volume;
         this.store = volume.store;
         this.space = volume.space;
         this.givenMeta = givenMeta;
@@ -75,7 +77,7 @@ public final class SlabWriter {
             }
         }
         if (inlineSlot != PageAllocator.NONE) {
-            store.headSlots.writeOwner(inlineSlot, Descriptors.id(handle));
+
             long start = inlineSlot + SizeClasses.SLOT_HEADER_BYTES + key.length + metaLength;
             body.startInPlace(start, (int) expected);
         }
@@ -160,7 +162,13 @@ public final class SlabWriter {
      * @param maxBytes at least 1, and at most the number of bytes written after the position
      */
     public ByteBuffer buffer(long position, int maxBytes) {
-        return body.runs().buffer(store.mappedMemory, position, maxBytes);
+        Extent rest = body.runs().from(position);
+        return store.mappedMemory.buffer(rest.offset(), Math.min(maxBytes, rest.length()));
+    }
+
+    /** Returns where such a position is, for {@link Slab#isLoaded}. Safe from any thread. */
+    public long offset(long position) {
+        return Slab.inVolume(handle, body.runs().from(position).offset());
     }
 
     /**
@@ -213,6 +221,7 @@ public final class SlabWriter {
             return Slab.NONE;
         }
         body.endExtent();
+        volume.writeMarks();
         return store.disk.guard(() -> publish(meta)) ? handle : Slab.NONE;
     }
 
@@ -279,8 +288,8 @@ public final class SlabWriter {
 
     private void describe(long head, byte[] meta, Extent[] table) {
         Description description =
-                new Description(key, meta, table, body.written(), body.checksum());
-        store.describe(handle, head, description, millis);
+                new Description(key, meta, table, body.written(), body.checksum(), millis);
+        store.describe(handle, head, description);
         long descriptor = store.descriptors.offset(handle);
         store.descriptors.writeHead(descriptor, head, table.length);
         if (isKept) {

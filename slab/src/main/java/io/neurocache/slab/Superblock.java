@@ -119,7 +119,7 @@ record Superblock(Geometry geometry, long seed0, long seed1) {
         for (int i = 8; i < CRC_OFFSET + 4; i += 8) {
             mappedMemory.putLong(i, bytes.getLong(i));
         }
-        mappedMemory.putLongRelease(0, MAGIC);
+        mappedMemory.putLong(0, MAGIC);
         // After a power loss, a file with objects must not look like one of another program.
         mappedMemory.segment().asSlice(0, Geometry.SUPERBLOCK_BYTES).force();
     }
@@ -153,7 +153,7 @@ record Superblock(Geometry geometry, long seed0, long seed1) {
     }
 
     private static void writePair(MappedMemory mappedMemory, long offset, long value) {
-        mappedMemory.putLong(offset, value);
-        mappedMemory.putLong(offset + Long.BYTES, ~value);
+        mappedMemory.copyIn(
+                MappedMemory.fields(2 * Long.BYTES).putLong(value).putLong(~value).array(), offset);
     }
 }

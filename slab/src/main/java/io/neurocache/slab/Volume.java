@@ -3,7 +3,6 @@ package io.neurocache.slab;
 import io.neurocache.base.Hashes;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
@@ -35,16 +34,17 @@ public final class Volume {
     final IntPredicate loadHead;
 
     private final AtomicLongArray marks = new AtomicLongArray(MARKS);
+    private final AtomicLongArray writtenMarks = new AtomicLongArray(MARKS);
 
     /** Recovers the objects of a mapped file. */
     Volume(SlabFile file, SlabFile.Mapped open, Slab slab, Reclaimer reclaimer) {
         this.file = file;
         this.store = open.store();
         this.disk = store.disk;
-        this.space = new EvictingAllocator(slab, store, reclaimer);
+        this.loadHead = id -> test(id, 0, disk::load);
+        this.space = new EvictingAllocator(slab, store, reclaimer, new PageDrain(store, loadHead));
         this.replacement = new Replacement(store, space);
         this.isLoaded = id -> test(id, Slab.SMALL_BODY_BYTES, disk::isLoaded);
-        this.loadHead = id -> test(id, 0, disk::load);
 
         Recovery found = new Recovery(store);
         this.recovery = found.run(open.outcome(), open.detail());
@@ -53,6 +53,7 @@ public final class Volume {
                 Superblock.startEpoch(store.mappedMemory, epochOfObjects) << EPOCH_SHIFT);
         for (int i = 0; i < MARKS; i++) {
             marks.set(i, Superblock.mark(store.mappedMemory, i));
+            writtenMarks.set(i, marks.get(i));
         }
     }
 
@@ -74,7 +75,8 @@ public final class Volume {
     private boolean test(int id, int maxBodyBytes, HeadSlots.RangeTest isInMemory) {
         long descriptor = Descriptors.offset(id);
         long name = descriptor + Integer.signum(maxBodyBytes);
-        if (disk.isTrusted(name)) {
+        // A head is in memory if the whole object is.
+        if (disk.isTrusted(descriptor + 1) || disk.isTrusted(name)) {
             return true;
         }
         boolean isWhole =
@@ -117,11 +119,7 @@ public final class Volume {
     /** Makes it fail if its file is gone, truncated or cannot be written. Blocks. */
     public void check() {
         disk.check();
-    }
-
-    /** Sets the threads that free slots and bring them into memory before writers need them. */
-    public void prepareSlotsOn(Executor threads) {
-        space.prepareSlotsOn(threads);
+        writeMarks();
     }
 
     public long objects() {
@@ -144,7 +142,30 @@ public final class Volume {
      */
     public void setMark(int number, long value) {
         marks.set(number, value);
+        writeMark(number);
+    }
+
+    /**
+     * Raises a mark without waiting for the disk. The file gets it before the next object, and at
+     * the next {@link #check}.
+     */
+    public void raiseMark(int number, long value) {
+        marks.accumulateAndGet(number, value, Math::max);
+    }
+
+    /** Writes the marks that were raised. Blocks. */
+    public void writeMarks() {
+        for (int i = 0; i < MARKS; i++) {
+            if (marks.get(i) != writtenMarks.get(i)) {
+                writeMark(i);
+            }
+        }
+    }
+
+    private synchronized void writeMark(int number) {
+        long value = marks.get(number);
         runUnlessFailed(() -> Superblock.setMark(store.mappedMemory, number, value));
+        writtenMarks.set(number, value);
     }
 
     /** Writes the marks to disk. Blocks. */
@@ -154,6 +175,7 @@ public final class Volume {
 
     /** Writes all changed pages to disk, so that they survive a power loss. Blocks. */
     public void force() {
+        writeMarks();
         disk.force(store.geometry.sizeBytes);
     }
 

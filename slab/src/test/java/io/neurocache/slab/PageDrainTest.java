@@ -31,7 +31,7 @@ class PageDrainTest {
                         Reclaimer.NEVER,
                         InterposedMemory::new);
         memory = (InterposedMemory) TestSlab.store(slab).tables;
-        drain = new PageDrain(TestSlab.store(slab));
+        drain = new PageDrain(TestSlab.store(slab), slab.volumes().getFirst().loadHead);
     }
 
     @AfterEach

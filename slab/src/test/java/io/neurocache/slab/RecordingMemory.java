@@ -72,12 +72,6 @@ final class RecordingMemory extends MappedMemory {
     }
 
     @Override
-    void putLongRelease(long offset, long value) {
-        super.putLongRelease(offset, value);
-        record(offset, Long.BYTES);
-    }
-
-    @Override
     void putLongVolatile(long offset, long value) {
         super.putLongVolatile(offset, value);
         record(offset, Long.BYTES);
@@ -120,21 +114,9 @@ final class RecordingMemory extends MappedMemory {
     }
 
     @Override
-    void copyIn(byte[] source, long offset) {
-        super.copyIn(source, offset);
-        record(offset, source.length);
-    }
-
-    @Override
     void copyIn(ByteBuffer source, long offset, int length) {
         super.copyIn(source, offset, length);
         record(offset, length);
-    }
-
-    @Override
-    void copyWithin(long from, long to, long length) {
-        super.copyWithin(from, to, length);
-        record(to, length);
     }
 
     @Override

@@ -91,6 +91,8 @@ class RecoveryTest {
             long slot = slab.extentOffset(handle, 1) - SizeClasses.SLOT_HEADER_BYTES;
             headSlots.writeOwner(slot, 1);
             assertTrue(slab.verify(handle));
+            assertEquals(1, headSlots.owner(slot), "an event loop may verify, but not write");
+            slab.markVerified(handle);
             assertEquals(slab.id(handle), headSlots.owner(slot));
             slab.release(handle);
         }

@@ -93,7 +93,9 @@ class RotTest {
         long head = store.descriptors.head(store.descriptors.offset(rotten));
         int extents = slab.extentCount(rotten);
         Extent ofOther = store.headSlots.table(store.descriptors.offset(sound))[0];
-        store.headSlots.writeExtent(head, extents, 0, ofOther);
+        long table = head + SizeClasses.SLOT_HEADER_BYTES;
+        store.mappedMemory.putLong(table, ofOther.offset() >>> 3 << 24 | ofOther.length());
+        store.mappedMemory.putInt(table + 8L * extents, ofOther.crc());
         assertFalse(slab.verify(rotten));
         slab.release(rotten);
         for (int i = 0; i < 5; i++) {

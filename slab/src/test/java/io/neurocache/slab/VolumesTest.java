@@ -20,13 +20,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
@@ -210,10 +208,27 @@ class VolumesTest {
             long offset = slab.extentOffset(slab.acquire(bytes("k")), 0);
             truncate(volume.path());
             volume.setMark(0, 1);
-            assertEquals("a mapped page is lost (SIGBUS)", volume.failure());
+            assertEquals("the file was truncated", volume.failure());
             for (int i = 0; i < 100; i++) {
                 assertFalse(volume.guard(() -> volume.store.headSlots.crc(offset, 50_000) != 1));
             }
+        }
+    }
+
+    @Test
+    void aRaisedMarkIsInTheFileBeforeTheNextObject() throws IOException {
+        try (Slab slab = open("a")) {
+            Volume volume = slab.volumes().getFirst();
+            volume.raiseMark(2, 7);
+            assertEquals(0, Superblock.mark(volume.store.mappedMemory, 2));
+            assertTrue(TestSlab.put(slab, "k", body(1, 100)));
+            assertEquals(7, Superblock.mark(volume.store.mappedMemory, 2));
+            volume.raiseMark(2, 8);
+            assertTrue(
+                    slab.testAndRelease(
+                            slab.acquire(bytes("k")),
+                            old -> slab.releaseIfAny(slab.replaceMeta(old, bytes("new")))));
+            assertEquals(8, Superblock.mark(volume.store.mappedMemory, 2));
         }
     }
 
@@ -232,7 +247,7 @@ class VolumesTest {
                     assertEquals(WriteResult.FULL, writer.write(ByteBuffer.allocateDirect(more)));
                 }
                 assertEquals(1000, writer.written());
-                assertEquals("a mapped page is lost (SIGBUS)", slab.volumes().getFirst().failure());
+                assertEquals("the file was truncated", slab.volumes().getFirst().failure());
             }
         }
     }
@@ -469,30 +484,6 @@ class VolumesTest {
             assertEquals(List.of(), tested);
             millis += 5000;
             assertEquals(Slab.COLD, slab.tryAcquire(bytes("k")));
-        }
-    }
-
-    @Test
-    void afterAColdSlotOtherThreadsPrepareTheNextOnes() throws IOException {
-        try (Slab slab = open(disk("a", 256 * MIB))) {
-            Queue<Runnable> tasks = new ArrayDeque<>();
-            Volume volume = slab.volumes().getFirst();
-            volume.prepareSlotsOn(tasks::add);
-            isLoaded = _ -> false;
-            assertTrue(TestSlab.put(slab, "k0", body(0, 8000)));
-            long used = slab.stats().usedBytes();
-            while (!tasks.isEmpty()) {
-                tasks.remove().run();
-            }
-            assertEquals(used, slab.stats().usedBytes());
-
-            isLoaded = _ -> true;
-            long ready = volume.space.readyBytes();
-            for (int i = 1; i < 10; i++) {
-                assertTrue(TestSlab.put(slab, "k" + i, body(i, 8000)));
-            }
-            assertEquals(9 * used, ready - volume.space.readyBytes());
-            assertEquals(10, found(slab, 10));
         }
     }
 }

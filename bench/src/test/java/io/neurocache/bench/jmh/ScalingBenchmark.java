@@ -115,7 +115,7 @@ public class ScalingBenchmark extends Measured {
 
     private void store(ResponseStore store, long object) {
         SlabWriter writer = store.slab().writer(key(object), meta, BODY_BYTES);
-        if (ResponseStore.write(writer, body.readerIndex(0)) == WriteResult.OK
+        if (writer.write(body.nioBuffer()) == WriteResult.OK
                 && store.admits(key.array(), BODY_BYTES, 1, OriginCost.NONE)) {
             long handle = writer.commit();
             Check.state(handle != Slab.NONE, "the slab did not take a complete object");

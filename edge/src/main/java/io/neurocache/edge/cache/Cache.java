@@ -65,10 +65,11 @@ import org.jspecify.annotations.Nullable;
  * <h2>Purges and leases</h2>
  *
  * A purge is an entry in the replicated log. An edge applies it in three steps. It adds the purge
- * to {@link ActivePurges} unless it is a hard purge of keys. It removes such keys from the slab.
- * Only then does it raise {@link Cluster#appliedIndex}. A thread that has read an applied index
- * therefore sees all purges up to it. Each stored response has an <i>as-of index</i>, the applied
- * index from before it was requested. Only purges with a higher index can cover it.
+ * to {@link ActivePurges} unless it is a hard purge of keys. It hides such keys from lookups until
+ * they are removed from the slab. Only then does it raise {@link Cluster#appliedIndex}. A thread
+ * that has read an applied index therefore sees all purges up to it. Each stored response has an
+ * <i>as-of index</i>, the applied index from before it was requested. Only purges with a higher
+ * index can cover it.
  *
  * <p>A lease is the leader's promise to confirm no purge without this edge until a certain time. It
  * names a log index that includes all purges committed before the promise. A route may extend the

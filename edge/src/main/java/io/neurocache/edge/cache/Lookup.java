@@ -350,7 +350,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             case VALIDATE -> fetch(new StaleResponse(handle, head, Fallback.ALLOWED));
             case REFETCH -> fetch(new StaleResponse(handle, head, Fallback.FORBIDDEN));
             case REMOVE -> {
-                cache.store.slab().remove(handle);
+                cache.store.discard(handle);
                 release(handle);
                 miss();
             }

@@ -328,6 +328,19 @@ public final class ActiveFills {
         }
     }
 
+    /** Returns why a response cannot be written under a key in the slab; null if it can. */
+    Storability.@Nullable Reason makeRoom(Object client, byte[] key, byte[] meta, long length) {
+        if (length > context.limits().get(Limit.MAX_BODY) || !store.fits(key, meta, length)) {
+            return Storability.Reason.TOO_LARGE;
+        }
+        long bytes = Math.max(length, 1);
+        if (store.isWritable(key) && store.pins().makeRoom(client, bytes, bytes)) {
+            return null;
+        }
+        counters.notStored.increment();
+        return Storability.Reason.NO_ROOM;
+    }
+
     boolean isKeptWhole(String key) {
         return unsliced.contains(key, clock.nanoTime());
     }

@@ -9,7 +9,6 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.TagHashes;
-import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Outcome;
@@ -23,7 +22,7 @@ import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.Slices;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.rules.VaryKey;
-import io.neurocache.edge.store.BodyReader;
+import io.neurocache.edge.store.BodyWriter;
 import io.neurocache.edge.store.PurgeGuard;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
@@ -31,11 +30,12 @@ import io.neurocache.edge.upstream.FetchPath;
 import io.neurocache.edge.upstream.FetchPath.Hop;
 import io.neurocache.edge.upstream.FetchRequest;
 import io.neurocache.edge.upstream.UpstreamCall;
-import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabWriter;
+import io.neurocache.slab.WriteResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +67,9 @@ import org.jspecify.annotations.Nullable;
  *                upstream failure                         CLOSED: error, or response aborted
  *                client gone, or needs no more            CLOSED: call canceled
  * </pre>
+ *
+ * <p>A disk thread does the writing, so an event that stores something takes effect when that has
+ * finished or is late.
  *
  * <p>A joined request shares the result only if no purge has covered it since the fill started;
  * otherwise it retries. The same purge keeps a complete response from being published ({@link
@@ -120,9 +123,6 @@ final class Fill implements OriginListener {
     /** Whether a large body is worth fetching without a reader. */
     private boolean isWanted;
 
-    /** Whether the waiting requests are getting their readers, so that these are not all there. */
-    private boolean isDelivering;
-
     /** Whether the initiator gets more time if the origin is slow. */
     private boolean mayWaitLonger;
 
@@ -131,6 +131,11 @@ final class Fill implements OriginListener {
 
     /** Whether the first deadline has passed. */
     private boolean isSlow;
+
+    /** Whether the upstream sends no more. */
+    private boolean hasEnded;
+
+    private boolean isPaused;
 
     /** Whether the response has been received completely. */
     private boolean isComplete;
@@ -203,6 +208,7 @@ final class Fill implements OriginListener {
     private boolean mayValidate(StaleResponse stale) {
         Cluster cluster = fills.cluster;
         return stale.head().verdict(cluster.activePurges(), request.key()) != Verdict.PURGED
+                && !fills.variants.isPurging(request.key())
                 && fills.store.isCurrent(stale.handle())
                 && request.mayReuse(cluster, purgeGuard.index());
     }
@@ -262,8 +268,6 @@ final class Fill implements OriginListener {
         }
     }
 
-    // ---- The deadline.
-
     private void startDeadline(Duration timeout) {
         deadline = loop.schedule(this::onDeadline, timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -314,8 +318,6 @@ final class Fill implements OriginListener {
                         OriginFailure.Kind.TIMEOUT, call.upstream(), "no response in time"));
     }
 
-    // ---- Requests arrive and leave.
-
     /** Adds a request that waits for the result, or retries it. Safe from any thread. */
     void join(WaitingRequest waitingRequest) {
         if (!loop.inEventLoop()) {
@@ -328,12 +330,12 @@ final class Fill implements OriginListener {
         } else if (isPrefetchFor(waitingRequest)) {
             // A visitor gets only a complete prefetch: its body may be as slow as its head.
             defer(waitingRequest);
-        } else if (state == State.AWAITING_HEAD && !isDetached) {
-            waiting.join(waitingRequest);
-        } else if (state == State.STREAMING && response != null) {
+        } else if (isDetached) {
+            waitingRequest.retry();
+        } else if (response != null && response.isDelivered) {
             delivery.share(waitingRequest, response, source());
         } else {
-            waitingRequest.retry();
+            waiting.join(waitingRequest);
         }
     }
 
@@ -433,8 +435,6 @@ final class Fill implements OriginListener {
         });
     }
 
-    // ---- The upstream responds.
-
     @Override
     public void interim(ResponseHead head) {
         WaitingRequest initiator = waiting.initiator();
@@ -472,7 +472,10 @@ final class Fill implements OriginListener {
                     (peer != null && peer.checksum().isPresent())
                             ? stale.sameAsPeer(head, responseTimes)
                             : stale.notModified(head, responseTimes);
-            close(isValid ? () -> delivery.serve(stale, source()) : Fill::deliverNothing);
+            stopFetching();
+            Runnable outcome =
+                    isValid ? () -> delivery.serve(stale, source()) : Fill::deliverNothing;
+            stale.store(loop, () -> close(outcome));
         } else if (stale != null && stale.canReplace(head.status())) {
             close(() -> delivery.serveStale(head.status()));
         } else if (route != null && route.isForOneClient(head.fields())) {
@@ -518,8 +521,6 @@ final class Fill implements OriginListener {
         return call == null ? Outcome.HIT : source().isPeerCache() ? Outcome.PEER : Outcome.MISS;
     }
 
-    // ---- The response may be stored.
-
     private void store(
             ResponseHead received,
             Storability.Store store,
@@ -543,39 +544,50 @@ final class Fill implements OriginListener {
                         request.routeIdentity(),
                         request.head().fields(),
                         choice.selecting());
-        if (bodyLength > fills.context.limits().get(Limit.MAX_BODY)
-                || !fills.store.fits(placement.key(), meta, bodyLength)) {
-            relay(received, bodyLength, Storability.Reason.TOO_LARGE);
+        Storability.Reason obstacle = fills.makeRoom(client, placement.key(), meta, bodyLength);
+        if (obstacle != null) {
+            relay(received, bodyLength, obstacle);
             return;
         }
-        long bytes = Math.max(bodyLength, 1);
-        SlabWriter writer =
-                fills.store.pins().makeRoom(client, bytes, bytes)
-                        ? fills.store.slab().writer(placement.key(), meta, bodyLength)
-                        : null;
-        if (writer == null || writer.handle() == Slab.NONE) {
-            if (writer != null) {
-                writer.abort();
-            }
-            fills.counters.notStored.increment();
-            relay(received, bodyLength, Storability.Reason.NO_ROOM);
-            return;
-        }
+        BodyWriter writer =
+                new BodyWriter(fills.store, placement.key(), meta, bodyLength, loop, this::written);
         FillBody body =
                 new FillBody(fills.store, writer, bodyLength, loop, this::continueForReaders);
-        FillResponse stored = new FillResponse(fills, purgeGuard, placement, writer, meta, body);
-        response = stored;
+        response = new FillResponse(fills, purgeGuard, placement, writer, meta, body);
+
         state = State.STREAMING;
-        stored.reserve(0, client, this::dismissLater);
-        isDelivering = true;
-        delivery.stream(stored, source());
-        isDelivering = false;
-        if (stored.isSliced()) {
+        if (response.isSliced()) {
+            stopFetching();
             end(Fields.EMPTY);
-        } else if (!stored.isShort()) {
+        } else if (!response.isShort()) {
             stopDeferring();
         }
-        continueForReaders();
+    }
+
+    /** Called when the disk has taken bytes, has stored the response, or will not. */
+    private void written() {
+        FillResponse current = Objects.requireNonNull(response);
+        boolean goesOn = false;
+        try {
+            current.reserve(client, this::dismissLater);
+            if (!current.isDelivered) {
+                delivery.stream(current, source());
+                current.isDelivered = true;
+            }
+            if (current.writer.result() != WriteResult.OK && state == State.STREAMING) {
+                current.overflow(request);
+                detach();
+            } else if (isComplete && current.writer.isDone()) {
+                current.committed(source().peer(), number);
+            }
+            current.body.wakeReaders();
+            continueForReaders();
+            goesOn = !hasEnded || current.writer.isActive();
+        } finally {
+            if (!goesOn) {
+                close(Fill::deliverNothing);
+            }
+        }
     }
 
     @Override
@@ -584,9 +596,9 @@ final class Fill implements OriginListener {
         if (state == State.RELAYING && relay != null) {
             relay.data(data);
         } else if (state == State.STREAMING && current != null) {
-            current.reserve(data.readableBytes(), client, this::dismissLater);
-            if (!current.append(data)) {
-                overflow(data, current);
+            if (current.body.append(data) && call != null) {
+                isPaused = true;
+                call.pause();
             }
             continueForReaders();
         } else {
@@ -594,39 +606,28 @@ final class Fill implements OriginListener {
         }
     }
 
-    private void overflow(ByteBuf data, FillResponse current) {
-        if (!current.body.isOverflowing()) {
-            if (!request.isPrefetch()) {
-                fills.tooLarge.add(request.key(), current.status(), fills.clock.nanoTime());
-            }
-            fills.counters.notStored.increment();
-            fills.history.notStored(request.key(), current.overflowReason());
-            detach();
-        }
-        if (current.body.overflow(data) && call != null) {
-            call.pause();
-        }
-    }
-
     /**
      * Called when bytes arrived, or readers read or left. Decides whether the fill continues
-     * without readers, and how fast it goes if the body has outgrown the slab.
+     * without readers, and resumes the upstream.
      */
     private void continueForReaders() {
         FillResponse current = response;
-        if (state != State.STREAMING || isDelivering || current == null) {
+        if (state != State.STREAMING || hasEnded || current == null || !current.isDelivered) {
             return;
         }
+        if (isPaused && current.body.wantsMore() && call != null) {
+            isPaused = false;
+            // The call may deliver at once.
+            loop.execute(call::resume);
+        }
         if (current.body.hasReaders()) {
-            if (current.body.isOverflowing() && current.body.wantsMore() && call != null) {
-                call.resume();
-            }
-        } else if (isDetached) {
+            return;
+        }
+        if (isDetached) {
             close(Fill::deliverNothing);
         } else if (!isWanted && current.isFarFromComplete()) {
             fills.unread.add(request.key(), current.status(), fills.clock.nanoTime());
-            fills.counters.notStored.increment();
-            fills.history.notStored(request.key(), Storability.Reason.NOT_READ);
+            current.notStored(Storability.Reason.NOT_READ);
             close(Fill::deliverNothing);
         } else {
             continueUnattended();
@@ -638,18 +639,14 @@ final class Fill implements OriginListener {
         FillResponse current = response;
         OriginListener receiver = relay;
         isComplete = true;
-        try {
-            if (current != null && !current.body.isOverflowing()) {
-                // Before the fill is removed: the next request then finds one or the other.
-                current.commit(source().peer(), number, delivery.startNanos(), request.cost());
-            }
-        } finally {
-            // The call has ended, so it would not report an exception as its failure.
+        hasEnded = true;
+        if (current != null && current.writer.isActive()) {
+            // Before the fill is removed: the next request then finds one or the other.
+            current.commit(delivery.startNanos(), request.cost());
+        } else {
             close(receiver == null ? Fill::deliverNothing : () -> receiver.end(trailers));
         }
     }
-
-    // ---- The response is not stored: only the initiator gets it.
 
     private void relay(ResponseHead head, long bodyLength, Storability.Reason reason) {
         if (Storability.mayCollapse(request.head())) {
@@ -684,8 +681,6 @@ final class Fill implements OriginListener {
         }
     }
 
-    // ---- There is no response, or only part of one.
-
     private void fail(OriginFailure.Kind kind, String detail) {
         failed(new OriginFailure(kind, request.key(), detail));
     }
@@ -710,13 +705,21 @@ final class Fill implements OriginListener {
                 }
                 close(() -> delivery.fail(failure));
             }
-            case STREAMING, CLOSED -> close(Fill::deliverNothing);
+            case STREAMING, CLOSED -> {
+                hasEnded = true;
+                if (response != null && response.writer.isActive()) {
+                    // Its readers still get the bytes that have arrived.
+
+                    response.writer.finish(SlabWriter::abort);
+                    detach();
+                } else {
+                    close(Fill::deliverNothing);
+                }
+            }
             case RELAYING ->
                     close(receiver == null ? Fill::deliverNothing : () -> receiver.failed(failure));
         }
     }
-
-    // ---- The end.
 
     /**
      * Makes the fill invisible to new requests and releases the deferred requests. The response may
@@ -742,6 +745,15 @@ final class Fill implements OriginListener {
         waiting.stopDeferring().forEach(WaitingRequest::retry);
     }
 
+    private void stopFetching() {
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
+        if (call != null) {
+            call.cancel();
+        }
+    }
+
     /** The result when no request is waiting. Any that are left retry. */
     private static void deliverNothing() {}
 
@@ -758,22 +770,17 @@ final class Fill implements OriginListener {
         }
         state = State.CLOSED;
         reportForwarded(false);
-        if (deadline != null) {
-            deadline.cancel(false);
-        }
         if (patience != null) {
             patience.cancel(false);
         }
-        if (call != null) {
-            call.cancel();
-        }
+        stopFetching();
         try {
             detach();
             outcome.run();
         } finally {
             waiting.takeAll(WaitingRequest::retry, WaitingRequest::retry);
             if (response != null) {
-                response.end(isComplete ? BodyReader.State.COMPLETE : BodyReader.State.BROKEN);
+                response.end(isComplete);
             }
             if (validation != null) {
                 validation.close();

@@ -3,8 +3,10 @@ package io.neurocache.edge.fill;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.store.BodyReader;
+import io.neurocache.edge.store.BodyWriter;
 import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabWriter;
 import java.util.LinkedHashSet;
 import java.util.Objects;
@@ -17,11 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The body of a response that is being written to the slab, while any number of clients read it at
- * their own pace. The upstream is read at full speed: bytes that a slow client has yet to read are
- * in the slab, not on the heap.
+ * their own pace. The upstream is read as fast as the disk takes it: bytes that a slow client has
+ * yet to read are in the slab, not on the heap.
  *
- * <p>If the body outgrows the slab, the rest goes through an {@link OverflowTail}. Only then does
- * the slowest client limit the upstream. It is disconnected if it keeps others below 100 KB/s.
+ * <p>If the body outgrows the slab or the disk stalls, the rest goes through an {@link
+ * OverflowTail}. Only then does the slowest client limit the upstream. It is disconnected if it
+ * keeps others below 100 KB/s.
  *
  * <p>Readers get the last byte only when the fill has ended. A client that has the whole response
  * therefore finds it stored, and never has all of a response that fails at its end.
@@ -29,11 +32,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the fill's event loop, except the readers, which are confined to their client's.
  */
 final class FillBody {
+
+    private static final int LOAD_BYTES = 32 << 10;
     private static final int PACE_SECONDS = 5;
     private static final int MIN_PACE_BYTES = PACE_SECONDS * 100_000;
 
     private final ResponseStore store;
-    private final SlabWriter writer;
+    private final BodyWriter writer;
     private final long length;
     private final EventLoop loop;
     private final Runnable onReaderProgress;
@@ -53,7 +58,7 @@ final class FillBody {
      */
     FillBody(
             ResponseStore store,
-            SlabWriter writer,
+            BodyWriter writer,
             long length,
             EventLoop loop,
             Runnable onReaderProgress) {
@@ -76,7 +81,9 @@ final class FillBody {
     /** Returns whether the upstream may send more. */
     boolean wantsMore() {
         OverflowTail current = tail;
-        return current == null || current.heldBytes() <= OverflowTail.HIGH_BYTES / 2;
+        return current == null
+                ? !writer.isFull()
+                : current.heldBytes() <= OverflowTail.HIGH_BYTES / 2;
     }
 
     boolean hasReaders() {
@@ -88,25 +95,27 @@ final class FillBody {
         readers.forEach(Reader::wake);
     }
 
-    /**
-     * Passes on bytes that the slab could not store; takes ownership. Returns true if the upstream
-     * should pause.
-     */
-    boolean overflow(ByteBuf data) {
+    /** Adds bytes and takes ownership. Returns true if the upstream should pause. */
+    boolean append(ByteBuf data) {
         OverflowTail current = tail;
         if (current == null) {
-            current = new OverflowTail(writer.written());
-            for (Reader reader : readers) {
-                current.setPosition(reader, 0);
-            }
-            tail = current;
-            paceTimer =
-                    loop.scheduleWithFixedDelay(
-                            this::dropLaggards, PACE_SECONDS, PACE_SECONDS, TimeUnit.SECONDS);
+            writer.append(data);
+            return writer.isFull();
         }
-        boolean full = current.add(data);
+        boolean isFull = current.add(data);
         wakeReaders();
-        return full;
+        return isFull;
+    }
+
+    /** Passes on what the writer has not written, and all further bytes. */
+    void overflow() {
+        OverflowTail current = new OverflowTail(writer.written());
+        readers.forEach(reader -> current.setPosition(reader, 0));
+        current.add(writer.takeUnwritten());
+        tail = current;
+        paceTimer =
+                loop.scheduleWithFixedDelay(
+                        this::dropLaggards, PACE_SECONDS, PACE_SECONDS, TimeUnit.SECONDS);
     }
 
     private void dropLaggards() {
@@ -126,10 +135,12 @@ final class FillBody {
 
     /**
      * Opens a reader for a client on the given event loop, which must release it. Call this only
-     * while the fill holds the writer's reference.
+     * between the writer's first progress and its close.
      */
     Reader open(EventLoop readersLoop) {
-        store.slab().retain(writer.handle());
+        if (writer.handle() != Slab.NONE) {
+            store.slab().retain(writer.handle());
+        }
         Reader reader = new Reader(readersLoop);
         readers.add(reader);
         // Before the head's flush is queued, so that a body from the same read is sent with it.
@@ -146,6 +157,7 @@ final class FillBody {
         private final EventLoop readersLoop;
         private final AtomicBoolean woken = new AtomicBoolean();
         private @Nullable Runnable onProgress;
+        private boolean isWaiting;
 
         /** Ends its response. A reader that lags has a pin, and with it this action. */
         private volatile Runnable revoke = () -> {};
@@ -201,15 +213,36 @@ final class FillBody {
         public OptionalInt checksum() {
             // The volatile state is written after the last byte.
             return state == State.COMPLETE && tail == null
-                    ? OptionalInt.of(writer.checksum())
+                    ? OptionalInt.of(writer.slabWriter().checksum())
                     : OptionalInt.empty();
+        }
+
+        @Override
+        public boolean isLoading(long position, EventLoop on, Runnable again) {
+            long written = writer.written();
+            if (!isWaiting && position < written && written > Slab.SMALL_BODY_BYTES) {
+                SlabWriter object = writer.slabWriter();
+                int bytes =
+                        object.buffer(position, (int) Math.min(LOAD_BYTES, written - position))
+                                .remaining();
+                Runnable loaded =
+                        () -> {
+                            isWaiting = false;
+                            again.run();
+                        };
+                isWaiting = store.startLoading(object.offset(position), bytes, on, loaded);
+            }
+            return isWaiting;
         }
 
         @Override
         public @Nullable ByteBuf read(long position, int maxBytes) {
             long written = writer.written();
             if (position < written) {
-                return store.buffer(writer, position, (int) Math.min(maxBytes, written - position));
+                return store.buffer(
+                        writer.slabWriter(),
+                        position,
+                        (int) Math.min(maxBytes, written - position));
             }
             OverflowTail current = tail;
             if (current == null) {
@@ -223,10 +256,12 @@ final class FillBody {
         }
 
         @Override
-        public Pins.Pin pin(Object client, Runnable onRevoked) {
+        public Pins.@Nullable Pin pin(Object client, Runnable onRevoked) {
             revoke = onRevoked;
             long bytes = Math.max(length, writer.written());
-            return store.pins().pin(writer.handle(), bytes, client, onRevoked);
+            return writer.handle() == Slab.NONE
+                    ? null
+                    : store.pins().pin(writer.handle(), bytes, client, onRevoked);
         }
 
         @Override
@@ -239,7 +274,7 @@ final class FillBody {
                         if (current != null && current.removeReader(this)) {
                             current.close();
                         }
-                        store.slab().release(writer.handle());
+                        store.slab().releaseIfAny(writer.handle());
                         onReaderProgress.run();
                     });
         }

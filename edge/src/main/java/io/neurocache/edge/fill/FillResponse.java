@@ -1,6 +1,5 @@
 package io.neurocache.edge.fill;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.http.Fields;
@@ -8,14 +7,13 @@ import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.store.BodyReader;
+import io.neurocache.edge.store.BodyWriter;
 import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.PurgeGuard;
-import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.Slab;
-import io.neurocache.slab.SlabWriter;
 import io.neurocache.slab.WriteResult;
 import org.jspecify.annotations.Nullable;
 
@@ -25,16 +23,26 @@ final class FillResponse {
     private static final long SHORT_BYTES = 1024 * 1024;
 
     final FillBody body;
+    final BodyWriter writer;
+
+    /** Whether the waiting requests have their readers, which they get after the first write. */
+    boolean isDelivered;
+
     private final ActiveFills fills;
     private final PurgeGuard purgeGuard;
     private final Variants.Placement placement;
-    private final SlabWriter writer;
+
     private final StoredHead head;
     private final byte[] meta;
     private final long length;
-    private WriteResult written = WriteResult.OK;
+
     private Pins.@Nullable Pin pin;
     private long pinnedBytes = Pins.LARGE_BYTES;
+    private long fetchNanos;
+
+    // Set by the disk thread.
+    private boolean isAdmitted;
+    private boolean isPublished;
 
     /**
      * Creates a response whose body is still empty.
@@ -46,7 +54,7 @@ final class FillResponse {
             ActiveFills fills,
             PurgeGuard purgeGuard,
             Variants.Placement placement,
-            SlabWriter writer,
+            BodyWriter writer,
             byte[] meta,
             FillBody body) {
         this.fills = fills;
@@ -85,25 +93,24 @@ final class FillResponse {
 
     /** Returns whether much of the body is still to come, as far as that is known. */
     boolean isFarFromComplete() {
-        return (length < 0 ? writer.written() : length - writer.written()) > Pins.LARGE_BYTES;
+        return (length < 0 ? writer.received() : length - writer.received()) > Pins.LARGE_BYTES;
     }
 
     /**
-     * Charges a client for a large body before more bytes are appended. If there is no space for a
-     * body of unknown length, it overflows from here on.
+     * Charges a client for a large body before more bytes are written. If there is no space, the
+     * writer stops.
      *
      * @param onRevoked see {@link Pins#pin}
      */
-    void reserve(int moreBytes, Object client, Runnable onRevoked) {
-        long needed = Math.max(length, writer.written() + moreBytes);
+    void reserve(Object client, Runnable onRevoked) {
+        long needed = Math.max(length, writer.received());
         Pins pins = fills.store.pins();
-        if (needed <= pinnedBytes || written != WriteResult.OK || pins.isNegligible(needed)) {
+        if (needed <= pinnedBytes || !writer.isActive() || pins.isNegligible(needed)) {
             return;
         }
         long bytes = length < 0 ? needed + Pins.LARGE_BYTES / 4 : length;
-        if (length < 0
-                && !pins.makeRoom(client, pin == null ? bytes : bytes - pinnedBytes, bytes)) {
-            written = WriteResult.FULL;
+        if (!pins.makeRoom(client, pin == null ? bytes : bytes - pinnedBytes, bytes)) {
+            writer.stop();
             return;
         }
         pinnedBytes = bytes;
@@ -119,74 +126,83 @@ final class FillResponse {
         return new SelectedResponse(StoredHead.of(meta), body.open(readersLoop), length);
     }
 
-    /**
-     * Appends bytes to the stored body and takes ownership of the buffer. If the slab has no space
-     * for all of them, returns false and leaves the buffer with the caller.
-     */
-    boolean append(ByteBuf data) {
-        if (written != WriteResult.OK) {
-            return false;
+    /** Continues without the slab, after the writer has stopped. */
+    void overflow(FillRequest request) {
+        if (length < 0 && !request.isPrefetch() && fills.store.isWritable(placement.key())) {
+            fills.tooLarge.add(request.key(), status(), fills.clock.nanoTime());
         }
-        written = ResponseStore.write(writer, data);
-        if (written != WriteResult.OK) {
-            return false;
-        }
-        data.release();
-        body.wakeReaders();
-        return true;
+        notStored(
+                writer.result() == WriteResult.TOO_LARGE
+                        ? Storability.Reason.TOO_LARGE
+                        : Storability.Reason.NO_ROOM);
+        body.overflow();
     }
 
-    /** Returns why the slab could not store all bytes. */
-    Storability.Reason overflowReason() {
-        return written == WriteResult.TOO_LARGE
-                ? Storability.Reason.TOO_LARGE
-                : Storability.Reason.NO_ROOM;
+    void notStored(Storability.Reason reason) {
+        fills.counters.notStored.increment();
+        fills.history.notStored(placement.cacheKey(), reason);
     }
 
     /**
-     * Publishes the complete response, unless a purge has covered it or the eviction policy does
-     * not admit it. Current readers get it in any case.
+     * Has the writer publish the complete response, unless a purge has covered it or the eviction
+     * policy does not admit it. Current readers get it in any case.
      *
-     * @param peer the edge that sent it, or {@link CacheObserver.FillInfo#ORIGIN}
-     * @param number the fill's sequence number
      * @param startNanos when the fill started
      * @param cost of fetches from the origins. It counts for responses of peers, too, which may
      *     have evicted the object by the next request
      */
-    void commit(int peer, long number, long startNanos, OriginCost cost) {
-        long nanos = Math.max(0, fills.clock.nanoTime() - startNanos);
-        long bytes = writer.written();
-        // Without its head, no slice could be found.
-        if (!head.isSliced() && !fills.store.admits(placement.key(), bytes, nanos, cost)) {
+    void commit(long startNanos, OriginCost cost) {
+        fetchNanos = Math.max(0, fills.clock.nanoTime() - startNanos);
+        writer.finish(object -> {
+            // Without its head, no slice could be found.
+            isAdmitted =
+                    head.isSliced()
+                            || fills.store.admits(
+                                    placement.key(), object.written(), fetchNanos, cost);
+            isPublished =
+                    isAdmitted
+                            && fills.store
+                                    .slab()
+                                    .releaseIfAny(
+                                            fills.variants.publish(object, placement, purgeGuard));
+        });
+    }
+
+    /**
+     * Reports the result of that, when the writer is done.
+     *
+     * @param peer the edge that sent it, or {@link CacheObserver.FillInfo#ORIGIN}
+     * @param number the fill's sequence number
+     */
+    void committed(int peer, long number) {
+        long handle = writer.handle();
+        if (!isAdmitted) {
             fills.counters.notAdmitted.increment();
             fills.history.notStored(placement.cacheKey(), Storability.Reason.NOT_ADMITTED);
-            return;
-        }
-        long handle = fills.variants.publish(writer, placement, purgeGuard);
-        if (handle != Slab.NONE) {
+        } else if (isPublished) {
             fills.counters.stored.increment();
             fills.uncacheable.remove(placement.cacheKey());
             Slab slab = fills.store.slab();
             fills.compressor.submit(handle, head);
             fills.recent.record(slab.sequence(handle), number);
             CacheObserver.FillInfo how =
-                    new CacheObserver.FillInfo(slab.bodyLength(handle), peer, nanos / 1_000);
+                    new CacheObserver.FillInfo(slab.bodyLength(handle), peer, fetchNanos / 1_000);
             fills.context.observer().stored(placement.cacheKey(), slab.id(handle), how);
-            slab.release(handle);
+
         } else if (purgeGuard.isCurrent()) {
-            fills.counters.notStored.increment();
-            fills.history.notStored(placement.cacheKey(), Storability.Reason.NO_ROOM);
+            notStored(Storability.Reason.NO_ROOM);
         } else {
             fills.counters.superseded.increment();
         }
     }
 
     /** Aborts the writer unless it has committed, and lets readers finish or fail. */
-    void end(BodyReader.State state) {
+    void end(boolean isReceived) {
+        boolean isWhole = isReceived && (writer.isDone() || body.isOverflowing());
         if (pin != null) {
             pin.close();
         }
-        writer.abort();
-        body.end(state);
+        writer.close();
+        body.end(isWhole ? BodyReader.State.COMPLETE : BodyReader.State.BROKEN);
     }
 }

@@ -1,11 +1,13 @@
 package io.neurocache.edge.fill;
 
+import io.netty.channel.EventLoop;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.Freshening;
@@ -31,9 +33,6 @@ final class Validation implements AutoCloseable {
     private final PurgeGuard purgeGuard;
     private final long number;
     private final StaleResponse stale;
-
-    /** The object with the freshened head; none if that is not stored. */
-    private long renewed = Slab.NONE;
 
     /** The head after a 304, encoded. */
     private byte[] meta = {};
@@ -111,7 +110,7 @@ final class Validation implements AutoCloseable {
         if (!Freshening.validates(notModified, stored)
                 || (route != null && route.isForOneClient(notModified.fields()))
                 || purgeGuard.tags().length > CacheTag.MAX_TAGS) {
-            slab.remove(stale.handle());
+            fills.store.discard(stale.handle());
             return false;
         }
         fills.counters.revalidated.increment();
@@ -126,7 +125,7 @@ final class Validation implements AutoCloseable {
                         purgeGuard,
                         stale.head().copies());
         if (updated.notStored() == null) {
-            store(vary(updated.head()));
+            select(vary(updated.head()));
         }
         return true;
     }
@@ -137,19 +136,34 @@ final class Validation implements AutoCloseable {
         return VaryKey.of(CompressionRules.selecting(response.fields(), fields), fields);
     }
 
-    /** Stores the freshened head, unless a purge has covered the response. */
-    private void store(VaryKey vary) {
+    private void select(VaryKey vary) {
         if (!vary(stored()).names().containsAll(vary.names())) {
             // It depends on a field that does not select it, such as a new permission for Origin.
-            slab.remove(stale.handle());
+            fills.store.discard(stale.handle());
             return;
         }
         // Even if it was purged or replaced, or has no space, it is valid for the waiting requests.
         selecting = vary;
-        renewed = fills.variants.renew(stale.handle(), meta, request.key(), purgeGuard);
+    }
+
+    /** Stores the freshened head if that is allowed and no purge has covered it, and continues. */
+    void store(EventLoop loop, Runnable then) {
+        byte[] key = CacheKey.bytes(request.key());
+        if (selecting == null || !fills.store.isWritable(key)) {
+            then.run();
+            return;
+        }
+        // The disk thread may outlast the fill.
+        slab.retain(stale.handle());
+        fills.store.change(key, () -> slab.testAndRelease(stale.handle(), this::renew), loop, then);
+    }
+
+    private boolean renew(long handle) {
+        long renewed = fills.variants.renew(handle, meta, request.key(), purgeGuard);
         if (renewed != Slab.NONE) {
             fills.recent.record(slab.sequence(renewed), number);
         }
+        return slab.releaseIfAny(renewed);
     }
 
     /** Returns whether a joined request may get the confirmed response. */
@@ -162,7 +176,7 @@ final class Validation implements AutoCloseable {
 
     /** Opens the confirmed response for a request with these fields. */
     SelectedResponse open(Fields fields) {
-        long handle = renewed == Slab.NONE ? stale.handle() : renewed;
+        long handle = stale.handle();
         slab.retain(handle);
         return SelectedResponse.published(fills.store, handle, StoredHead.of(meta), fields);
     }
@@ -199,6 +213,5 @@ final class Validation implements AutoCloseable {
     @Override
     public void close() {
         slab.release(stale.handle());
-        slab.releaseIfAny(renewed);
     }
 }

@@ -35,6 +35,10 @@ public final class EdgeCounters extends Counters {
             cache(
                     "disk_reads_delayed",
                     "Reads put off because too many were waiting for their disk.");
+    public final LongAdder diskWritesLate =
+            cache(
+                    "disk_writes_late",
+                    "Writes that took so long that their requests went on without them.");
 
     public final LongAdder purgesApplied =
             cache("purges", "Purges applied, including those of PUT requests.");

@@ -118,6 +118,7 @@ final class Copies implements KeyListener {
 
     /** Forgets a copy whose key this edge has taken over. */
     private boolean isOwnedByNow(int id) {
+        slab.loadHead(id);
         return slab.testAndRelease(
                 slab.acquireById(id),
                 handle -> {

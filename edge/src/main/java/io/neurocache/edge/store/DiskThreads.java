@@ -6,21 +6,27 @@ import io.neurocache.edge.environment.Worker;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.Volume;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The threads that wait for the disks instead of the event loops. Each volume has its own, so a
- * slow disk delays only its keys. Safe from any thread.
+ * slow disk delays only its keys, and separate ones for writes, which may block while reads work.
+ * Safe from any thread.
  */
 final class DiskThreads implements AutoCloseable {
     /** For each volume. They exist only while they have work. */
-    static final int THREADS = 16;
+    private static final int READERS = 16;
+
+    private static final int WRITERS = 4;
 
     /** For each volume. A further request tries again after a pause, and holds nothing here. */
     static final int MAX_WAITING = 1024;
@@ -33,7 +39,8 @@ final class DiskThreads implements AutoCloseable {
      */
     static final int STALL_CHECKS = 6;
 
-    private final Map<Volume, Lane> lanes = new ConcurrentHashMap<>();
+    private final Map<Volume, Lane> readers = new LinkedHashMap<>();
+    private final Map<Volume, Lane> writers = new LinkedHashMap<>();
     private final EdgeEnvironment environment;
     private final EdgeCounters counters;
 
@@ -41,14 +48,14 @@ final class DiskThreads implements AutoCloseable {
         this.environment = environment;
         this.counters = counters;
         for (Volume volume : slab.volumes()) {
-            lanes.put(volume, new Lane());
-            volume.prepareSlotsOn(of(volume));
+            readers.put(volume, new Lane("edge-disk", READERS));
+            writers.put(volume, new Lane("edge-write", WRITERS));
         }
     }
 
-    /** Returns the threads of a volume, for callers that limit their own tasks. */
-    Lane of(Volume volume) {
-        return Objects.requireNonNull(lanes.get(volume));
+    /** Returns the threads that change a volume. Callers limit their own tasks. */
+    Lane writers(Volume volume) {
+        return Objects.requireNonNull(writers.get(volume));
     }
 
     /**
@@ -56,48 +63,101 @@ final class DiskThreads implements AutoCloseable {
      * the event loop, and has to check whether its bytes are in memory.
      */
     void read(Volume volume, Runnable read, EventLoop loop, Runnable again) {
-        Lane lane = of(volume);
+        Lane lane = Objects.requireNonNull(readers.get(volume));
         if (lane.isFull()) {
             counters.diskReadsDelayed.increment();
             var _ = loop.schedule(again, RETRY_MILLIS, TimeUnit.MILLISECONDS);
             return;
         }
         counters.diskReads.increment();
-        lane.execute(() -> {
-            try {
-                volume.runUnlessFailed(read);
-            } finally {
-                if (!loop.isShuttingDown()) {
-                    loop.execute(again);
-                }
-            }
-        });
+        lane.execute(() -> volume.runUnlessFailed(read), loop, again);
     }
 
     /** Starts to look for failed disks. Call it every ten seconds. */
     void check() {
-        lanes.forEach((volume, lane) -> {
-            if (lane.isStalled()) {
+        readers.forEach((volume, reading) -> {
+            Lane lane = writers(volume);
+            if (reading.isStalled() || lane.isStalled()) {
                 volume.fail("no response for a minute");
-            } else if (volume.failure() == null && !lane.isFull()) {
-                lane.execute(volume::check);
+            } else if (volume.failure() == null) {
+                lane.offer(volume::check);
             }
         });
     }
 
     @Override
     public void close() {
-        lanes.values().forEach(lane -> lane.stop().forEach(Worker::close));
+        readers.values().forEach(lane -> lane.stop().forEach(Worker::close));
+        writers.values().forEach(lane -> lane.stop().forEach(Worker::close));
     }
 
     /** Gives each task to the worker that has the fewest. */
     final class Lane implements Executor {
+        private final String name;
+        private final AtomicInteger lateTasks = new AtomicInteger();
+
         // Guarded by this.
         private final List<Worker> workers = new ArrayList<>();
-        private final int[] tasks = new int[THREADS];
+        private final int[] tasks;
         private int waiting;
         private int idleChecks;
         private boolean isStopped;
+
+        Lane(String name, int threads) {
+            this.name = name;
+            this.tasks = new int[threads];
+        }
+
+        /** Runs a task, and then {@code done} on an event loop, also if the task has thrown. */
+        void execute(Runnable task, EventLoop loop, Runnable done) {
+            execute(() -> {
+                try {
+                    task.run();
+                } finally {
+                    if (!loop.isShuttingDown()) {
+                        loop.execute(done);
+                    }
+                }
+            });
+        }
+
+        /**
+         * Does the same, called on that loop. If the task outlasts the patience, runs {@code late}
+         * first.
+         */
+        void execute(
+                Runnable task, EventLoop loop, Runnable done, Duration patience, Runnable late) {
+            Runnable expire =
+                    () -> {
+                        lateTasks.incrementAndGet();
+                        counters.diskWritesLate.increment();
+                        late.run();
+                    };
+            Future<?> timer = loop.schedule(expire, patience.toNanos(), TimeUnit.NANOSECONDS);
+            execute(
+                    task,
+                    loop,
+                    () -> {
+                        if (!timer.cancel(false)) {
+                            lateTasks.decrementAndGet();
+                        }
+                        done.run();
+                    });
+        }
+
+        /** Runs a task that is repeated anyway, unless too many wait. */
+        void offer(Runnable task) {
+            if (!isFull()) {
+                execute(task);
+            }
+        }
+
+        /**
+         * Returns whether a late task has not ended yet. No request should then wait for another.
+         */
+        boolean isBehind() {
+            return lateTasks.get() > 0;
+        }
 
         @Override
         public synchronized void execute(Runnable task) {
@@ -106,7 +166,7 @@ final class DiskThreads implements AutoCloseable {
             }
             int chosen = leastBusy();
             if (chosen == workers.size()) {
-                workers.add(environment.worker("edge-disk"));
+                workers.add(environment.worker(name));
             }
             tasks[chosen]++;
             waiting++;
@@ -122,7 +182,7 @@ final class DiskThreads implements AutoCloseable {
 
         private int leastBusy() {
             int least = 0;
-            for (int i = 1; i < THREADS; i++) {
+            for (int i = 1; i < tasks.length; i++) {
                 least = tasks[i] < tasks[least] ? i : least;
             }
             return least;

@@ -43,14 +43,15 @@ final class KeyChanges {
                 });
     }
 
-    /** Records that an object was PUT or removed under a key. */
+    /** Records that an object was PUT or removed under a key. Returns whether that is counted. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // The map locks the entry.
-    void changed(String key) {
-        counts.computeIfPresent(
-                key,
-                (_, count) -> {
-                    count.changes++;
-                    return count;
-                });
+    boolean changed(String key) {
+        return null
+                != counts.computeIfPresent(
+                        key,
+                        (_, count) -> {
+                            count.changes++;
+                            return count;
+                        });
     }
 }

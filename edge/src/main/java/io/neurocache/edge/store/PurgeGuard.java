@@ -82,6 +82,11 @@ public final class PurgeGuard implements AutoCloseable {
         return verdict() == Verdict.CURRENT;
     }
 
+    /** Returns whether a disk thread may publish it. After the close, purges would go unnoticed. */
+    boolean mayPublish() {
+        return isCurrent() && !closed.get();
+    }
+
     /** Stops tracking the key. Safe to call twice. */
     @Override
     public void close() {

@@ -51,7 +51,7 @@ final class PurgeSweeper implements AutoCloseable {
     private final EdgeClock clock;
     private final Worker worker;
 
-    /** The last purge that was applied, including the removal of its keys. */
+    /** The last purge that was applied. */
     private volatile long lastPurge;
 
     /** No object needs a purge up to this index. */
@@ -97,7 +97,7 @@ final class PurgeSweeper implements AutoCloseable {
         this.checkpointNanos = sweepNanos;
     }
 
-    /** Called in log order, after a purge is in the table and its keys are removed. */
+    /** Called in log order, after a purge is in the table and its keys are hidden. */
     void applied(long index, Purge purge) {
         lastPurge = Math.max(lastPurge, index);
         while (activePurges.isFull()) {
@@ -179,13 +179,18 @@ final class PurgeSweeper implements AutoCloseable {
             }
         }
         try {
-            position.saveCheckpoint(settledIndex);
+            saveCheckpoint(settledIndex);
         } finally {
             synchronized (this) {
                 isRunning = false;
                 plan();
             }
         }
+    }
+
+    private void saveCheckpoint(long index) {
+        variants.finishPurges();
+        position.saveCheckpoint(index);
     }
 
     /**
@@ -273,6 +278,6 @@ final class PurgeSweeper implements AutoCloseable {
     @Override
     public void close() {
         worker.close();
-        position.saveCheckpoint(activePurges.isSwept() ? lastPurge : settledIndex);
+        saveCheckpoint(activePurges.isSwept() ? lastPurge : settledIndex);
     }
 }

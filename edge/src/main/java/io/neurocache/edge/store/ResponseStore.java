@@ -1,6 +1,7 @@
 package io.neurocache.edge.store;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.insight.EdgeCounters;
@@ -15,16 +16,19 @@ import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.SlabException;
 import io.neurocache.slab.SlabWriter;
-import io.neurocache.slab.WriteResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.IntUnaryOperator;
@@ -38,12 +42,23 @@ import org.jspecify.annotations.Nullable;
  * which the caller must release with {@link Slab#release}.
  */
 public final class ResponseStore implements AutoCloseable {
+    /** How long a request waits for a write. Then it gets its response, which may not be stored. */
+    static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    /** The same for an upload, which then fails. */
+    static final Duration UPLOAD_PATIENCE = Duration.ofSeconds(30);
+
     private static final int RECENCY_BUCKETS = 4096;
     private static final int COPY_BUFFER_BYTES = 64 * 1024;
+
+    final Set<BodyWriter> bodyWriters = ConcurrentHashMap.newKeySet();
+    final LongAdder unwrittenBytes = new LongAdder();
 
     private final Slab slab;
     private final Pins pins;
     private final Evictor evictor;
+    private final Set<Long> discarded = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable DiskThreads disks;
 
     private ResponseStore(Slab slab, Evictor evictor) {
         this.slab = slab;
@@ -80,12 +95,66 @@ public final class ResponseStore implements AutoCloseable {
     }
 
     /** Lets other threads wait for the disks from now on. Called once. */
-    void startDiskThreads(EdgeEnvironment environment) {
-        evictor.disks = new DiskThreads(slab, environment, evictor.counters);
+    public void startDiskThreads(EdgeEnvironment environment) {
+        disks = new DiskThreads(slab, environment, evictor.counters);
+        slab.removeDamagedBy(this::discard);
     }
 
     DiskThreads disks() {
-        return Objects.requireNonNull(evictor.disks, "the disk threads are not started");
+        return Objects.requireNonNull(disks, "the disk threads are not started");
+    }
+
+    DiskThreads.Lane writers(byte[] key) {
+        return disks().writers(slab.volumeFor(key));
+    }
+
+    /** Returns false if the disk of a key has failed, or is behind with its writes. */
+    public boolean isWritable(byte[] key) {
+        return slab.volumeFor(key).failure() == null && !writers(key).isBehind();
+    }
+
+    /**
+     * Makes a change to a key on a disk thread. Runs {@code then} once on the calling loop:
+     * afterwards, or when the disk takes too long.
+     */
+    public void change(byte[] key, Runnable change, EventLoop loop, Runnable then) {
+        AtomicBoolean hasRun = new AtomicBoolean();
+        Runnable once =
+                () -> {
+                    if (!hasRun.getAndSet(true)) {
+                        then.run();
+                    }
+                };
+        writers(key).execute(change, loop, once, PATIENCE, once);
+    }
+
+    /** Hides a referenced object from lookups, and has a disk thread remove it. */
+    public void discard(long handle) {
+        if (!slab.isLost(handle) && discarded.add(handle)) {
+            slab.retain(handle);
+            disks().writers(slab.volumeOf(handle))
+                    .execute(() -> {
+                        slab.remove(handle);
+                        discarded.remove(handle);
+                        slab.release(handle);
+                    });
+        }
+    }
+
+    private boolean isDiscarded(long handle) {
+        return !discarded.isEmpty() && discarded.contains(handle);
+    }
+
+    /**
+     * Returns false if a range is in memory. Otherwise a disk thread reads it, and {@code again}
+     * runs on the loop.
+     */
+    public boolean startLoading(long offset, int bytes, EventLoop loop, Runnable again) {
+        if (slab.isLost(offset) || slab.isLoaded(offset, bytes)) {
+            return false;
+        }
+        disks().read(slab.volumeOf(offset), () -> slab.load(offset, bytes), loop, again);
+        return true;
     }
 
     /** Starts to look for failed disks. */
@@ -117,9 +186,11 @@ public final class ResponseStore implements AutoCloseable {
         return ifIntact(slab.acquire(key));
     }
 
-    /** Returns the result of a lookup in the slab, or releases it if it is a damaged object. */
+    /** Returns the result of a lookup in the slab, or releases it if it is damaged or discarded. */
     long ifIntact(long handle) {
-        if (handle == Slab.NONE || handle == Slab.COLD || isIntact(handle)) {
+        if (handle == Slab.NONE
+                || handle == Slab.COLD
+                || (!isDiscarded(handle) && isIntact(handle))) {
             return handle;
         }
         slab.release(handle);
@@ -162,7 +233,7 @@ public final class ResponseStore implements AutoCloseable {
 
     /** Returns whether a referenced object can still be found by its key. */
     public boolean isCurrent(long handle) {
-        return slab.releaseIfAny(slab.acquireById(slab.id(handle)));
+        return !isDiscarded(handle) && slab.releaseIfAny(slab.acquireById(slab.id(handle)));
     }
 
     /** Records a hit, for the slab and the eviction policy. */
@@ -178,6 +249,7 @@ public final class ResponseStore implements AutoCloseable {
 
     /**
      * Asks the eviction policy whether to store a fetched object, and evicts what it names for it.
+     * Blocks.
      *
      * @param key in the slab
      * @param bytes of the body
@@ -188,7 +260,7 @@ public final class ResponseStore implements AutoCloseable {
         long keyHash = slab.keyHash(key);
         boolean isAdmitted = evictor.policy.admit(keyHash, bytes, fetchNanos, cost);
         if (isAdmitted) {
-            evictor.makeRoom(slab, key, () -> evictor.policy.surplus(keyHash, bytes));
+            evictor.makeRoom(slab, () -> evictor.policy.surplus(keyHash, bytes));
         }
         return isAdmitted;
     }
@@ -240,19 +312,6 @@ public final class ResponseStore implements AutoCloseable {
         return new SlabBuffer(this, writer.handle(), writer.written(), window);
     }
 
-    /** Writes a buffer, which remains the caller's. Consumes only the bytes that were written. */
-    public static WriteResult write(SlabWriter writer, ByteBuf data) {
-        for (ByteBuffer piece : data.nioBuffers()) {
-            long before = writer.written();
-            WriteResult result = writer.write(piece);
-            data.skipBytes((int) (writer.written() - before));
-            if (result != WriteResult.OK) {
-                return result;
-            }
-        }
-        return WriteResult.OK;
-    }
-
     /** Returns whether an object of this size can be stored. */
     public boolean fits(byte[] key, byte[] meta, long length) {
         return key.length <= Slab.MAX_KEY_BYTES
@@ -266,9 +325,10 @@ public final class ResponseStore implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (evictor.disks != null) {
-            evictor.disks.close();
+        if (disks != null) {
+            disks.close();
         }
+        bodyWriters.forEach(BodyWriter::releaseBuffers);
         slab.close();
     }
 
@@ -309,8 +369,6 @@ public final class ResponseStore implements AutoCloseable {
         private final List<byte[]> stagedKeys = new ArrayList<>();
         private final RemovedKeys removedKeys = new RemovedKeys();
         private volatile IntUnaryOperator copyInstead = IntUnaryOperator.identity();
-        private final AtomicBoolean isEvictingCold = new AtomicBoolean();
-        private volatile @Nullable DiskThreads disks;
 
         @SuppressWarnings("NullAway.Init") // Set by start, before anything is written to the slab.
         private volatile EvictionPolicy policy;
@@ -410,44 +468,18 @@ public final class ResponseStore implements AutoCloseable {
                     handle -> slab.isSpared(handle) || StoredKey.isPut(slab.key(handle)));
         }
 
-        /**
-         * Evicts what the policy names for an admitted object. An eviction reads the victim's head,
-         * so another thread continues if that is not in memory. The policy leaves some space free
-         * for the meantime.
-         */
-        void makeRoom(Slab slab, byte[] key, IntSupplier surplus) {
-            DiskThreads threads = disks;
-            boolean[] isCold = {false};
-            evictAll(
-                    slab,
-                    () -> {
-                        int victim =
-                                isEvictingCold.get() ? EvictionPolicy.NONE : surplus.getAsInt();
-                        isCold[0] =
-                                threads != null
-                                        && victim != EvictionPolicy.NONE
-                                        && !slab.isHeadLoaded(victim);
-                        return isCold[0] ? EvictionPolicy.NONE : victim;
-                    });
-            if (isCold[0] && threads != null && isEvictingCold.compareAndSet(false, true)) {
-                threads.of(slab.volumeFor(key))
-                        .execute(() -> {
-                            try {
-                                evictAll(slab, () -> loaded(slab, surplus.getAsInt()));
-                            } finally {
-                                isEvictingCold.set(false);
-                            }
-                        });
-            }
-        }
-
-        private void evictAll(Slab slab, IntSupplier named) {
-            for (int i = 0; i < MAX_VICTIMS_A_CALL; i++) {
-                int victim = nextVictim(slab, named);
-                if (victim == EvictionPolicy.NONE) {
-                    return;
+        /** Evicts what the policy names for an admitted object. */
+        void makeRoom(Slab slab, IntSupplier surplus) {
+            try {
+                for (int i = 0; i < MAX_VICTIMS_A_CALL; i++) {
+                    int victim = nextVictim(slab, () -> loaded(slab, surplus.getAsInt()));
+                    if (victim == EvictionPolicy.NONE) {
+                        return;
+                    }
+                    evict(slab, victim);
                 }
-                evict(slab, victim);
+            } catch (InternalError _) {
+                // A victim's page is lost. The next lookup or check makes its volume fail.
             }
         }
 

@@ -111,9 +111,7 @@ final class SlabPosition {
 
     private void raise(int mark, long index) {
         for (Volume volume : volumes) {
-            if (index > volume.mark(mark)) {
-                volume.setMark(mark, index);
-            }
+            volume.raiseMark(mark, index);
         }
     }
 

@@ -77,7 +77,9 @@ public final class StagedPutResolver implements AutoCloseable {
         return index;
     }
 
-    /** Publishes an upload whose entry, as the node that submitted it says, is confirmed. */
+    /**
+     * Publishes an upload whose entry, as the node that submitted it says, is confirmed. Blocks.
+     */
     public StagedPuts.Result publish(Staged staged, long index) {
         confirmedIndex.accumulateAndGet(index, Math::max);
         return staged.isRecovered
@@ -85,11 +87,13 @@ public final class StagedPutResolver implements AutoCloseable {
                 : stagedPuts.publish(staged, index, cluster.activePurges());
     }
 
-    /** Publishes an upload that the catalog lists, if it is staged here and confirmed. */
+    /** Publishes an upload that the catalog lists soon, if it is staged here and confirmed. */
     public void publish(Known known) {
         Staged staged = stagedPuts.find(known.key(), known.version());
         if (staged != null && isConfirmed(known.putIndex())) {
-            stagedPuts.publish(staged, known.putIndex(), cluster.activePurges());
+            stagedPuts.soon(
+                    staged,
+                    () -> stagedPuts.publish(staged, known.putIndex(), cluster.activePurges()));
         }
     }
 

@@ -93,7 +93,7 @@ public final class StagedPuts {
     }
 
     /**
-     * Stages a complete body, and ends its writer.
+     * Stages a complete body, and ends its writer. Blocks.
      *
      * @param meta its head, as of the applied log index
      * @return null if there is no space, or too many uploads are staged
@@ -184,7 +184,7 @@ public final class StagedPuts {
         return isFound;
     }
 
-    /** Publishes an upload whose entry has this index and is confirmed. May be repeated. */
+    /** Publishes an upload whose entry has this index and is confirmed. May be repeated. Blocks. */
     Result publish(Staged staged, long index, ActivePurges activePurges) {
         synchronized (staged) {
             long handle =
@@ -218,11 +218,20 @@ public final class StagedPuts {
         }
     }
 
-    /** Drops an upload, unless it has been published. */
+    /** Drops an upload soon, unless it has been published. */
     public void drop(Staged staged) {
-        synchronized (staged) {
-            end(staged, Result.LOST);
-        }
+        soon(
+                staged,
+                () -> {
+                    synchronized (staged) {
+                        end(staged, Result.LOST);
+                    }
+                });
+    }
+
+    /** Leaves a change to a disk thread. If that is overloaded, the resolver repeats it. */
+    void soon(Staged staged, Runnable change) {
+        store.writers(staged.slabKey()).offer(change);
     }
 
     private Result end(Staged staged, Result result) {

@@ -90,15 +90,15 @@ final class StoredBody implements BodyReader {
         int skip = within / window * window;
         long from = slab.extentOffset(handle, index) + skip;
         int bytes = Math.min(window, extentBytes - skip);
-        if (!slab.isLoaded(from, bytes)) {
-            isWaiting = true;
-            Runnable loaded =
-                    () -> {
-                        isWaiting = false;
-                        again.run();
-                    };
-            store.disks().read(slab.volumeOf(handle), () -> slab.load(from, bytes), loop, loaded);
-        }
+        isWaiting =
+                store.startLoading(
+                        from,
+                        bytes,
+                        loop,
+                        () -> {
+                            isWaiting = false;
+                            again.run();
+                        });
         return isWaiting;
     }
 

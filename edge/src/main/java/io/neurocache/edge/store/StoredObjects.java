@@ -8,12 +8,13 @@ import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.slab.Slab;
+import io.neurocache.slab.Volume;
 import java.util.List;
 
 /**
- * The stored objects of this edge and the purges applied to them. Hard purges of keys remove
- * objects immediately. All others are checked at lookup through {@link ActivePurges}, and a {@link
- * PurgeSweeper} frees the space later.
+ * The stored objects of this edge and the purges applied to them. Hard purges of keys hide objects
+ * immediately, and a disk thread removes them. All others are checked at lookup through {@link
+ * ActivePurges}, and a {@link PurgeSweeper} frees the space later.
  */
 public final class StoredObjects implements AutoCloseable {
     private final ResponseStore store;
@@ -99,6 +100,9 @@ public final class StoredObjects implements AutoCloseable {
         counters.purgesApplied.increment();
         if (!purge.isImmediate()) {
             position.deferred(index);
+            for (Volume volume : store.slab().volumes()) {
+                store.disks().writers(volume).offer(volume::writeMarks);
+            }
         }
         int found = purge.target() == Purge.Target.KEYS ? applyToKeys(index, purge) : 0;
         purgeSweeper.applied(index, purge);

@@ -11,15 +11,20 @@ import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.VariantName;
 import io.neurocache.edge.rules.VariantSet;
 import io.neurocache.edge.rules.VaryKey;
+import io.neurocache.edge.store.KeyPurges.KeyPurge;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabWriter;
+import io.neurocache.slab.Volume;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  * is not on a list cannot be found. A {@linkplain CacheKey#conditional conditional} key always
  * holds a list, because several routes use it at the same time.
  *
- * <p>Changes to a key hold one of a few striped locks, for a lookup and an insertion; lookups take
- * no lock.
+ * <p>A change to a key holds one of a few striped locks of its volume, and waits for the disk.
+ * Lookups take no lock, and neither do purges: they are {@linkplain KeyPurges pending} until the
+ * next change of the key, which a disk thread makes soon.
  */
 public final class Variants {
 
@@ -48,7 +54,8 @@ public final class Variants {
     private final Slab slab;
     private final int maxVariants;
     private final EdgeEnvironment environment;
-    private final Object[] stripes = Stream.generate(Object::new).limit(STRIPES).toArray();
+    private final Map<Volume, Object[]> stripes = new LinkedHashMap<>();
+    private final KeyPurges pending = new KeyPurges();
 
     private final KeyChanges changes = new KeyChanges();
 
@@ -57,6 +64,9 @@ public final class Variants {
         this.slab = store.slab();
         this.maxVariants = Math.min(maxVariants, VariantSet.MAX_VARIANTS);
         this.environment = environment;
+        for (Volume volume : slab.volumes()) {
+            stripes.put(volume, Stream.generate(Object::new).limit(STRIPES).toArray());
+        }
     }
 
     /**
@@ -114,6 +124,8 @@ public final class Variants {
     private long find(
             String cacheKey, long route, Fields request, ToLongBiFunction<Slab, byte[]> lookup) {
         byte[] key = CacheKey.bytes(cacheKey);
+        // First, because a purge is no longer pending once its objects are removed.
+        List<KeyPurge> purges = pending.of(cacheKey);
         long handle = store.ifIntact(lookup.applyAsLong(slab, key));
         if (handle == Slab.NONE || handle == Slab.COLD) {
             return handle;
@@ -121,7 +133,7 @@ public final class Variants {
         MemorySegment meta = slab.meta(handle);
         boolean isList = isList(meta);
         if (!isList && (route == VariantSet.ANY_ROUTE || StoredHead.isOf(meta, route))) {
-            return handle;
+            return unlessPurged(handle, null, purges);
         }
         VariantSet.@Nullable Variant chosen = isList ? read(handle).match(route, request) : null;
         if (chosen != null) {
@@ -129,10 +141,29 @@ public final class Variants {
             store.served(handle);
         }
         slab.release(handle);
-        return chosen == null
-                ? Slab.NONE
-                : store.ifIntact(
-                        lookup.applyAsLong(slab, StoredKey.ofVariant(key, chosen.variantId())));
+        if (chosen == null) {
+            return Slab.NONE;
+        }
+        handle = lookup.applyAsLong(slab, StoredKey.ofVariant(key, chosen.variantId()));
+        return unlessPurged(store.ifIntact(handle), chosen, purges);
+    }
+
+    /** Returns the result of a lookup, or releases it if a purge covers it. */
+    private long unlessPurged(
+            long handle, VariantSet.@Nullable Variant variant, List<KeyPurge> purges) {
+        if (purges.isEmpty()
+                || handle == Slab.NONE
+                || handle == Slab.COLD
+                || !isCovered(handle, variant, purges)) {
+            return handle;
+        }
+        slab.release(handle);
+        return Slab.NONE;
+    }
+
+    private boolean isCovered(
+            long handle, VariantSet.@Nullable Variant variant, List<KeyPurge> purges) {
+        return purges.stream().anyMatch(purge -> purge.covers(store.head(handle), variant));
     }
 
     /**
@@ -141,9 +172,11 @@ public final class Variants {
      */
     public long acquireAny(String cacheKey, long route) {
         byte[] key = CacheKey.bytes(cacheKey);
+        List<KeyPurge> purges = pending.of(cacheKey);
         for (VariantSet.Variant variant : list(key).variants()) {
             if (variant.isOf(route)) {
-                return store.acquireIntact(StoredKey.ofVariant(key, variant.variantId()));
+                long handle = store.acquireIntact(StoredKey.ofVariant(key, variant.variantId()));
+                return unlessPurged(handle, variant, purges);
             }
         }
         return acquire(cacheKey, route, Fields.EMPTY);
@@ -174,9 +207,15 @@ public final class Variants {
         return chosen == null ? VaryKey.ANY : chosen.key();
     }
 
-    /** Returns whether anything is stored under a key. */
+    /** Returns whether anything is stored under a key. Never waits. */
     public boolean exists(byte[] key) {
-        return slab.releaseIfAny(slab.acquire(key));
+        long handle = slab.tryAcquire(key);
+        return handle == Slab.COLD || slab.releaseIfAny(handle);
+    }
+
+    /** Returns whether the slab may still have responses of a key that are purged. */
+    public boolean isPurging(String cacheKey) {
+        return !pending.of(cacheKey).isEmpty();
     }
 
     /** Returns whether an object is a list of variants and not a response. */
@@ -196,16 +235,18 @@ public final class Variants {
      * @return a handle with a reference; {@link Slab#NONE} if it was not published
      */
     public long publish(SlabWriter writer, Placement placement, PurgeGuard purgeGuard) {
-        synchronized (lock(placement.cacheKey())) {
-            if (!purgeGuard.isCurrent()) {
-                return Slab.NONE;
-            }
-            long handle = writer.commit();
-            if (handle != Slab.NONE && placement.variantId() != 0) {
-                add(placement, environment.clock().millis());
-            }
-            return handle;
-        }
+        return change(
+                placement.cacheKey(),
+                () -> {
+                    if (!purgeGuard.mayPublish()) {
+                        return Slab.NONE;
+                    }
+                    long handle = writer.commit();
+                    if (handle != Slab.NONE && placement.variantId() != 0) {
+                        add(placement, environment.clock().millis());
+                    }
+                    return handle;
+                });
     }
 
     /**
@@ -215,9 +256,9 @@ public final class Variants {
      */
     public long renew(long handle, byte[] meta, String cacheKey, PurgeGuard purgeGuard) {
         // Under the lock, so that a purge of the key finds the old object or the new one.
-        synchronized (lock(cacheKey)) {
-            return purgeGuard.isCurrent() ? slab.replaceMeta(handle, meta) : Slab.NONE;
-        }
+        return change(
+                cacheKey,
+                () -> purgeGuard.mayPublish() ? slab.replaceMeta(handle, meta) : Slab.NONE);
     }
 
     /**
@@ -229,13 +270,15 @@ public final class Variants {
      */
     public boolean replace(
             long handle, String cacheKey, ActivePurges activePurges, LongSupplier publish) {
-        synchronized (lock(cacheKey)) {
-            StoredHead head = store.head(handle);
-            return head != null
-                    && head.verdict(activePurges, cacheKey) == Verdict.CURRENT
-                    && store.isCurrent(handle)
-                    && slab.releaseIfAny(publish.getAsLong());
-        }
+        return change(
+                cacheKey,
+                () -> {
+                    StoredHead head = store.head(handle);
+                    return head != null
+                            && head.verdict(activePurges, cacheKey) == Verdict.CURRENT
+                            && store.isCurrent(handle)
+                            && slab.releaseIfAny(publish.getAsLong());
+                });
     }
 
     /**
@@ -247,9 +290,9 @@ public final class Variants {
         if (stale.equals(head.freshness())) {
             return true;
         }
-        synchronized (lock(cacheKey)) {
-            return slab.releaseIfAny(slab.replaceMeta(handle, head.withIndex(stale, index)));
-        }
+        return change(
+                cacheKey,
+                () -> slab.releaseIfAny(slab.replaceMeta(handle, head.withIndex(stale, index))));
     }
 
     /**
@@ -257,12 +300,15 @@ public final class Variants {
      * checked against all purges that are active now.
      */
     void awaitPublishers() {
-        for (Object stripe : stripes) {
-            Check.invariant(!Thread.holdsLock(stripe), "a publisher would wait for itself");
-            synchronized (stripe) {
-                // Getting the lock is all that is needed.
+        stripes.forEach((volume, locks) -> {
+            for (int i = 0; i < STRIPES && volume.failure() == null; i++) {
+                Object stripe = locks[i];
+                Check.invariant(!Thread.holdsLock(stripe), "a publisher would wait for itself");
+                synchronized (stripe) {
+                    // Getting the lock is all that is needed.
+                }
             }
-        }
+        });
     }
 
     // ---- PUT.
@@ -272,23 +318,26 @@ public final class Variants {
      *
      * @param staged the staged object, with a reference that remains the caller's
      * @param meta its head, as of its log entry
-     * @param isCurrent whether no later purge covers it; called while no purge of the key can run
+     * @param isCurrent whether no later purge covers it; one that comes after the call removes it
      */
     StagedPuts.Result put(long staged, byte[] meta, String cacheKey, BooleanSupplier isCurrent) {
         byte[] key = CacheKey.bytes(cacheKey);
-        synchronized (lock(cacheKey)) {
-            if (!isCurrent.getAsBoolean() || hasUploadAfter(key, StoredHead.of(meta).asOfIndex())) {
-                return StagedPuts.Result.SUPERSEDED;
-            }
-            list(key).variants().forEach(variant -> remove(key, variant));
-            long handle = slab.rename(staged, key, meta);
-            if (handle == Slab.NONE) {
-                return StagedPuts.Result.STAGED;
-            }
-            changes.changed(cacheKey);
-            slab.release(handle);
-            return StagedPuts.Result.PUBLISHED;
-        }
+        return change(
+                cacheKey,
+                () -> {
+                    if (!isCurrent.getAsBoolean()
+                            || hasUploadAfter(key, StoredHead.of(meta).asOfIndex())) {
+                        return StagedPuts.Result.SUPERSEDED;
+                    }
+                    list(key).variants().forEach(variant -> remove(key, variant));
+                    long handle = slab.rename(staged, key, meta);
+                    if (handle == Slab.NONE) {
+                        return StagedPuts.Result.STAGED;
+                    }
+                    changes.changed(cacheKey);
+                    slab.release(handle);
+                    return StagedPuts.Result.PUBLISHED;
+                });
     }
 
     /** Returns whether an upload of a later log entry is stored, which may not be applied yet. */
@@ -301,8 +350,24 @@ public final class Variants {
                 });
     }
 
-    private Object lock(String cacheKey) {
-        return stripes[cacheKey.hashCode() & (STRIPES - 1)];
+    /** Changes a key under its lock, after its pending purges. */
+    private <T> T change(String cacheKey, Supplier<T> change) {
+        byte[] key = CacheKey.bytes(cacheKey);
+        Volume volume = slab.volumeFor(key);
+        synchronized (
+                Objects.requireNonNull(stripes.get(volume))[cacheKey.hashCode() & (STRIPES - 1)]) {
+            var _ = changes.begin(cacheKey);
+            try {
+                List<KeyPurge> purges = pending.of(cacheKey);
+                if (!purges.isEmpty()) {
+                    volume.runUnlessFailed(() -> removeCovered(key, purges));
+                    purges.forEach(pending::remove);
+                }
+                return change.get();
+            } finally {
+                changes.end(cacheKey);
+            }
+        }
     }
 
     // ---- Purge.
@@ -322,44 +387,71 @@ public final class Variants {
      */
     public boolean purge(String name, long index) {
         String cacheKey = VariantName.object(name);
-        boolean hadConditional = purgeOne(CacheKey.conditional(cacheKey), name, index);
-        return purgeOne(cacheKey, name, index) || hadConditional;
+        boolean hadConditional = purge(new KeyPurge(CacheKey.conditional(cacheKey), name, index));
+        return purge(new KeyPurge(cacheKey, name, index)) || hadConditional;
     }
 
-    private boolean purgeOne(String cacheKey, String name, long index) {
+    private boolean purge(KeyPurge purge) {
+        String cacheKey = purge.key();
         byte[] key = CacheKey.bytes(cacheKey);
-        ToLongBiFunction<Long, VaryKey> before =
-                (route, vary) ->
-                        VariantName.covers(name, cacheKey, route, vary) ? index : Long.MIN_VALUE;
-        synchronized (lock(cacheKey)) {
-            boolean isRemoved =
-                    slab.volumeFor(key)
-                            .guard(() -> !isSpared(key, name) && removeOlder(key, before));
-            // After the removal: a fetch that does not see this change sees that the object is
-            // gone.
-            changes.changed(cacheKey);
-            if (isRemoved) {
-                store.removedKeys().purged(slab.keyHash(key));
-            }
-            return isRemoved;
+        boolean isFound = slab.volumeFor(key).guard(() -> finds(purge, key, null));
+        if (isFound) {
+            store.removedKeys().purged(slab.keyHash(key));
+        }
+        boolean isFirst = pending.add(purge);
+        // In this order: a fetch that does not see the change sees the purge, and a change that is
+        // not counted has ended, or has yet to check for purges.
+        if (!changes.changed(cacheKey) && !exists(key)) {
+            pending.remove(purge);
+        } else if (pending.isFull()) {
+            finishPurges(cacheKey);
+        }
+        if (isFirst) {
+            finishPurgesSoon(cacheKey);
+        }
+        return isFound;
+    }
+
+    /** Returns whether a purge is the first to cover something. What is not in memory counts. */
+    private boolean finds(KeyPurge purge, byte[] key, VariantSet.@Nullable Variant variant) {
+        List<KeyPurge> earlier = pending.of(purge.key());
+        long found =
+                slab.tryAcquire(
+                        variant == null ? key : StoredKey.ofVariant(key, variant.variantId()));
+        return found == Slab.COLD
+                || slab.testAndRelease(
+                        found,
+                        handle ->
+                                isList(handle)
+                                        ? read(handle).variants().stream()
+                                                .anyMatch(each -> finds(purge, key, each))
+                                        : purge.covers(store.head(handle), variant)
+                                                && !isCovered(handle, variant, earlier));
+    }
+
+    /** One task serves all purges of a key, also those that arrive while it runs. */
+    private void finishPurgesSoon(String cacheKey) {
+        if (isPurging(cacheKey)) {
+            store.writers(CacheKey.bytes(cacheKey))
+                    .execute(() -> {
+                        finishPurges(cacheKey);
+                        finishPurgesSoon(cacheKey);
+                    });
         }
     }
 
-    /** Returns whether an upload has replaced the origin's response that a purge names. */
-    private boolean isSpared(byte[] key, String name) {
-        return VariantName.isOne(name) && hasUploadAfter(key, Long.MIN_VALUE);
+    /** Removes what the pending purges cover. Blocks. */
+    void finishPurges() {
+        pending.keys().forEach(this::finishPurges);
+    }
+
+    private void finishPurges(String cacheKey) {
+        change(cacheKey, () -> true);
     }
 
     /** Removes variants from a list that are no longer stored, and the list if it is empty. */
     void prune(byte[] key) {
-        synchronized (lock(CacheKey.text(key))) {
-            // No object is older than the start of the log, so only missing variants are removed.
-            slab.testAndRelease(
-                    slab.acquire(key),
-                    handle ->
-                            isList(handle)
-                                    && removeOlder(key, read(handle), (_, _) -> Long.MIN_VALUE));
-        }
+        change(CacheKey.text(key), () -> removeCovered(key, List.of()));
     }
 
     // ---- Lists. Changes require the lock of the key.
@@ -412,32 +504,23 @@ public final class Variants {
         slab.remove(StoredKey.ofVariant(key, variant.variantId()));
     }
 
-    /** Removes each response under a key that is older than its index. Returns false for none. */
-    private boolean removeOlder(byte[] key, ToLongBiFunction<Long, VaryKey> index) {
+    /** Removes the responses under a key that purges cover. Returns false for none. */
+    private boolean removeCovered(byte[] key, List<KeyPurge> purges) {
         return slab.testAndRelease(
                 slab.acquire(key),
                 handle ->
                         isList(handle)
-                                ? removeOlder(key, read(handle), index)
-                                : isOlder(
-                                                handle,
-                                                index.applyAsLong(
-                                                        VariantSet.ANY_ROUTE, VaryKey.ANY))
-                                        && slab.remove(handle));
+                                ? removeCovered(key, read(handle), purges)
+                                : isCovered(handle, null, purges) && slab.remove(handle));
     }
 
-    private boolean isOlder(long handle, long index) {
-        StoredHead head = store.head(handle);
-        return head == null || head.asOfIndex() < index;
-    }
-
-    private boolean removeOlder(byte[] key, VariantSet set, ToLongBiFunction<Long, VaryKey> index) {
+    private boolean removeCovered(byte[] key, VariantSet set, List<KeyPurge> purges) {
         boolean removed = false;
         VariantSet kept = set;
         for (VariantSet.Variant variant : set.variants()) {
             long handle = slab.acquire(StoredKey.ofVariant(key, variant.variantId()));
             boolean lives = handle != Slab.NONE;
-            if (!lives || isOlder(handle, index.applyAsLong(variant.route(), variant.key()))) {
+            if (!lives || isCovered(handle, variant, purges)) {
                 kept = kept.without(variant.variantId());
                 removed |= lives && slab.remove(handle);
             }

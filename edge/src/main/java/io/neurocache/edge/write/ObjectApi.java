@@ -164,11 +164,38 @@ public final class ObjectApi {
                 Conditional.isConditional(exchange.request().fields())
                         ? KeyLocks.Mode.EXCLUSIVE
                         : KeyLocks.Mode.SHARED;
-        boolean isAccepted = keyLocks.lock(key, mode, exchange::execute, write);
+        boolean isAccepted =
+                keyLocks.lock(key, mode, exchange::execute, () -> whenLoaded(exchange, key, write));
         if (!isAccepted) {
             responses.unavailable(exchange, "Too many requests are waiting for this object.");
         }
         return isAccepted;
+    }
+
+    private void whenLoaded(Exchange exchange, String key, Runnable write) {
+        if (isCold(exchange, key)) {
+            variants.load(
+                    key,
+                    VariantSet.ANY_ROUTE,
+                    exchange.request().fields(),
+                    exchange.eventLoop(),
+                    () -> whenLoaded(exchange, key, write));
+        } else {
+            write.run();
+        }
+    }
+
+    /** Returns whether {@link #meetsPreconditions} would wait for a disk. */
+    boolean isCold(Exchange exchange, String key) {
+        Fields fields = exchange.request().fields();
+        long handle =
+                Conditional.isConditional(fields)
+                        ? variants.tryAcquire(key, VariantSet.ANY_ROUTE, fields)
+                        : Slab.NONE;
+        if (handle != Slab.COLD) {
+            store.slab().releaseIfAny(handle);
+        }
+        return handle == Slab.COLD;
     }
 
     /**

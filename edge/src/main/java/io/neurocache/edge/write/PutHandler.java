@@ -16,17 +16,17 @@ import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.MediaTypes;
 import io.neurocache.edge.rules.ResponseTimes;
-import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.BodyWriter;
 import io.neurocache.edge.store.StagedPutResolver;
 import io.neurocache.edge.store.StagedPuts;
 import io.neurocache.edge.store.StagedPuts.Staged;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.upstream.PeerSet.Peer;
 import io.neurocache.edge.write.UploadCopies.Result;
-import io.neurocache.slab.SlabWriter;
-import io.neurocache.slab.WriteResult;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,11 +68,14 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     private final Exchange exchange;
     private final String key;
     private final Fields storedFields;
-    private final SlabWriter writer;
+    private final BodyWriter writer;
     private final long startNanos;
     private final long version;
     private final UploadCopies copies;
     private boolean isReceiving = true;
+
+    /** Runs when the writer has staged the upload, or will not. */
+    private @Nullable Runnable whenWritten;
 
     /** The node with the second copy, and since when it has that. */
     private @Nullable Peer second;
@@ -87,7 +90,14 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         this.version = api.environment.random().nextLong(1, UploadStep.MAX_VERSION);
         this.copies = new UploadCopies(api, exchange.eventLoop(), key, version);
         this.storedFields = storedFields(exchange.request().fields(), key);
-        this.writer = api.store.slab().writer(CacheKey.bytes(key), exchange.requestBodyLength());
+        this.writer =
+                new BodyWriter(
+                        api.store,
+                        CacheKey.bytes(key),
+                        null,
+                        exchange.requestBodyLength(),
+                        exchange.eventLoop(),
+                        this::written);
     }
 
     /** Handles a PUT, or rejects it before the body is sent. */
@@ -101,7 +111,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                     "A tag may have " + CacheTag.MAX_TAG_CHARS + " printable ASCII characters.");
         } else if (exchange.requestBodyLength() > api.maxBodyBytes) {
             tooLarge(api, exchange);
-        } else if (!api.meetsPreconditions(exchange, key)) {
+        } else if (!api.isCold(exchange, key) && !api.meetsPreconditions(exchange, key)) {
             // Checked again after the body has arrived, because other writes may come first.
             api.responses.preconditionFailed(exchange);
         } else {
@@ -132,24 +142,30 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
     @Override
     public void data(ByteBuf data) {
-        try {
-            switch (isReceiving ? write(data) : WriteResult.OK) {
-                case OK -> {}
-                case FULL -> noSpace();
-                case TOO_LARGE -> {
-                    abandon();
-                    tooLarge(api, exchange);
-                }
-            }
-        } finally {
+        if (isReceiving && writer.received() + data.readableBytes() > api.maxBodyBytes) {
+            abandon();
+            tooLarge(api, exchange);
+        }
+        if (!isReceiving) {
             data.release();
+            return;
+        }
+        writer.append(data);
+        if (writer.isFull()) {
+            exchange.pauseBody();
         }
     }
 
-    private WriteResult write(ByteBuf data) {
-        return writer.written() + data.readableBytes() > api.maxBodyBytes
-                ? WriteResult.TOO_LARGE
-                : ResponseStore.write(writer, data);
+    private void written() {
+        if (writer.isActive()) {
+            if (!writer.isFull()) {
+                exchange.resumeBody();
+            }
+        } else if (whenWritten != null) {
+            whenWritten.run();
+        } else if (isReceiving) {
+            noSpace();
+        }
     }
 
     @Override
@@ -191,15 +207,22 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                         freshness,
                         api.cluster.appliedIndex(),
                         storedFields);
-        Staged staged = api.stagedPuts.stage(key, version, writer, meta);
+        long expires = Math.max(0, now / 1000 + freshness.ttlSeconds(now));
+        whenWritten = () -> copy(expires);
+        writer.finish(object -> api.stagedPuts.stage(key, version, object, meta));
+        written();
+    }
+
+    private void copy(long expires) {
+        Staged staged = writer.isDone() ? api.stagedPuts.find(key, version) : null;
+        writer.close();
         if (staged == null) {
             api.keyLocks.unlock(key);
             noSpace();
             return;
         }
         staged.setAttended(true);
-        long expires = Math.max(0, now / 1000 + freshness.ttlSeconds(now));
-        Held held = new Held(key, writer.written(), writer.checksum(), expires);
+        Held held = new Held(key, writer.written(), writer.slabWriter().checksum(), expires);
         copies.copy(result -> {
             switch (result) {
                 case Result.Copied(Peer peer) -> commit(staged, held, peer);
@@ -239,7 +262,20 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
             api.stagedPuts.drop(staged);
         }
         long index = api.resolver.confirm(outcome);
-        StagedPuts.Result result = index == 0 ? StagedPuts.Result.STAGED : publish(staged, index);
+        if (index == 0) {
+            respond(staged, outcome, StagedPuts.Result.STAGED);
+            return;
+        }
+        tellSecond(UploadStep.Kind.PUBLISH, index);
+        var result = new AtomicReference<>(StagedPuts.Result.STAGED);
+        api.store.change(
+                CacheKey.bytes(key),
+                () -> result.set(api.resolver.publish(staged, index)),
+                exchange.eventLoop(),
+                () -> respond(staged, outcome, Objects.requireNonNull(result.get())));
+    }
+
+    private void respond(Staged staged, Outcome outcome, StagedPuts.Result result) {
         if (!(outcome instanceof Outcome.Unknown)) {
             report(result);
         }
@@ -265,11 +301,6 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
     private String tag() {
         return '"' + HexFormat.of().toHexDigits(version) + '"';
-    }
-
-    private StagedPuts.Result publish(Staged staged, long index) {
-        tellSecond(UploadStep.Kind.PUBLISH, index);
-        return api.resolver.publish(staged, index);
     }
 
     /** Reports an upload whose entry is committed, also if it is published later. */
@@ -317,7 +348,8 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
     private void abandon() {
         isReceiving = false;
-        writer.abort();
+        writer.close();
+        exchange.resumeBody();
     }
 
     private static void tooLarge(ObjectApi api, Exchange exchange) {

@@ -17,13 +17,12 @@ import io.neurocache.edge.http.UploadStep.Kind;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.rules.Storability;
+import io.neurocache.edge.store.BodyWriter;
 import io.neurocache.edge.store.CompressedCopies;
-import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StagedPuts.Staged;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.upstream.PeerSet.Peer;
 import io.neurocache.slab.SlabWriter;
-import io.neurocache.slab.WriteResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -153,7 +152,11 @@ final class UploadCopies {
         }
         Staged staged = api.stagedPuts.find(key, version);
         if (staged != null && step.kind() == Kind.PUBLISH) {
-            api.resolver.publish(staged, step.index());
+            api.store.change(
+                    CacheKey.bytes(key),
+                    () -> api.resolver.publish(staged, step.index()),
+                    loop,
+                    () -> {});
         } else if (staged != null) {
             api.stagedPuts.drop(staged);
         }
@@ -185,7 +188,7 @@ final class UploadCopies {
     private final class Download implements OriginListener {
         private final Exchange exchange;
         private @Nullable OriginCall call;
-        private @Nullable SlabWriter writer;
+        private @Nullable BodyWriter writer;
         private byte[] meta = {};
         private OptionalInt checksum = OptionalInt.empty();
 
@@ -232,19 +235,26 @@ final class UploadCopies {
                                 CompressedCopies.NONE,
                                 TagHashes.ofPeer(head.fields()));
                 checksum = info.checksum();
-                writer = api.store.slab().writer(CacheKey.bytes(key), bodyLength);
+                writer =
+                        new BodyWriter(
+                                api.store,
+                                CacheKey.bytes(key),
+                                null,
+                                bodyLength,
+                                loop,
+                                this::written);
             }
         }
 
         @Override
         public void data(ByteBuf data) {
-            SlabWriter open = Objects.requireNonNull(writer);
-            long before = open.written();
-            WriteResult result = ResponseStore.write(open, data);
-            data.release();
-            if (result != WriteResult.OK) {
-                finish(FULL);
-            } else if (open.written() / PROGRESS_BYTES > before / PROGRESS_BYTES
+            BodyWriter open = Objects.requireNonNull(writer);
+            long before = open.received();
+            open.append(data);
+            if (open.isFull()) {
+                Objects.requireNonNull(call).pause();
+            }
+            if (open.received() / PROGRESS_BYTES > before / PROGRESS_BYTES
                     && exchange.isWritable()) {
                 // The requester abandons a response that stalls.
                 exchange.writeBody(Unpooled.wrappedBuffer(new byte[] {'.'}));
@@ -253,9 +263,26 @@ final class UploadCopies {
 
         @Override
         public void end(Fields trailers) {
-            SlabWriter open = Objects.requireNonNull(writer);
-            if (checksum.equals(OptionalInt.of(open.checksum()))) {
-                finish(api.stagedPuts.stage(key, version, open, meta) == null ? FULL : STAGED);
+            Objects.requireNonNull(writer)
+                    .finish(object -> {
+                        if (isIntact(object)) {
+                            api.stagedPuts.stage(key, version, object, meta);
+                        }
+                    });
+        }
+
+        private boolean isIntact(SlabWriter object) {
+            return checksum.equals(OptionalInt.of(object.checksum()));
+        }
+
+        private void written() {
+            BodyWriter open = Objects.requireNonNull(writer);
+            if (open.isActive()) {
+                if (!open.isFull()) {
+                    Objects.requireNonNull(call).resume();
+                }
+            } else if (!open.isDone() || isIntact(open.slabWriter())) {
+                finish(api.stagedPuts.find(key, version) == null ? FULL : STAGED);
             } else {
                 api.counters.peerMismatches.increment();
                 finish(FAILED);
@@ -277,7 +304,7 @@ final class UploadCopies {
                 call.cancel();
             }
             if (writer != null) {
-                writer.abort();
+                writer.close();
             }
         }
     }

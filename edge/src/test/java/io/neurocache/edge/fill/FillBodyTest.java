@@ -2,28 +2,33 @@ package io.neurocache.edge.fill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.BodyReader.State;
+import io.neurocache.edge.store.BodyWriter;
 import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.Unobserved;
+import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
-import io.neurocache.slab.SlabWriter;
-import io.neurocache.slab.WriteResult;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How much of a growing body its readers get. */
 class FillBodyTest {
     @TempDir Path folder;
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+    private final EventLoop loop = channel.eventLoop();
 
     @Test
     void theLastByteWaitsForTheEndOfTheFill() throws IOException {
@@ -46,23 +51,32 @@ class FillBodyTest {
     @Test
     void aBodyThatArrivesWithItsHeadIsWrittenBeforeTheHeadIsFlushed() throws IOException {
         try (ResponseStore store = openStore()) {
-            var channel = new EmbeddedChannel();
-            EventLoop loop = channel.eventLoop();
-            SlabWriter writer = store.slab().writer(new byte[] {'k'}, new byte[0], 5);
+
+            BodyWriter writer = written(store, 5, 5);
             FillBody body = new FillBody(store, writer, 5, loop, () -> {});
             List<String> events = new ArrayList<>();
 
             BodyReader reader = body.open(loop);
             loop.execute(() -> events.add("flush"));
             reader.follow(() -> events.add(reader.available() + " bytes"));
-            assertEquals(WriteResult.OK, writer.write(ByteBuffer.wrap(new byte[5])));
+
             body.end(State.COMPLETE);
             channel.runPendingTasks();
 
-            assertEquals(List.of("0 bytes", "5 bytes", "flush"), events);
+            assertEquals(List.of("4 bytes", "5 bytes", "flush"), events);
             reader.release();
-            writer.abort();
+            writer.close();
         }
+    }
+
+    private BodyWriter written(ResponseStore store, long length, int received) {
+        store.startDiskThreads(new LoopEnvironment(loop, Instant.EPOCH, new SplittableRandom(1)));
+        var writer = new BodyWriter(store, new byte[] {'k'}, new byte[0], length, loop, () -> {});
+        writer.append(Unpooled.wrappedBuffer(new byte[received]));
+        while (writer.isActive() && writer.handle() == Slab.NONE) {
+            channel.runPendingTasks();
+        }
+        return writer;
     }
 
     private ResponseStore openStore() throws IOException {
@@ -75,17 +89,17 @@ class FillBodyTest {
 
     private long available(long length, int received, State state) throws IOException {
         try (ResponseStore store = openStore()) {
-            EventLoop loop = new EmbeddedChannel().eventLoop();
-            SlabWriter writer = store.slab().writer(new byte[] {'k'}, new byte[0], length);
+
+            BodyWriter writer = written(store, length, received);
             FillBody body = new FillBody(store, writer, length, loop, () -> {});
             BodyReader reader = body.open(loop);
-            assertEquals(WriteResult.OK, writer.write(ByteBuffer.wrap(new byte[received])));
+
             if (state != State.GROWING) {
                 body.end(state);
             }
             long available = reader.available();
             reader.release();
-            writer.abort();
+            writer.close();
             return available;
         }
     }

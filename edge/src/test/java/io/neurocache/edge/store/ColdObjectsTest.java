@@ -81,6 +81,21 @@ class ColdObjectsTest {
     }
 
     @Test
+    void preconditionsAndPurgesLeaveTheirReadsToTheDiskThreads() throws Exception {
+        try (VirtualEdge rig = start(Routes.NONE)) {
+            for (String key : List.of("a", "b", "c")) {
+                rig.send("PUT", "/cache/" + key, "x");
+            }
+            cool(rig);
+            assertEquals(412, rig.send("PUT", "/cache/a", "y", "If-None-Match", "*").statusCode());
+            assertEquals(412, rig.send("DELETE", "/cache/b", "", "If-Match", "\"z\"").statusCode());
+            assertEquals(204, rig.send("DELETE", "/cache/c", "").statusCode());
+            assertEquals(404, rig.get("/cache/c").statusCode());
+            assertEquals(List.of(), readers);
+        }
+    }
+
+    @Test
     void aFullQueueDelaysRequestsAndAClientMayLeave() throws Exception {
         try (VirtualEdge rig = start(Routes.NONE)) {
             rig.send("PUT", "/cache/a", "x");
@@ -125,7 +140,7 @@ class ColdObjectsTest {
         try (TaggedOrigin origin = TaggedOrigin.inMemory();
                 VirtualEdge rig = start(EdgeRig.routes(origin.origin().address()))) {
             rig.get("/cache/a");
-            rig.holdWorkers("edge-disk");
+            rig.holdWorkers("edge-write");
             rig.edge().checkDisks();
             rig.pass(Duration.ofMinutes(2));
             for (int i = 0; i < DiskThreads.STALL_CHECKS; i++) {
@@ -151,10 +166,12 @@ class ColdObjectsTest {
                                 _ -> new KeepsNone())) {
             rig.get("/cache/a");
             cool(rig);
-            rig.holdWorkers("edge-disk");
-            assertEquals(200, rig.get("/cache/b").statusCode());
+            rig.holdWorkers("edge-write");
+            Call call = rig.begin("/cache/b");
+            rig.settle();
             assertEquals(0, rig.edge().counters().evictions.sum());
             rig.releaseWorkers();
+            assertEquals(200, call.get().statusCode());
             assertTrue(rig.edge().counters().evictions.sum() > 0);
             assertEquals(List.of(), readers);
         }

@@ -33,7 +33,7 @@ class DisksIT {
             try (var file = new RandomAccessFile(truncated.resolve("slab.dat").toFile(), "rw")) {
                 file.setLength(0);
             }
-            // The thread that applies the log is the first to touch a lost page.
+            // The purge or an upload is the first to meet the failure.
             assertEquals(200, node.post("/purge", "{\"keys\":[\"0\"]}").statusCode(), node::log);
             assertEquals(404, node.get("/cache/0").statusCode());
             putAll(node);

@@ -108,7 +108,7 @@ class FullSlabSlowIT {
                 byte[] key = ("o" + i).getBytes(US_ASCII);
                 if (store.admits(key, BODY.length(), 1, OriginCost.NONE)) {
                     SlabWriter writer = store.slab().writer(key, head, BODY.length());
-                    ResponseStore.write(writer, body.resetReaderIndex());
+                    writer.write(body.nioBuffer());
                     long stored = writer.commit();
                     assertNotEquals(Slab.NONE, stored);
                     slab.release(stored);

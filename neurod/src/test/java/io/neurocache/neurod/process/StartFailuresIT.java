@@ -186,7 +186,7 @@ class StartFailuresIT {
         assertTrue(run("umount", "-l", at.toString()), "cannot unmount " + at);
     }
 
-    private static boolean run(String... command) throws IOException, InterruptedException {
+    static boolean run(String... command) throws IOException, InterruptedException {
         Process process;
         try {
             process =

@@ -1,0 +1,155 @@
+package io.neurocache.edge.store;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.testing.Call;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.TaggedOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A disk takes no writes: no background thread runs, and nothing else may change the file. */
+class StalledDiskTest {
+    @TempDir Path folder;
+    private final TaggedOrigin origin = TaggedOrigin.inMemory();
+    private VirtualEdge rig;
+    private byte[] file = {};
+
+    @BeforeEach
+    void start() throws IOException {
+        start(origin.origin());
+    }
+
+    private void start(FakeOrigin from) throws IOException {
+        rig = VirtualEdge.startOnDisk(folder, EdgeRig.routes(from.address()), _ -> true);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        try (origin) {
+            rig.releaseWorkers();
+            rig.close();
+        }
+    }
+
+    private void stall() throws IOException {
+        rig.holdWorkers("edge-");
+        file = Files.readAllBytes(folder.resolve("slab"));
+    }
+
+    private void resume() throws IOException {
+        assertArrayEquals(file, Files.readAllBytes(folder.resolve("slab")));
+        rig.releaseWorkers();
+    }
+
+    private void purge(String key) {
+        rig.cluster().apply(new Purge(Purge.Target.KEYS, List.of(key), false));
+    }
+
+    @Test
+    void onlyTheFirstMissesWaitAndStoringResumesWithTheDisk() throws IOException {
+        rig.get("/cache/hot");
+        stall();
+        List<Call> first = List.of(rig.begin("/cache/a"), rig.begin("/cache/a"));
+        assertTrue(rig.begin("/cache/hot").isDone());
+        rig.pass(ResponseStore.PATIENCE);
+        assertTrue(first.stream().allMatch(Call::isDone));
+        assertEquals(first.getFirst().get().body(), first.getLast().get().body());
+        assertTrue(rig.begin("/cache/b").isDone());
+        assertEquals(3, origin.requests());
+        assertEquals(1, rig.edge().counters().diskWritesLate.sum());
+        resume();
+        rig.get("/cache/b");
+        rig.get("/cache/b");
+        assertEquals(4, origin.requests());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "Vary: Accept-Language\r\n"})
+    void aPurgedKeyIsHiddenUntilItIsRemoved(String fields) throws IOException {
+        origin.adds(fields);
+        String old = rig.get("/cache/a").body();
+        stall();
+        assertEquals(204, rig.send("DELETE", "/cache/a", "").statusCode());
+        assertEquals(404, rig.send("DELETE", "/cache/a", "").statusCode());
+        assertNotEquals(old, rig.get("/cache/a").body());
+        resume();
+        assertEquals(0, rig.edge().objectCount());
+    }
+
+    @Test
+    void aLateWriteDoesNotBringBackWhatWasPurgedAfterItsFill() throws IOException {
+        stall();
+        String old = rig.get("/cache/a").body();
+        purge("a");
+        resume();
+        assertNotEquals(old, rig.get("/cache/a").body());
+    }
+
+    @Test
+    void aCheckpointIncludesThePendingPurges() throws IOException {
+        String old = rig.get("/cache/a").body();
+        rig.holdWorkers("edge-write");
+        purge("a");
+        rig.close();
+        start();
+        assertNotEquals(old, rig.get("/cache/a").body());
+    }
+
+    @Test
+    void aValidatedResponseIsServed() throws IOException {
+        String body = rig.get("/cache/a").body();
+        stall();
+        rig.cluster().apply(new Purge(Purge.Target.KEYS, List.of("a"), true));
+        assertEquals(body, rig.get("/cache/a").body());
+        assertEquals(1, rig.edge().counters().revalidated.sum());
+        rig.cluster().apply(new Purge(Purge.Target.ALL, List.of(), false));
+        assertNotEquals(body, rig.get("/cache/a").body());
+        resume();
+    }
+
+    @Test
+    void aLongBodyArrivesWhole() throws IOException {
+        String body = "0123456789".repeat(150_000);
+        try (FakeOrigin large =
+                FakeOrigin.inMemory(
+                        FakeOrigin.always(
+                                FakeOrigin.lines(
+                                        "HTTP/1.1 200 OK",
+                                        "Cache-Control: max-age=60",
+                                        "Content-Length: " + body.length(),
+                                        "",
+                                        body)))) {
+            rig.close();
+            start(large);
+            stall();
+            assertEquals(body, rig.get("/cache/a").body());
+            assertEquals(1, rig.edge().counters().diskWritesLate.sum());
+            resume();
+        }
+    }
+
+    @Test
+    void anUploadFailsAndChangesNothing() throws IOException {
+        rig.send("PUT", "/cache/a", "old");
+        stall();
+        assertEquals(507, rig.send("PUT", "/cache/a", "new").statusCode());
+        assertTrue(rig.begin("PUT", "/cache/a", "newer").isDone());
+        resume();
+        assertEquals("old", rig.get("/cache/a").body());
+    }
+}
