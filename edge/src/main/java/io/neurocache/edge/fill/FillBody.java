@@ -113,12 +113,15 @@ final class FillBody {
         readers.forEach(reader -> current.setPosition(reader, 0));
         current.add(writer.takeUnwritten());
         tail = current;
-        paceTimer =
-                loop.scheduleWithFixedDelay(
-                        this::dropLaggards, PACE_SECONDS, PACE_SECONDS, TimeUnit.SECONDS);
+        checkPaceLater();
+    }
+
+    private void checkPaceLater() {
+        paceTimer = loop.schedule(this::dropLaggards, PACE_SECONDS, TimeUnit.SECONDS);
     }
 
     private void dropLaggards() {
+        checkPaceLater();
         for (Object laggard : Objects.requireNonNull(tail).laggards(MIN_PACE_BYTES)) {
             ((Reader) laggard).revoke.run();
         }

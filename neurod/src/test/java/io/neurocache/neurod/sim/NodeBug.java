@@ -98,8 +98,14 @@ enum NodeBug implements SimulatedBug {
             1676,
             NodeBug::isStrict,
             "edge/store/Variants.java",
-            "if ([!purgeGuard.isCurrent()])",
+            "if ([!purgeGuard.mayPublish()])",
             "false"),
+    PENDING_PURGE_IS_IGNORED(
+            696,
+            plan -> isStrict(plan) && plan.hasSlowDisks(),
+            "edge/store/Variants.java",
+            "if ([purges.isEmpty()] ||",
+            "true"),
     SLICES_OF_TWO_VERSIONS_ARE_MIXED(
             38,
             NodePlan::hasFilms,

@@ -150,6 +150,10 @@ record NodePlan(
         return seed % 8 == 6;
     }
 
+    boolean hasSlowDisks() {
+        return Math.floorMod(seed, 5) == 1;
+    }
+
     int leaseMillis() {
         return tuning.leaseMillis();
     }

@@ -92,9 +92,9 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         long seed = life.random().nextLong();
         this.random = new SimRandom(seed);
         this.disk = disk;
-        this.main = new SimLoop(this, world);
+        this.main = new SimLoop(this, world, this::nextTurnNanos);
         for (int i = 0; i < life.plan().loops(); i++) {
-            loops.add(new SimLoop(this, world));
+            loops.add(new SimLoop(this, world, this::nextTurnNanos));
         }
         cluster =
                 new RaftCluster(
@@ -280,6 +280,17 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         return host.awakeNanos(random.between(1, isLate ? 100_000 : 30) * World.MICRO);
     }
 
+    /**
+     * A write often outlasts the confirmation of a purge, and sometimes the patience of its fill.
+     */
+    private long nextWriteNanos() {
+        if (life.isCalm() || random.chance(700)) {
+            return nextTurnNanos();
+        }
+        return host.awakeNanos(
+                random.between(1, random.chance(20) ? 4_000_000 : 300_000) * World.MICRO);
+    }
+
     void run(SimLoop loop, Runnable task, long cause) {
         running = loop;
         causeIndex = cause;
@@ -354,7 +365,9 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
 
     @Override
     public Worker worker(String name) {
-        return new SimLoop(this, world).asWorker();
+        boolean isSlow = name.equals("edge-write") && life.plan().hasSlowDisks();
+        return new SimLoop(this, world, isSlow ? this::nextWriteNanos : this::nextTurnNanos)
+                .asWorker();
     }
 
     /** Evicts objects although the slab is far from full. */

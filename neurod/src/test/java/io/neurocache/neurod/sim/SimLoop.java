@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class SimLoop extends AbstractEventLoop {
     private final SimEdge edge;
     private final World world;
+    private final LongSupplier nextTurnNanos;
     private final Queue<Task> due = new ArrayDeque<>();
     private boolean isPlanned;
     private boolean isClosed;
@@ -33,7 +35,8 @@ final class SimLoop extends AbstractEventLoop {
      */
     private record Task(Runnable action, long causeIndex) {}
 
-    SimLoop(SimEdge edge, World world) {
+    SimLoop(SimEdge edge, World world, LongSupplier nextTurnNanos) {
+        this.nextTurnNanos = nextTurnNanos;
         this.edge = edge;
         this.world = world;
     }
@@ -47,7 +50,7 @@ final class SimLoop extends AbstractEventLoop {
     private void plan() {
         if (!isPlanned && !due.isEmpty()) {
             isPlanned = true;
-            world.at(edge.nextTurnNanos(), this::turn);
+            world.at(nextTurnNanos.getAsLong(), this::turn);
         }
     }
 
