@@ -284,7 +284,7 @@ final class Descriptors {
         line.putLong(LENGTHS, object.bodyLength() << 24 | object.meta().length);
         line.putLong(TIMES, object.millis() << 16 | key.length);
         line.putInt(CHECKSUMS, headCrc).putInt(CHECKSUMS + Integer.BYTES, object.bodyCrc());
-        mappedMemory.copyIn(line.array(), offset);
+        mappedMemory.copyIn(line, offset, COMMIT);
     }
 
     void writeHead(long offset, long head, int extents) {

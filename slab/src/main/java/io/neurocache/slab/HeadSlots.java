@@ -130,7 +130,7 @@ final class HeadSlots {
             slot.putInt(extent.crc());
         }
         slot.position(HEADER + tableBytes(table.length)).put(object.key()).put(object.meta());
-        mappedMemory.copyIn(slot.array(), head);
+        mappedMemory.copyIn(slot.rewind(), head, slot.limit());
         return Crc32c.of(slot.slice(HEADER, length));
     }
 
