@@ -39,6 +39,8 @@ final class DiskThreads implements AutoCloseable {
      */
     static final int STALL_CHECKS = 6;
 
+    private static final ScopedValue<Lane> CURRENT = ScopedValue.newInstance();
+
     private final Map<Volume, Lane> readers = new LinkedHashMap<>();
     private final Map<Volume, Lane> writers = new LinkedHashMap<>();
     private final EdgeEnvironment environment;
@@ -173,11 +175,16 @@ final class DiskThreads implements AutoCloseable {
             workers.get(chosen)
                     .execute(() -> {
                         try {
-                            task.run();
+                            ScopedValue.where(CURRENT, this).run(task);
                         } finally {
                             ended(chosen);
                         }
                     });
+        }
+
+        /** Returns whether the caller is a thread of another lane. */
+        boolean isForeign() {
+            return !equals(CURRENT.orElse(this));
         }
 
         private int leastBusy() {

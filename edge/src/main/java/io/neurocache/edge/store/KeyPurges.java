@@ -54,7 +54,8 @@ final class KeyPurges {
     }
 
     List<KeyPurge> of(String key) {
-        return byKey.isEmpty() ? List.of() : byKey.getOrDefault(key, List.of());
+        // The map's own size is only an estimate while other keys change.
+        return bytes.get() == 0 ? List.of() : byKey.getOrDefault(key, List.of());
     }
 
     List<String> keys() {

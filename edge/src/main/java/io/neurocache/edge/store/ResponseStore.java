@@ -58,7 +58,6 @@ public final class ResponseStore implements AutoCloseable {
     private final Pins pins;
     private final Evictor evictor;
     private final Set<Long> discarded = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable DiskThreads disks;
 
     private ResponseStore(Slab slab, Evictor evictor) {
         this.slab = slab;
@@ -96,12 +95,12 @@ public final class ResponseStore implements AutoCloseable {
 
     /** Lets other threads wait for the disks from now on. Called once. */
     public void startDiskThreads(EdgeEnvironment environment) {
-        disks = new DiskThreads(slab, environment, evictor.counters);
+        evictor.disks = new DiskThreads(slab, environment, evictor.counters);
         slab.removeDamagedBy(this::discard);
     }
 
     DiskThreads disks() {
-        return Objects.requireNonNull(disks, "the disk threads are not started");
+        return Objects.requireNonNull(evictor.disks, "the disk threads are not started");
     }
 
     DiskThreads.Lane writers(byte[] key) {
@@ -325,8 +324,8 @@ public final class ResponseStore implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (disks != null) {
-            disks.close();
+        if (evictor.disks != null) {
+            evictor.disks.close();
         }
         bodyWriters.forEach(BodyWriter::releaseBuffers);
         slab.close();
@@ -369,6 +368,7 @@ public final class ResponseStore implements AutoCloseable {
         private final List<byte[]> stagedKeys = new ArrayList<>();
         private final RemovedKeys removedKeys = new RemovedKeys();
         private volatile IntUnaryOperator copyInstead = IntUnaryOperator.identity();
+        private volatile @Nullable DiskThreads disks;
 
         @SuppressWarnings("NullAway.Init") // Set by start, before anything is written to the slab.
         private volatile EvictionPolicy policy;
@@ -493,13 +493,28 @@ public final class ResponseStore implements AutoCloseable {
 
         private boolean evict(Slab slab, int victim) {
             boolean isRemoved =
-                    slab.testAndRelease(slab.acquireById(victim), handle -> remove(slab, handle));
+                    slab.testAndRelease(
+                            slab.acquireById(victim), handle -> removeOrPass(slab, handle));
             if (!isRemoved) {
-                // Another thread is adding or removing it. As a hit, it is not chosen again at
-                // once.
+                // It is being changed, or its disk is busy. As a hit, it is not chosen again soon.
                 policy.hit(victim);
             }
             return isRemoved;
+        }
+
+        /** Leaves an object on another disk to the threads of that, because it may block. */
+        private boolean removeOrPass(Slab slab, long handle) {
+            DiskThreads.Lane lane = disks == null ? null : disks.writers(slab.volumeOf(handle));
+            if (lane == null || !lane.isForeign()) {
+                return remove(slab, handle);
+            }
+            if (lane.isFull()) {
+                return false;
+            }
+            policy.removed(slab.id(handle));
+            slab.retain(handle);
+            lane.execute(() -> slab.testAndRelease(handle, _ -> remove(slab, handle)));
+            return true;
         }
 
         private boolean remove(Slab slab, long handle) {

@@ -359,7 +359,8 @@ public final class Variants {
             var _ = changes.begin(cacheKey);
             try {
                 List<KeyPurge> purges = pending.of(cacheKey);
-                if (!purges.isEmpty()) {
+                // If the volume has failed during the wait, they are for its successor.
+                if (!purges.isEmpty() && volume.equals(slab.volumeFor(key))) {
                     volume.runUnlessFailed(() -> removeCovered(key, purges));
                     purges.forEach(pending::remove);
                 }
@@ -398,6 +399,8 @@ public final class Variants {
         if (isFound) {
             store.removedKeys().purged(slab.keyHash(key));
         }
+        // Also before, because a publisher may finish the purge as soon as it is pending.
+        changes.changed(cacheKey);
         boolean isFirst = pending.add(purge);
         // In this order: a fetch that does not see the change sees the purge, and a change that is
         // not counted has ended, or has yet to check for purges.

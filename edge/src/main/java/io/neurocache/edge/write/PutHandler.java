@@ -180,6 +180,10 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     }
 
     private void stage() {
+        if (!api.store.isWritable(CacheKey.bytes(key))) {
+            // The previous upload may not be published yet, so preconditions would miss it.
+            writer.stop();
+        }
         long now = api.clock.millis();
         Freshness freshness =
                 Freshness.ofUpload(

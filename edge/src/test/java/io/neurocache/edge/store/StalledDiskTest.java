@@ -144,6 +144,21 @@ class StalledDiskTest {
     }
 
     @Test
+    void onlyOneUploadCreatesAKeyWhosePublicationIsLate() throws Exception {
+        rig.cluster().holdPurges();
+        Call first = rig.begin("PUT", "/cache/a", "first", "If-None-Match", "*");
+        Call second = rig.begin("PUT", "/cache/a", "second", "If-None-Match", "*");
+        stall();
+        var entry = rig.cluster().nextHeld();
+        entry.answer().accept(rig.cluster().applied(entry));
+        assertEquals(201, first.get().statusCode());
+        resume();
+        assertEquals(1, rig.cluster().submitted().size());
+        assertEquals(507, second.get().statusCode());
+        assertEquals("first", rig.get("/cache/a").body());
+    }
+
+    @Test
     void anUploadFailsAndChangesNothing() throws IOException {
         rig.send("PUT", "/cache/a", "old");
         stall();
