@@ -308,7 +308,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
     /** Starts to look for failed disks, without waiting for them. Call it every few seconds. */
     public void checkDisks() {
-        store.checkDisks();
+        objects.checkDisks();
     }
 
     /** Returns the files of the slab that are not used, with the reason. */

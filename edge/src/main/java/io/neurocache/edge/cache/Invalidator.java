@@ -73,8 +73,7 @@ final class Invalidator {
 
     /** Returns whether peers may still have a response for a key that is invalid here. */
     boolean isUnsettled(String key) {
-        return !unsettled.isEmpty()
-                && unsettled.containsKey(CacheKey.withoutScheme(CacheKey.unconditional(key)));
+        return unsettled.containsKey(CacheKey.withoutScheme(CacheKey.unconditional(key)));
     }
 
     private void settle(String key) {

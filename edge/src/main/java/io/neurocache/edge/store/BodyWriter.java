@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to one event loop, except {@link #written}, {@link #handle} and {@link #slabWriter}.
  */
 public final class BodyWriter {
-    private static final int MAX_BYTES = 256 << 10;
+    private static final int MAX_BYTES = 128 << 10;
 
     /** For all writers. Beyond that, each takes only what its source has already read. */
     private static final long MAX_TOTAL_BYTES = 8 << 20;

@@ -51,6 +51,9 @@ final class PurgeSweeper implements AutoCloseable {
     private final EdgeClock clock;
     private final Worker worker;
 
+    /** Set under the monitor of this. From then on it no longer changes the table. */
+    private volatile boolean isReplaced;
+
     /** The last purge that was applied. */
     private volatile long lastPurge;
 
@@ -97,10 +100,16 @@ final class PurgeSweeper implements AutoCloseable {
         this.checkpointNanos = sweepNanos;
     }
 
+    /** Leaves its work to another one, because its thread may never return from a failed disk. */
+    synchronized void replaceBy(PurgeSweeper successor) {
+        isReplaced = true;
+        successor.applied(lastPurge, 1);
+    }
+
     /** Called in log order, after a purge is in the table and its keys are hidden. */
     void applied(long index, Purge purge) {
         lastPurge = Math.max(lastPurge, index);
-        while (activePurges.isFull()) {
+        while (activePurges.isFull() && !isReplaced) {
             sweepNow();
         }
         synchronized (this) {
@@ -108,12 +117,16 @@ final class PurgeSweeper implements AutoCloseable {
                 // This sweep frees every object that it visits, so waiting saves nothing.
                 intervalNanos = Math.min(intervalNanos, MIN_INTERVAL_NANOS);
             }
-            unsavedBytes += NAME_OVERHEAD_BYTES;
-            for (String name : purge.names()) {
-                unsavedBytes += name.length();
-            }
-            plan();
+            applied(
+                    index,
+                    NAME_OVERHEAD_BYTES + purge.names().stream().mapToLong(String::length).sum());
         }
+    }
+
+    private synchronized void applied(long index, long bytes) {
+        lastPurge = Math.max(lastPurge, index);
+        unsavedBytes += bytes;
+        plan();
     }
 
     /** Finishes the sweep in progress, or a new one, and drops its purges from the table. */
@@ -204,7 +217,12 @@ final class PurgeSweeper implements AutoCloseable {
                 settledIndex = nextSettledIndex;
                 return true;
             }
-            sweepIndex = activePurges.beginSweep();
+            synchronized (this) {
+                if (isReplaced) {
+                    return true;
+                }
+                sweepIndex = activePurges.beginSweep();
+            }
             // Or a response that was checked before the last purge could appear after the sweep.
             variants.awaitPublishers();
             cursor = 1;
@@ -217,10 +235,14 @@ final class PurgeSweeper implements AutoCloseable {
                                 STEP_OBJECTS,
                                 handle -> isDone[0] &= visit(handle, isUrgent));
         cursor = isDone[0] ? next : cursor;
-        if (cursor == 0) {
-            activePurges.finishSweep();
-            settledIndex = nextSettledIndex;
-            counters.sweeps.increment();
+        synchronized (this) {
+            if (isReplaced) {
+                cursor = 0;
+            } else if (cursor == 0) {
+                activePurges.finishSweep();
+                settledIndex = nextSettledIndex;
+                counters.sweeps.increment();
+            }
         }
         return isDone[0];
     }

@@ -156,11 +156,6 @@ public final class ResponseStore implements AutoCloseable {
         return true;
     }
 
-    /** Starts to look for failed disks. */
-    public void checkDisks() {
-        disks().check();
-    }
-
     /** Returns the keys in the slab of the PUTs that were staged when it was opened. */
     List<byte[]> stagedKeys() {
         return List.copyOf(evictor.stagedKeys);

@@ -3,13 +3,13 @@ package io.neurocache.edge.store;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.LocalCache;
 import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.Volume;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * The stored objects of this edge and the purges applied to them. Hard purges of keys hide objects
@@ -23,9 +23,12 @@ public final class StoredObjects implements AutoCloseable {
     private final StagedPuts stagedPuts;
     private final ActivePurges activePurges;
     private final SlabPosition position;
-    private final PurgeSweeper purgeSweeper;
+
+    /** One more for each disk that has failed. Only the last one works. */
+    private final List<PurgeSweeper> sweepers = new CopyOnWriteArrayList<>();
+
     private final Scrubber scrubber;
-    private final EdgeClock clock;
+    private final EdgeEnvironment environment;
 
     /**
      * Creates an instance for the objects of a store, which the caller must close.
@@ -40,14 +43,24 @@ public final class StoredObjects implements AutoCloseable {
             EdgeEnvironment environment) {
         this.store = store;
         store.startDiskThreads(environment);
-        this.clock = environment.clock();
+        this.environment = environment;
         this.counters = counters;
         this.scrubber = new Scrubber(store, environment.worker("edge-scrub"));
         this.variants = new Variants(store, maxVariants, environment);
         this.stagedPuts = new StagedPuts(store, variants);
         this.activePurges = activePurges;
         this.position = new SlabPosition(store.slab());
-        this.purgeSweeper = new PurgeSweeper(store, variants, activePurges, counters, environment);
+        sweepers.add(new PurgeSweeper(store, variants, activePurges, counters, environment));
+    }
+
+    /** Starts to look for failed disks. Call it every ten seconds, from one thread. */
+    public void checkDisks() {
+        store.disks().check();
+        if (store.slab().failures().size() >= sweepers.size()) {
+            var successor = new PurgeSweeper(store, variants, activePurges, counters, environment);
+            sweepers.getLast().replaceBy(successor);
+            sweepers.add(successor);
+        }
     }
 
     public ResponseStore store() {
@@ -84,7 +97,7 @@ public final class StoredObjects implements AutoCloseable {
         apply(index, new Purge(Purge.Target.ALL, List.of(), false));
         // It must not stay in the table, where it would also cover the older objects of peers.
         while (activePurges.droppedIndex() < index) {
-            purgeSweeper.sweepNow();
+            sweepers.getLast().sweepNow();
         }
     }
 
@@ -96,7 +109,7 @@ public final class StoredObjects implements AutoCloseable {
      * @return the number of keys found; 0 if the purge does not name keys
      */
     public int apply(long index, Purge purge) {
-        activePurges.apply(index, purge, clock.millis());
+        activePurges.apply(index, purge, environment.clock().millis());
         counters.purgesApplied.increment();
         if (!purge.isImmediate()) {
             position.deferred(index);
@@ -105,7 +118,7 @@ public final class StoredObjects implements AutoCloseable {
             }
         }
         int found = purge.target() == Purge.Target.KEYS ? applyToKeys(index, purge) : 0;
-        purgeSweeper.applied(index, purge);
+        sweepers.getLast().applied(index, purge);
         return found;
     }
 
@@ -136,7 +149,7 @@ public final class StoredObjects implements AutoCloseable {
 
     @Override
     public void close() {
-        purgeSweeper.close();
+        sweepers.forEach(PurgeSweeper::close);
         scrubber.close();
     }
 }

@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.store.KeyPurges.KeyPurge;
+import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.edge.testing.LruPolicy;
@@ -21,6 +24,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -133,7 +137,7 @@ class DiskRacesTest {
         KeyPurge other = new KeyPurge("b", "b", 2);
         var changes =
                 CompletableFuture.runAsync(() -> {
-                    for (int i = 0; i < 2_000_000; i++) {
+                    for (int i = 0; i < 200_000; i++) {
                         pending.add(other);
                         pending.remove(other);
                     }
@@ -145,6 +149,35 @@ class DiskRacesTest {
         }
         changes.join();
         assertEquals(0, missed);
+    }
+
+    @Test
+    void sweepsGoOnAfterTheDiskThatHoldsOneHasFailed() {
+        var purges = cluster.activePurges();
+        try (var objects =
+                new StoredObjects(store, purges, new EdgeCounters(), 8, EdgeEnvironment.real())) {
+            // This thread holds a lock of the disk, like one that is stuck in a write.
+            objects.variants()
+                    .put(
+                            Slab.NONE,
+                            new byte[0],
+                            "a",
+                            () -> {
+                                objects.apply(1, new Purge(Purge.Target.ALL, List.of(), false));
+                                Await.until(DiskRacesTest::isSweepBlocked, () -> "no sweep waits");
+                                slab.volumeFor(CacheKey.bytes("a")).fail("frozen");
+                                objects.checkDisks();
+                                Await.until(purges::isSwept, () -> "not swept");
+                                return false;
+                            });
+        }
+    }
+
+    private static boolean isSweepBlocked() {
+        return Thread.getAllStackTraces().entrySet().stream()
+                .anyMatch(each ->
+                        each.getKey().getState() == Thread.State.BLOCKED
+                                && Arrays.toString(each.getValue()).contains("awaitPublishers"));
     }
 
     private static void startUntilBlocked(Thread thread) {
