@@ -3,7 +3,6 @@ package io.neurocache.edge.access;
 import io.neurocache.base.Check;
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Tokens;
-import java.util.HexFormat;
 
 /**
  * A token that authorizes remote clients to write to the cache and to use the operator pages.
@@ -29,11 +28,7 @@ public record AccessToken(String hash) {
         Check.argument(
                 secret.chars().allMatch(c -> Tokens.isAlphanumericOr("-._~+/=", c)),
                 "a token may only contain A-Z, a-z, 0-9 and the characters -._~+/=");
-        return new AccessToken(hashOf(secret));
-    }
-
-    static String hashOf(String secret) {
-        return HexFormat.of().formatHex(Sha256.of(secret));
+        return new AccessToken(Sha256.hex(secret));
     }
 
     /** Hides the hash. */

@@ -1,5 +1,6 @@
 package io.neurocache.edge.access;
 
+import io.neurocache.base.Sha256;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,7 @@ public final class AccessTokens {
 
     /** Replaces the tokens that are derived from the cluster's secret. */
     public void replaceDerived(List<String> secrets) {
-        derived = secrets.stream().map(AccessToken::hashOf).toList();
+        derived = secrets.stream().map(Sha256::hex).toList();
     }
 
     /** Sets a token that counts as the node's own; null for none. */
@@ -66,7 +67,7 @@ public final class AccessTokens {
             return null;
         }
         // The time that a lookup takes depends on the hash, which reveals nothing about the secret.
-        String hash = AccessToken.hashOf(secret);
+        String hash = Sha256.hex(secret);
         return hash.equals(local) ? own : scopeOf(hash) == null ? null : hash;
     }
 

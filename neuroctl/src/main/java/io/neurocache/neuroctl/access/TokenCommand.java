@@ -81,7 +81,7 @@ public sealed interface TokenCommand extends Action {
             String secret = PREFIX + base64 + "." + authority;
             String id = HexFormat.of().toHexDigits(random.nextInt());
             String scopeName = scope.name().toLowerCase(Locale.ROOT);
-            String hash = HexFormat.of().formatHex(Sha256.of(secret));
+            String hash = Sha256.hex(secret);
             long now = Instant.now().getEpochSecond();
             change(
                     tokens ->

@@ -9,7 +9,6 @@ import io.neurocache.neuroctl.command.Io;
 import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.HexFormat;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -64,7 +63,7 @@ public sealed interface PredictCommand extends Action {
                         file + " is damaged, or not a model; nothing was changed",
                         "use a model that neurod train created");
             }
-            String name = HexFormat.of().formatHex(Sha256.of(model));
+            String name = Sha256.hex(model);
             io.client().put(ModelNames.ACTIVE_KEY, ByteString.wrap(model));
             io.result(
                     Map.of("model", name),

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -72,13 +71,13 @@ record Invitations(ClusterStore store, InstantSource clock, Supplier<String> clu
             return "The cluster does not know this invitation: it is mistyped or has expired.";
         } else if (entry.expiresMs <= clock.millis()) {
             return "This invitation has expired.";
-        } else if (entry.nodes.contains(hash(node))) {
+        } else if (entry.nodes.contains(Sha256.hex(node))) {
             return "";
         } else if (entry.nodes.size() >= entry.uses) {
             return "This invitation is used up.";
         }
         List<String> nodes = new ArrayList<>(entry.nodes);
-        nodes.add(hash(node));
+        nodes.add(Sha256.hex(node));
         all.put(keyOf(secret), new Entry(entry.expiresMs, entry.uses, nodes));
         return "";
     }
@@ -107,10 +106,6 @@ record Invitations(ClusterStore store, InstantSource clock, Supplier<String> clu
     }
 
     private String keyOf(String secret) {
-        return hash(hash(clusterSecret.get()) + secret);
-    }
-
-    static String hash(String text) {
-        return HexFormat.of().formatHex(Sha256.of(text));
+        return Sha256.hex(Sha256.hex(clusterSecret.get()) + secret);
     }
 }

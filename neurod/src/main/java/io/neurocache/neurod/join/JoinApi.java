@@ -2,6 +2,7 @@ package io.neurocache.neurod.join;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.neurocache.base.Sha256;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
@@ -200,7 +201,7 @@ public final class JoinApi {
         Guests.Request request =
                 new Guests.Request(
                         invitation.secret(),
-                        Invitations.hash(joiner.secret().text() + joiner.raft.directoryId()),
+                        Sha256.hex(joiner.secret().text() + joiner.raft.directoryId()),
                         joiner.raftAddress(host).toString(),
                         joiner.secret().authority().hash());
         for (int tries = 1; ; tries++) {

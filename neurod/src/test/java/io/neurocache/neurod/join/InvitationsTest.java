@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.neurocache.base.Sha256;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.KvRequest;
@@ -84,7 +85,7 @@ final class InvitationsTest {
 
         assertEquals(
                 "The cluster does not know this invitation: it is mistyped or has expired.",
-                invitations.redeem(Invitations.hash("secret"), "c"));
+                invitations.redeem(Sha256.hex("secret"), "c"));
         now = now.plus(HOUR);
         assertEquals("This invitation has expired.", invitations.redeem("secret", "c"));
         assertEquals("This invitation has expired.", invitations.redeem("secret", "b"));

@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HexFormat;
 
 /**
  * The weights of a model in one file, with metadata and a checksum: those of the forecast and the
@@ -114,6 +113,6 @@ public record ModelFile(String metadata, float[] weights) {
 
     /** Returns the name of a file in the cluster: its SHA-256 in hexadecimal. */
     public static String name(byte[] file) {
-        return HexFormat.of().formatHex(Sha256.of(file));
+        return Sha256.hex(file);
     }
 }

@@ -22,7 +22,6 @@ import java.security.spec.ECPrivateKeySpec;
 import java.security.spec.ECPublicKeySpec;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import javax.crypto.KeyAgreement;
 
@@ -66,11 +65,7 @@ public final class ClusterAuthority {
 
     /** Returns the SHA-256 of an authority's public key (SubjectPublicKeyInfo), in hexadecimal. */
     public static String hashOf(X509Certificate authority) {
-        return hashOf(authority.getPublicKey());
-    }
-
-    private static String hashOf(PublicKey key) {
-        return HexFormat.of().formatHex(Sha256.of(key.getEncoded()));
+        return Sha256.hex(authority.getPublicKey().getEncoded());
     }
 
     /** Returns the {@linkplain #hashOf hash} of the current authority, the same on all nodes. */
@@ -142,7 +137,8 @@ public final class ClusterAuthority {
         try {
             KeyPair keys = keysOf(seed);
             // Browsers list authorities by name; the hash distinguishes those of several clusters.
-            String name = "NeuroCache CA " + hashOf(keys.getPublic()).substring(0, 8);
+            String name =
+                    "NeuroCache CA " + Sha256.hex(keys.getPublic().getEncoded()).substring(0, 8);
             return new Authority(issuer.authority(name, keys, FOREVER), keys.getPrivate());
         } catch (GeneralSecurityException e) {
             throw new AssertionError("every Java platform must have P-256", e);
