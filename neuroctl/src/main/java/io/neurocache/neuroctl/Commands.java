@@ -23,6 +23,7 @@ import io.neurocache.neuroctl.status.DoctorCommand;
 import io.neurocache.neuroctl.status.EventsCommand;
 import io.neurocache.neuroctl.status.LogsCommand;
 import io.neurocache.neuroctl.status.StatusCommand;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -41,92 +42,52 @@ final class Commands {
 
     static final List<Section> SECTIONS =
             List.of(
-                    new Section(
+                    section(
                             "Sites",
-                            List.of(
-                                    StatusCommand.class,
-                                    TopCommand.class,
-                                    ReportCommand.Explain.class,
-                                    CachePurgeCommand.class,
-                                    EventsCommand.class,
-                                    ReportCommand.Ui.class,
-                                    SiteCommand.Add.class,
-                                    SiteCommand.Ls.class,
-                                    SiteCommand.Set.class,
-                                    SiteCommand.Remove.class)),
-                    new Section(
-                            "Configuration of all nodes",
-                            List.of(
-                                    ConfigCommand.Check.class,
-                                    ConfigCommand.Apply.class,
-                                    ConfigCommand.View.class,
-                                    ConfigCommand.History.class,
-                                    ConfigCommand.Rollback.class,
-                                    ConfigCommand.Reload.class)),
-                    new Section(
+                            StatusCommand.class,
+                            TopCommand.class,
+                            ReportCommand.Explain.class,
+                            CachePurgeCommand.class,
+                            EventsCommand.class,
+                            ReportCommand.Ui.class,
+                            SiteCommand.class),
+                    section("Configuration of all nodes", ConfigCommand.class),
+                    section(
                             "Cached objects",
-                            List.of(
-                                    ObjectCommand.Get.class,
-                                    ObjectCommand.Put.class,
-                                    PrefetchCommand.Prefetch.class,
-                                    PrefetchCommand.Warm.class,
-                                    ObjectCommand.Ls.class,
-                                    ObjectCommand.Stat.class,
-                                    ReportCommand.Origins.class,
-                                    ReportCommand.Slabs.class)),
-                    new Section(
+                            ObjectCommand.class,
+                            PrefetchCommand.class,
+                            ReportCommand.Origins.class,
+                            ReportCommand.Slabs.class),
+                    section(
                             "Cluster",
-                            List.of(
-                                    LogsCommand.class,
-                                    DoctorCommand.class,
-                                    JoinCommand.Invite.class,
-                                    JoinCommand.Join.class,
-                                    JoinCommand.Leave.class,
-                                    DnsCommand.class,
-                                    MemberCommand.Ls.class,
-                                    MemberCommand.Add.class,
-                                    MemberCommand.Drain.class,
-                                    MemberCommand.Fence.class,
-                                    ClusterFinalizeCommand.class,
-                                    MemberCommand.Promote.class,
-                                    MemberCommand.Remove.class,
-                                    MemberCommand.TransferLeader.class,
-                                    SnapshotCommand.Save.class,
-                                    SnapshotCommand.Restore.class)),
-                    new Section(
-                            "Prediction",
-                            List.of(
-                                    PredictStatusCommand.class,
-                                    PredictCommand.On.class,
-                                    PredictCommand.Off.class,
-                                    PredictCommand.Activate.class,
-                                    PredictCommand.Deactivate.class)),
-                    new Section(
-                            "Access",
-                            List.of(
-                                    TokenCommand.Create.class,
-                                    TokenCommand.Ls.class,
-                                    TokenCommand.Revoke.class,
-                                    CertShowCommand.class)),
-                    new Section(
-                            "Keys and values",
-                            List.of(
-                                    KeyCommand.Get.class,
-                                    KeyCommand.Put.class,
-                                    KeyCommand.Del.class,
-                                    KeyCommand.Cas.class,
-                                    KeyCommand.Scan.class,
-                                    KeyCommand.Watch.class)),
-                    new Section(
+                            LogsCommand.class,
+                            DoctorCommand.class,
+                            JoinCommand.class,
+                            DnsCommand.class,
+                            MemberCommand.class,
+                            ClusterFinalizeCommand.class,
+                            SnapshotCommand.class),
+                    section("Prediction", PredictStatusCommand.class, PredictCommand.class),
+                    section("Access", TokenCommand.class, CertShowCommand.class),
+                    section("Keys and values", KeyCommand.class),
+                    section(
                             "Settings of neuroctl",
-                            List.of(
-                                    SettingsCommand.Login.class,
-                                    SettingsCommand.Logout.class,
-                                    SettingsCommand.Show.class,
-                                    CompletionCommand.class,
-                                    ManualCommand.class)));
+                            SettingsCommand.class,
+                            CompletionCommand.class,
+                            ManualCommand.class));
 
     private Commands() {}
+
+    /** A sealed type stands for all its commands. */
+    private static Section section(String heading, Class<?>... types) {
+        List<Class<? extends Action>> commands = new ArrayList<>();
+        for (Class<?> type : types) {
+            Class<?>[] family =
+                    type.isSealed() ? type.getPermittedSubclasses() : new Class<?>[] {type};
+            Stream.of(family).forEach(each -> commands.add(each.asSubclass(Action.class)));
+        }
+        return new Section(heading, commands);
+    }
 
     static Stream<Class<? extends Action>> all() {
         return SECTIONS.stream().flatMap(section -> section.commands().stream());
@@ -151,15 +112,12 @@ final class Commands {
     /** Returns picocli's model of a command, without the global options. */
     static CommandSpec spec(Class<? extends Action> type) {
         CommandSpec spec = CommandSpec.forAnnotatedObject(type);
-        return Action.OnEdge.class.isAssignableFrom(type)
-                ? spec.addOption(
-                        OptionSpec.builder(EDGE)
-                                .type(String.class)
-                                .paramLabel("HOST:PORT")
-                                .description(
-                                        "HTTP address of an edge. Default: the first to respond.")
-                                .build())
-                : spec;
+        if (Action.OnEdge.class.isAssignableFrom(type)) {
+            var edge = OptionSpec.builder(EDGE).type(String.class).paramLabel("HOST:PORT");
+            edge.description("HTTP address of an edge. Default: the first to respond.");
+            spec.addOption(edge.build());
+        }
+        return spec;
     }
 
     static String name(Class<? extends Action> type) {
