@@ -49,21 +49,19 @@ final class CompletionCommand implements Action {
             if (words.length == 2 && !root.getSubcommands().containsKey(words[0])) {
                 root.addSubcommand(words[0], CommandSpec.create());
             }
-            CommandLine command =
-                    new CommandLine(Commands.spec(type)).addMixin("global", new GlobalOptions());
-            command.getCommandSpec().name(words[words.length - 1]).aliases(new String[0]);
-            for (OptionSpec option : List.copyOf(command.getCommandSpec().options())) {
+            CommandSpec command = Commands.spec(type);
+            command.addMixin("global", CommandSpec.forAnnotatedObject(new GlobalOptions()));
+            command.name(words[words.length - 1]).aliases(new String[0]);
+            for (OptionSpec option : List.copyOf(command.options())) {
                 if (option.type().isEnum()) { // picocli would offer the constants in upper case.
-                    command.getCommandSpec()
-                            .remove(option)
-                            .addOption(
-                                    option.toBuilder()
-                                            .completionCandidates(
-                                                    Invocation.constants(option.type()))
-                                            .build());
+                    List<String> lower = Invocation.constants(option.type());
+                    command.remove(option)
+                            .addOption(option.toBuilder().completionCandidates(lower).build());
                 }
             }
-            root.getSubcommands().getOrDefault(words[0], root).addSubcommand(command);
+            root.getSubcommands()
+                    .getOrDefault(words[0], root)
+                    .addSubcommand(new CommandLine(command));
         }
         return root.addSubcommand("help", CommandSpec.create())
                 .addSubcommand("version", CommandSpec.create());
@@ -82,12 +80,10 @@ final class CompletionCommand implements Action {
             lines.add(
                     condition + " -a " + last + " -d " + quoted(Commands.about(type).header()[0]));
             for (OptionSpec option : Commands.spec(type).options()) {
-                lines.add(
-                        seen(last)
-                                + " -l "
-                                + option.longestName().substring(2)
-                                + (option.arity().max() == 0 ? " -d " : " -r -d ")
-                                + quoted(option.description()[0]));
+                String name =
+                        option.longestName().substring(2)
+                                + (option.arity().max() == 0 ? "" : " -r");
+                lines.add(seen(last) + " -l " + name + " -d " + quoted(option.description()[0]));
             }
         }
         return lines.stream()

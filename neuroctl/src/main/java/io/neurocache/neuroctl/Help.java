@@ -66,16 +66,11 @@ final class Help {
 
     static String group(String word) {
         List<Class<? extends Action>> commands = Commands.group(word);
-        return "Usage: neuroctl "
-                + word
-                + " COMMAND\n"
+        Stream<String> examples = commands.stream().map(type -> Commands.about(type).footer()[0]);
+        return "Usage: neuroctl %s COMMAND\n".formatted(word)
                 + block("Commands", commands.stream().map(Help::summary))
-                + block(
-                        "Examples",
-                        commands.stream().limit(3).map(type -> Commands.about(type).footer()[0]))
-                + "\nneuroctl "
-                + word
-                + " COMMAND --help describes a command.\n";
+                + block("Examples", examples.limit(3))
+                + "\nneuroctl %s COMMAND --help describes a command.\n".formatted(word);
     }
 
     static String of(Class<? extends Action> type) {

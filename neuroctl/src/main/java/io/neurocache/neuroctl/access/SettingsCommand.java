@@ -128,11 +128,7 @@ public sealed interface SettingsCommand extends Action {
                     fields.put(key.text() + "-origin", value.origin());
                 }
             }
-            if (io.format().isObject()) {
-                io.object(fields);
-            } else {
-                io.out().table(rows);
-            }
+            io.table(fields, rows);
         }
     }
 }

@@ -125,12 +125,8 @@ public sealed interface TokenCommand extends Action {
         private record Token(String id, String scope, String ca, String created, String name) {
             static Token of(TokenList.Token token) {
                 String created = Instant.ofEpochSecond(token.created()).toString();
-                return new Token(
-                        token.id(),
-                        token.scope(),
-                        "%.8s".formatted(token.authority()),
-                        created,
-                        token.name());
+                String ca = "%.8s".formatted(token.authority());
+                return new Token(token.id(), token.scope(), ca, created, token.name());
             }
         }
 

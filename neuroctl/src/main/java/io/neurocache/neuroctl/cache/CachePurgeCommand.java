@@ -1,6 +1,5 @@
 package io.neurocache.neuroctl.cache;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
@@ -9,7 +8,10 @@ import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.Format;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,14 +61,6 @@ public final class CachePurgeCommand implements Action.OnEdge {
 
     @Mixin final PendingWrite pending = new PendingWrite();
 
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    private record Request(
-            boolean soft,
-            @Nullable List<String> keys,
-            @Nullable List<String> tags,
-            @Nullable String prefix,
-            @Nullable Boolean all) {}
-
     /** The number of objects that edges hold, and whether there are no more. */
     private record Count(long objects, boolean isComplete) {
         @Override
@@ -78,8 +72,14 @@ public final class CachePurgeCommand implements Action.OnEdge {
 
     @Override
     public void run(Io io) throws IOException {
-        if (Math.min(1, keys.size()) + Math.min(1, tags.size()) + prefixes.size() + (isAll ? 1 : 0)
-                != 1) {
+        Map<String, @Nullable Object> request = new LinkedHashMap<>(Map.of("soft", isSoft));
+        request.put("keys", keys.isEmpty() ? null : keys);
+        request.put("tags", tags.isEmpty() ? null : tags);
+        request.put("prefix", prefixes.isEmpty() ? null : prefixes.getFirst());
+        request.put("all", isAll ? true : null);
+        request.values().removeIf(Objects::isNull);
+        int targets = request.size() - 1;
+        if (targets != 1 || prefixes.size() > 1) {
             throw CommandException.usage(
                     "cache purge takes exactly one of KEY..., --tag T, --prefix P and --all");
         }
@@ -95,13 +95,6 @@ public final class CachePurgeCommand implements Action.OnEdge {
             }
             detail = ": " + count;
         }
-        Request request =
-                new Request(
-                        isSoft,
-                        keys.isEmpty() ? null : keys,
-                        tags.isEmpty() ? null : tags,
-                        prefixes.isEmpty() ? null : prefixes.getFirst(),
-                        isAll ? true : null);
         EdgeClient.Response response =
                 io.edge().post("/purge", AdminJson.write(request)).require(200, 202);
         PendingWrite.Result result = pending.finish(response, io);

@@ -126,15 +126,10 @@ public sealed interface ObjectCommand extends Action.OnEdge {
         }
 
         private Map<String, String> fields() throws CommandException {
-            Map<String, String> fields =
-                    new TreeMap<>(
-                            Map.of(
-                                    "Content-Type",
-                                    contentType,
-                                    "Cache-Control",
-                                    cacheControl,
-                                    "Cache-Tag",
-                                    String.join(", ", tags)));
+            Map<String, String> fields = new TreeMap<>();
+            fields.put("Content-Type", contentType);
+            fields.put("Cache-Control", cacheControl);
+            fields.put("Cache-Tag", String.join(", ", tags));
             fields.values().removeIf(String::isEmpty);
             for (Map.Entry<String, String> field : fields.entrySet()) {
                 if (!field.getValue().chars().allMatch(c -> c >= ' ' && c < 0x7f)) {
@@ -176,18 +171,8 @@ public sealed interface ObjectCommand extends Action.OnEdge {
         @Override
         public void run(Io io) throws IOException {
             CommandException.requireRange("--limit", limit, MAX_LIMIT);
-            String path =
-                    EdgeClient.query(
-                            "/admin/objects",
-                            "prefix",
-                            prefix,
-                            "after",
-                            after,
-                            "limit",
-                            Integer.toString(limit),
-                            "timeout",
-                            searchTimeout(io));
-            Listing listing = io.edge().json(path, Listing.class);
+            String path = EdgeClient.query("/admin/objects", "prefix", prefix, "after", after);
+            Listing listing = search(path + "&limit=" + limit, Listing.class, io);
             io.data(
                     listing,
                     listing.objects().stream().map(each -> line(each, io.format())).toList());
@@ -225,16 +210,15 @@ public sealed interface ObjectCommand extends Action.OnEdge {
 
         @Override
         public void run(Io io) throws IOException {
-            String path =
-                    EdgeClient.query("/admin/object", "key", key, "timeout", searchTimeout(io));
-            Found found = io.edge().json(path, Found.class);
+            Found found = search(EdgeClient.query("/admin/object", "key", key), Found.class, io);
             io.object(found.object());
             io.warnOfMissing(found.missingNodes());
         }
     }
 
-    /** Returns the milliseconds that nodes get for a search, less than this client waits. */
-    private static String searchTimeout(Io io) throws IOException {
-        return Long.toString(Math.clamp(io.settings().timeout().toMillis() * 2 / 3, 1, 600_000));
+    /** Gives the nodes less time for a search than this client waits. */
+    private static <T> T search(String query, Class<T> type, Io io) throws IOException {
+        long millis = Math.clamp(io.settings().timeout().toMillis() * 2 / 3, 1, 600_000);
+        return io.edge().json(query + "&timeout=" + millis, type);
     }
 }

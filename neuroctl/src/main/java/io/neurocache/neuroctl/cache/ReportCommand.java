@@ -77,7 +77,7 @@ public sealed interface ReportCommand extends Action.OnEdge {
                     rows.add(row);
                 }
             }
-            io.out().table(rows);
+            io.table(routes, rows);
         }
 
         private static String millis(JsonNode origin, String path) {
@@ -94,20 +94,13 @@ public sealed interface ReportCommand extends Action.OnEdge {
         @Override
         public void run(Io io) throws IOException {
             AdminReply.Slab slab = io.edge().json("/admin/slab", AdminReply.Slab.class);
-            if (io.format().isObject()) {
-                io.object(slab);
-            } else {
-                io.out()
-                        .table(
-                                List.of("OBJECTS_UP_TO", "PAGES", "SLOTS", "USED"),
-                                slab.classes(),
-                                each ->
-                                        List.of(
-                                                Output.size(each.classBytes()),
-                                                each.pages(),
-                                                each.slots(),
-                                                each.usedSlots()));
+            List<List<?>> rows = new ArrayList<>();
+            rows.add(List.of("OBJECTS_UP_TO", "PAGES", "SLOTS", "USED"));
+            for (AdminReply.SizeClass each : slab.classes()) {
+                String size = Output.size(each.classBytes());
+                rows.add(List.of(size, each.pages(), each.slots(), each.usedSlots()));
             }
+            io.table(slab, rows);
         }
     }
 

@@ -76,11 +76,7 @@ public final class DnsCommand implements Action {
                     "\"%s\" => {\n  service_types => \"%s\"\n%s}\n"
                             .formatted(zone.getKey(), check, addresses(zone.getValue()).indent(2)));
         }
-        String config =
-                config(
-                        checks.toString().indent(2),
-                        map(zones.keySet()).indent(4),
-                        addresses.toString().indent(6));
+        String config = config(checks.toString(), map(zones.keySet()), addresses.toString());
         io.data(Map.of("config", config), config.lines().toList());
     }
 
@@ -102,7 +98,7 @@ public final class DnsCommand implements Action {
           } }
         } }\
         """
-                .formatted(checks, map, addresses);
+                .formatted(checks.indent(2), map.indent(4), addresses.indent(6));
     }
 
     /** Two failed checks take less than the 7 s for which a stopping node still listens. */
@@ -151,15 +147,15 @@ public final class DnsCommand implements Action {
     }
 
     private static InetAddress[] resolve(String host, String id) throws CommandException {
+        if (host.isEmpty()) {
+            throw CommandException.usage("--address " + id + " has an empty host");
+        }
         try {
-            if (!host.isEmpty()) {
-                return InetAddress.getAllByName(host);
-            }
+            return InetAddress.getAllByName(host);
         } catch (UnknownHostException _) {
             throw CommandException.failed(
                     "cannot resolve " + host, "give the address with --address " + id + "=IP");
         }
-        throw CommandException.usage("--address " + id + " has an empty host");
     }
 
     /** Returns how visitors are mapped to zones: by distance, if there are several. */

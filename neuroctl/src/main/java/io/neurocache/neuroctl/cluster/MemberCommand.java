@@ -23,29 +23,21 @@ public sealed interface MemberCommand extends Action {
             header = "List the members of the cluster.",
             footer = {"neuroctl cluster members", "neuroctl cluster members --json"})
     final class Ls implements MemberCommand {
-        private record Member(long id, String raft, String edge, String role, boolean draining) {
-            static Member of(Reply.Member member) {
-                return new Member(
-                        member.id(),
-                        member.raft(),
-                        member.edge(),
-                        member.kind().text(),
-                        member.isDrained());
-            }
-
-            List<?> row() {
-                return List.of(
-                        id,
-                        raft,
-                        edge.isEmpty() ? "-" : edge,
-                        draining ? role + ", draining" : role);
-            }
-        }
+        private record Member(long id, String raft, String edge, String role, boolean draining) {}
 
         @Override
         public void run(Io io) throws IOException {
-            List<Member> members = io.client().members().stream().map(Member::of).toList();
-            io.list("members", members, List.of("ID", "RAFT", "EDGE", "ROLE"), Member::row);
+            List<Member> members = io.client().members().stream().map(Ls::shown).toList();
+            io.list("members", members, List.of("ID", "RAFT", "EDGE", "ROLE"), Ls::row);
+        }
+
+        private static Member shown(Reply.Member of) {
+            return new Member(of.id(), of.raft(), of.edge(), of.kind().text(), of.isDrained());
+        }
+
+        private static List<?> row(Member member) {
+            String role = member.role + (member.draining ? ", draining" : "");
+            return List.of(member.id, member.raft, member.edge.isEmpty() ? "-" : member.edge, role);
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
  */
 public record CacheName(String scheme, String host, String target) {
     private static final String OBJECTS = "/cache/";
+    private static final Pattern LOOPBACK = Pattern.compile("(localhost|127\\..*|\\[::1])(:\\d+)?");
     private static final Pattern URL = Pattern.compile("(?i)(https?)://([^/?#]*)([^#]*)");
 
     /** Parses a URL, however its host is written, or a key. */
@@ -23,23 +24,13 @@ public record CacheName(String scheme, String host, String target) {
             return new CacheName("", "", text);
         }
         String scheme = url.group(1).toLowerCase(Locale.ROOT);
-        String host = host(url.group(2).toLowerCase(Locale.ROOT));
+        String host = url.group(2).toLowerCase(Locale.ROOT).replaceFirst("\\.?(:(80|443)?)?$", "");
         String rest = encoded(url.group(3));
         // The URL of an object on an edge, as used with curl.
-        if (isLoopback(host) && rest.startsWith(OBJECTS)) {
+        if (LOOPBACK.matcher(host).matches() && rest.startsWith(OBJECTS)) {
             return new CacheName("", "", rest.substring(OBJECTS.length()));
         }
         return new CacheName(scheme, host, rest.startsWith("/") ? rest : "/" + rest);
-    }
-
-    private static String host(String authority) {
-        String host = authority.replaceFirst(":(80|443)?$", "");
-        return host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
-    }
-
-    private static boolean isLoopback(String host) {
-        String name = host.replaceFirst(":\\d+$", "");
-        return name.equals("localhost") || name.startsWith("127.") || name.equals("[::1]");
     }
 
     /** Encodes what browsers show decoded. */

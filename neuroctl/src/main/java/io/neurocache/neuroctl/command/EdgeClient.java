@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * of the time of {@code java.net.http}.
  */
 public final class EdgeClient {
-    private static final Pattern ADDRESS = Pattern.compile("(https?://)?([^/]*?)(:\\d+)?/?");
+    private static final Pattern ADDRESS = Pattern.compile("(https?://)?([^/]*?(:\\d+)?)/?");
     private static final CacheName NO_PAGE = CacheName.of("");
     private static final int PROBE_MILLIS = 500;
     private static final int MIN_HEALTH_MILLIS = 2_000;
@@ -80,7 +80,8 @@ public final class EdgeClient {
         this.timeoutMillis = (int) settings.timeout().toMillis();
         this.member = "";
         try {
-            this.edge = Endpoint.parse(parts.matches() ? authority(parts, isSecure) : address);
+            String port = isSecure && parts.group(3) == null ? ":443" : "";
+            this.edge = Endpoint.parse(parts.matches() ? parts.group(2) + port : address);
         } catch (IllegalArgumentException e) {
             throw CommandException.usage(
                     String.valueOf(e.getMessage()),
@@ -94,10 +95,6 @@ public final class EdgeClient {
         this.settings = other.settings;
         this.timeoutMillis = timeoutMillis;
         this.member = member;
-    }
-
-    private static String authority(Matcher url, boolean isSecure) {
-        return url.group(2) + Objects.requireNonNullElse(url.group(3), isSecure ? ":443" : "");
     }
 
     public static EdgeClient of(Reply.Member member, Io io) throws CommandException {
@@ -173,9 +170,9 @@ public final class EdgeClient {
         return new EdgeClient(this, millis, member);
     }
 
-    /** Returns the milliseconds after which a relay must respond, before this client times out. */
-    String relayTimeout() {
-        return Long.toString(timeoutMillis * 9L / 10);
+    /** Returns the path of a relay to a member. It must respond before this client times out. */
+    String relayed(String path, String to) {
+        return query(path, "to", to, "timeout", Long.toString(timeoutMillis * 9L / 10));
     }
 
     /** Returns a path with a query of names and values, which it encodes. */
@@ -240,17 +237,9 @@ public final class EdgeClient {
     }
 
     private HttpURLConnection connect(Head head, boolean isStreamed) throws CommandException {
-        String path =
-                member.isEmpty()
-                        ? head.path
-                        : query(
-                                "/admin/relay",
-                                "to",
-                                member,
-                                "timeout",
-                                relayTimeout(),
-                                "path",
-                                head.path);
+        String relayed =
+                relayed("/admin/relay", member) + "&path=" + URLEncoder.encode(head.path, UTF_8);
+        String path = member.isEmpty() ? head.path : relayed;
         try {
             HttpURLConnection connection = prepare(head.object, path);
             connection.setRequestMethod(head.method);

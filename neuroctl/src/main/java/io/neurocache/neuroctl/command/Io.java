@@ -51,7 +51,7 @@ public record Io(
     }
 
     public Format format() {
-        return settings.format();
+        return settings.options.isJson ? Format.JSON : settings.options.output;
     }
 
     /** Prints a message to stderr, unless {@code --quiet} is given. */
@@ -125,6 +125,11 @@ public record Io(
         }
     }
 
+    /** Prints data: an object in JSON and YAML, else a table whose first row is the header. */
+    public void table(Object object, List<? extends List<?>> rows) throws IOException {
+        data(object, Output.aligned(rows));
+    }
+
     /** Prints data: an object in JSON and YAML, else lines. */
     public void data(Object object, List<String> lines) throws IOException {
         if (format().isObject()) {
@@ -183,7 +188,7 @@ public record Io(
      * @throws CommandException unless confirmed
      */
     public void confirm(String what) throws IOException {
-        if (settings.yes()) {
+        if (settings.options.isConfirmed) {
             return;
         }
         String hint = "use --yes to skip the confirmation";

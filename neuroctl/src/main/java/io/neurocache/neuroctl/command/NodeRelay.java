@@ -55,10 +55,7 @@ public final class NodeRelay implements Relay {
         String to = nodes.containsKey(server) ? "" : server.toString();
         HttpURLConnection connection;
         try {
-            connection =
-                    client.connect(
-                            EdgeClient.query(
-                                    "/admin/raft", "to", to, "timeout", client.relayTimeout()));
+            connection = client.connect(client.relayed("/admin/raft", to));
         } catch (CommandException e) {
             throw notSent(e);
         }

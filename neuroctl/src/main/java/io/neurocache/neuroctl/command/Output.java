@@ -62,8 +62,9 @@ public final class Output {
         }
     }
 
-    /** Writes a table with aligned columns; the first row is the header. */
-    public void table(List<? extends List<?>> rows) throws OutputException {
+    /** Returns a table with aligned columns; the first row is the header. */
+    static List<String> aligned(List<? extends List<?>> rows) {
+        List<String> lines = new ArrayList<>();
         int[] widths = new int[rows.stream().mapToInt(List::size).max().orElse(0)];
         for (List<?> row : rows) {
             for (int i = 0; i < row.size(); i++) {
@@ -76,15 +77,16 @@ public final class Output {
                 String cell = row.get(i).toString();
                 line.append(cell).append(" ".repeat(widths[i] - cell.length() + 2));
             }
-            line(line.toString().stripTrailing());
+            lines.add(line.toString().stripTrailing());
         }
+        return lines;
     }
 
     public <T> void table(List<String> header, List<T> items, Function<T, List<?>> row)
             throws OutputException {
         List<List<?>> rows = new ArrayList<>(List.of(header));
         items.forEach(item -> rows.add(row.apply(item)));
-        table(rows);
+        lines(aligned(rows));
     }
 
     /** Formats a number for a table; a dash for NaN. */

@@ -1,5 +1,8 @@
 package io.neurocache.neuroctl.command;
 
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -7,7 +10,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
@@ -34,7 +36,7 @@ public final class OutputFiles {
             throws IOException {
         try {
             if (Files.exists(file) && !Files.isRegularFile(file)) {
-                fill(file, content, StandardOpenOption.WRITE);
+                fill(file, content);
             } else {
                 replace(target(file), content, mode);
             }
@@ -61,14 +63,10 @@ public final class OutputFiles {
         Path temporary = file.resolveSibling(name);
         try {
             Files.createFile(temporary, newMode);
-            fill(temporary, content, StandardOpenOption.WRITE);
+            fill(temporary, content);
             @Nullable Set<PosixFilePermission> mode = modeToKeep(file, temporary);
             if (Files.exists(file) && mode == null) {
-                fill(
-                        file,
-                        out -> Files.copy(temporary, out),
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.TRUNCATE_EXISTING);
+                fill(file, out -> Files.copy(temporary, out));
                 return;
             }
             if (mode != null) {
@@ -92,10 +90,9 @@ public final class OutputFiles {
         return hasSameOwner ? old.permissions() : null;
     }
 
-    private static void fill(
-            Path file, IoConsumer<OutputStream> content, StandardOpenOption... options)
-            throws IOException {
-        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file, options))) {
+    private static void fill(Path file, IoConsumer<OutputStream> content) throws IOException {
+        try (OutputStream out =
+                new BufferedOutputStream(Files.newOutputStream(file, WRITE, TRUNCATE_EXISTING))) {
             content.accept(out);
         }
     }

@@ -46,7 +46,7 @@ public final class Settings {
     private static final int MAX_LOCAL_BYTES = 1024;
     private static final Pattern TIME = Pattern.compile("(\\d{1,7})(ms|s|m|)");
 
-    private final GlobalOptions options;
+    final GlobalOptions options;
     private final String timeout;
     private final Map<String, String> environment;
     private final Properties login;
@@ -151,14 +151,6 @@ public final class Settings {
         }
     }
 
-    Format format() {
-        return options.isJson ? Format.JSON : options.output;
-    }
-
-    boolean yes() {
-        return options.isConfirmed;
-    }
-
     public boolean quiet() {
         return options.isQuiet;
     }
@@ -260,11 +252,8 @@ public final class Settings {
 
     @Nullable Path path(Key key) throws CommandException {
         Value value = value(key);
-        if (value.text().isEmpty()) {
-            return null;
-        }
         try {
-            return Path.of(value.text());
+            return value.text().isEmpty() ? null : Path.of(value.text());
         } catch (InvalidPathException e) {
             throw CommandException.usage(
                     value.origin() + " is not a valid file name: \"" + value.text() + "\"",

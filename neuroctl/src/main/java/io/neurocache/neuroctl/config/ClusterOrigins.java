@@ -38,9 +38,7 @@ record ClusterOrigins(EdgeClient edge, Io io) {
      * Lets the node add, change or remove a site in the current version, and activates the result.
      */
     void edit(String... parameters) throws IOException {
-        EdgeClient.Response response = edge.get(EdgeClient.query(PATH, parameters));
-        requireValid(response);
-        Version edited = version(response);
+        Version edited = version(valid(edge.get(EdgeClient.query(PATH, parameters))));
         showChanges(edited.text(), edited);
         if (edited.number() == 0) {
             io.info(
@@ -106,15 +104,14 @@ record ClusterOrigins(EdgeClient edge, Io io) {
 
     private String put(String text, Version base, String query) throws IOException {
         Map<String, String> fields = Map.of("If-Match", "\"" + base.number() + "\"");
-        EdgeClient.Response response =
-                edge.put(PATH + query, fields, new ByteArrayInputStream(text.getBytes(UTF_8)));
-        requireValid(response);
-        return response.require(200).text();
+        var body = new ByteArrayInputStream(text.getBytes(UTF_8));
+        return valid(edge.put(PATH + query, fields, body)).text();
     }
 
-    private static void requireValid(EdgeClient.Response response) throws IOException {
+    private static EdgeClient.Response valid(EdgeClient.Response response) throws IOException {
         if (response.status() == 400) {
             throw CommandException.failed(response.text().strip(), "no node was changed");
         }
+        return response.require(200);
     }
 }

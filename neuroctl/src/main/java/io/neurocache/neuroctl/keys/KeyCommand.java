@@ -27,6 +27,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -65,12 +66,11 @@ public sealed interface KeyCommand extends Action {
             ByteString value = found.value();
             if (file != null) {
                 OutputFiles.write(file, out -> out.write(value.array()));
-            } else if (io.format().isObject()) {
+            } else if (isMeta || io.format().isObject()) {
                 Value content = isMeta ? null : Value.of(value);
-                io.object(new Entry(key, content, found.index(), value.length()));
-            } else if (isMeta) {
-                List<?> row = List.of(key, found.index(), value.length());
-                io.out().table(List.of(List.of("KEY", "INDEX", "BYTES"), row));
+                Entry entry = new Entry(key, content, found.index(), value.length());
+                List<?> row = List.of(key, entry.index, entry.bytes);
+                io.table(entry, List.of(List.of("KEY", "INDEX", "BYTES"), row));
             } else if (io.format() == Format.NAME) {
                 io.out().line(key);
             } else {
@@ -370,8 +370,7 @@ public sealed interface KeyCommand extends Action {
                 io.pause(1);
                 Map<ByteString, ByteString> current = read(io);
                 for (Map.Entry<ByteString, ByteString> each : current.entrySet()) {
-                    ByteString before = known.remove(each.getKey());
-                    if (before == null || !before.equals(each.getValue())) {
+                    if (!Objects.equals(known.remove(each.getKey()), each.getValue())) {
                         report("put", each.getKey(), each.getValue(), io);
                     }
                 }

@@ -1,5 +1,6 @@
 package io.neurocache.neuroctl.predict;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Action;
@@ -28,23 +29,20 @@ public final class PredictStatusCommand implements Action {
             List.of("NODE", "BUDGET%", "MODELS", "EVICTION", "HIT%", "LRU_HIT%");
 
     /** What has happened since the nodes started, and what would have without prefetching. */
-    private record Warming(
-            double savedSeconds,
-            long waits,
-            long waitsWithout,
-            long originRequests,
-            long originRequestsWithout) {
-        static final Warming NONE = new Warming(0, 0, 0, 0, 0);
+    private static final class Warming {
+        @JsonProperty double savedSeconds;
+        @JsonProperty long waits;
+        @JsonProperty long waitsWithout;
+        @JsonProperty long originRequests;
+        @JsonProperty long originRequestsWithout;
 
-        Warming plus(JsonNode counters) {
-            return new Warming(
-                    savedSeconds
-                            + counters.path("wait_seconds_without").asDouble()
-                            - counters.path("wait_seconds").asDouble(),
-                    waits + counters.path("waits").asLong(),
-                    waitsWithout + counters.path("waits_without").asLong(),
-                    originRequests + counters.path("origin_requests").asLong(),
-                    originRequestsWithout + counters.path("origin_requests_without").asLong());
+        void add(JsonNode counters) {
+            savedSeconds += counters.path("wait_seconds_without").asDouble();
+            savedSeconds -= counters.path("wait_seconds").asDouble();
+            waits += counters.path("waits").asLong();
+            waitsWithout += counters.path("waits_without").asLong();
+            originRequests += counters.path("origin_requests").asLong();
+            originRequestsWithout += counters.path("origin_requests_without").asLong();
         }
 
         List<?> row(String origin) {
@@ -103,7 +101,7 @@ public final class PredictStatusCommand implements Action {
 
     @Override
     public void run(Io io) throws IOException {
-        Warming total = Warming.NONE;
+        Warming total = new Warming();
         Map<String, Warming> origins = new TreeMap<>();
         List<Node> nodes = new ArrayList<>();
         for (Reply.Member member : io.client().members()) {
@@ -111,12 +109,9 @@ public final class PredictStatusCommand implements Action {
             try {
                 JsonNode metrics = EdgeClient.of(member, io).metrics();
                 nodes.add(Node.of(name, metrics));
-                total = total.plus(metrics.path("predict"));
+                total.add(metrics.path("predict"));
                 for (var each : metrics.at("/predict/origins").properties()) {
-                    origins.put(
-                            each.getKey(),
-                            origins.getOrDefault(each.getKey(), Warming.NONE)
-                                    .plus(each.getValue()));
+                    origins.computeIfAbsent(each.getKey(), _ -> new Warming()).add(each.getValue());
                 }
             } catch (CommandException e) {
                 if (e.exitCode() != ExitCode.TRY_LATER) {
@@ -162,8 +157,8 @@ public final class PredictStatusCommand implements Action {
                 Locale.ROOT,
                 "Prefetching has saved %.1f s of waiting: visitors waited for an origin %d times"
                         + " instead of %d.",
-                total.savedSeconds(),
-                total.waits(),
-                total.waitsWithout());
+                total.savedSeconds,
+                total.waits,
+                total.waitsWithout);
     }
 }
