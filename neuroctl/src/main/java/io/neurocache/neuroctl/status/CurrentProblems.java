@@ -47,9 +47,11 @@ final class CurrentProblems {
     }
 
     private static boolean isCurrent(Problem problem, Node reporter, Health health) {
+        Optional<Node> subject = subject(problem, health);
+        boolean hasData = subject.filter(node -> !node.lacksData()).isPresent();
         if (health.isSplit()) {
             // The summary names the cause. Each side would blame the other.
-            return !OWN.contains(problem.id()) && subject(problem, health).isEmpty();
+            return !OWN.contains(problem.id()) && subject.isEmpty();
         }
         return switch (kind(problem)) {
             case "lost-disk" -> reporter.hasRole(NodeStatus.LOST_DISK);
@@ -67,16 +69,9 @@ final class CurrentProblems {
             case "node-down" ->
                     !reporter.hasRole(NodeStatus.LOST_DISK)
                             && !health.isOutside(reporter)
-                            && subject(problem, health)
-                                    .filter(node -> !node.lacksData())
-                                    .isPresent();
-            case "node-rejected" ->
-                    subject(problem, health)
-                            .filter(node -> !node.lacksData())
-                            .filter(node -> !health.areMembersHealthy())
-                            .isPresent();
-            case "replica-lagging" ->
-                    subject(problem, health).filter(health::isLagging).isPresent();
+                            && hasData;
+            case "node-rejected" -> hasData && !health.areMembersHealthy();
+            case "replica-lagging" -> subject.filter(health::isLagging).isPresent();
             default -> true;
         };
     }
@@ -89,11 +84,8 @@ final class CurrentProblems {
                             .filter(node -> isCurrent(problem, node, health))
                             .map(Node::name)
                             .collect(Collectors.joining(", "));
-            return new Problem(
-                    problem.id(),
-                    problem.severity(),
-                    names + ": " + problem.message(),
-                    problem.hint());
+            String message = names + ": " + problem.message();
+            return new Problem(problem.id(), problem.severity(), message, problem.hint());
         }
         Optional<Node> running = subject(problem, health).filter(node -> node.status().isPresent());
         if (kind(problem).equals("node-down") && running.isPresent()) {

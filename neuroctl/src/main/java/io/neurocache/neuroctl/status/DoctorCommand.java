@@ -65,6 +65,40 @@ public final class DoctorCommand implements Action {
 
     private final List<Check> checks = new ArrayList<>();
 
+    /** What is checked, how grave a failure is, and what to do about it. */
+    private enum Topic {
+        MEMBERS(Result.FAIL, "neuroctl status shows the members"),
+        VERSIONS(Result.WARN, "upgrade the nodes with the older version"),
+        FORMATS(
+                Result.WARN,
+                "it is raised a day after the last node's upgrade, or by neuroctl cluster"
+                        + " finalize"),
+        RAFT_PORT(Result.FAIL, "start neurod there, and open the TCP port in its firewall"),
+        HTTP_PORT(Result.WARN, "neuroctl logs --level warn may say more"),
+        UDP_PORT(
+                Result.WARN,
+                "open the UDP port in the firewall; without it, browsers and edges do without"
+                        + " HTTP/3"),
+        CLOCK(Result.WARN, "synchronize the clocks, for example with chrony"),
+        OPEN_FILES(Result.WARN, "set LimitNOFILE=65536 in the systemd unit, or ulimit -n"),
+        FREE_DISK(Result.WARN, "free some space: a node cannot write its log to a full disk"),
+        FREE_MEMORY(
+                Result.WARN,
+                "use a smaller --slab-size: hits that are not in memory wait for the disk"),
+        CERTIFICATE(
+                Result.WARN,
+                "renew the certificate; neuroctl logs --level warn says why a node did not"),
+        CONFIGURATION(Result.WARN, "neuroctl config apply replaces it on all nodes");
+
+        final Result failure;
+        final String hint;
+
+        Topic(Result failure, String hint) {
+            this.failure = failure;
+            this.hint = hint;
+        }
+    }
+
     private enum Result {
         OK,
         WARN,
@@ -110,8 +144,9 @@ public final class DoctorCommand implements Action {
         }
     }
 
-    private void add(String subject, String name, boolean isOk, String detail, String hint) {
-        add(subject, name, isOk ? Result.OK : Result.WARN, detail, isOk ? "" : hint);
+    private void add(String subject, Topic topic, boolean isOk, String detail) {
+        String name = topic.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        add(subject, name, isOk ? Result.OK : topic.failure, detail, isOk ? "" : topic.hint);
     }
 
     private void add(String subject, String name, Result result, String detail, String hint) {
@@ -119,8 +154,7 @@ public final class DoctorCommand implements Action {
     }
 
     private void cluster(Health health) {
-        Result result = health.areMembersHealthy() ? Result.OK : Result.FAIL;
-        add("cluster", "members", result, health.summary(), "neuroctl status shows the members");
+        add("cluster", Topic.MEMBERS, health.areMembersHealthy(), health.summary());
         for (EdgeMetrics.Problem problem : health.problems()) {
             Result severity = problem.isError() ? Result.FAIL : Result.WARN;
             add("cluster", "problem", severity, problem.message(), problem.hint());
@@ -131,22 +165,11 @@ public final class DoctorCommand implements Action {
                     .ifPresent(status ->
                             builds.merge(status.version(), node.name(), (a, b) -> a + " " + b));
         }
-        add(
-                "cluster",
-                "versions",
-                builds.size() < 2,
-                builds.entrySet().stream()
-                        .map(each -> each.getKey() + " on " + each.getValue())
-                        .collect(Collectors.joining(", ")),
-                "upgrade the nodes with the older version");
+        var shown = builds.keySet().stream().map(build -> build + " on " + builds.get(build));
+        add("cluster", Topic.VERSIONS, builds.size() < 2, String.join(", ", shown.toList()));
         int version = health.highest(NodeStatus::clusterVersion);
-        add(
-                "cluster",
-                "formats",
-                version == health.highest(NodeStatus::maxClusterVersion),
-                "cluster version " + version,
-                "it is raised a day after the last node's upgrade, or by neuroctl cluster"
-                        + " finalize");
+        boolean isFinal = version == health.highest(NodeStatus::maxClusterVersion);
+        add("cluster", Topic.FORMATS, isFinal, "cluster version " + version);
     }
 
     // ---- One node.
@@ -156,12 +179,8 @@ public final class DoctorCommand implements Action {
         Optional<Health.Node> raft =
                 health.nodes().stream().filter(node -> node.name().equals(name)).findFirst();
         boolean isUp = raft.isPresent() && raft.get().status().isPresent();
-        add(
-                name,
-                "raft port",
-                isUp ? Result.OK : Result.FAIL,
-                member.raft() + (isUp ? "" : ": " + raft.map(Health.Node::error).orElse("unknown")),
-                "start neurod there, and open the TCP port in its firewall");
+        String error = isUp ? "" : ": " + raft.map(Health.Node::error).orElse("unknown");
+        add(name, Topic.RAFT_PORT, isUp, member.raft() + error);
         if (!member.edge().isEmpty()) {
             edge(name, EdgeClient.of(member, io));
         }
@@ -174,24 +193,13 @@ public final class DoctorCommand implements Action {
             JsonNode health = Json.parse(edge.get("/health").require(200, 503).text());
             boolean isOk = health.path("status").asText().equals("ok");
             String reason = isOk ? "" : ": " + health.path("reason").asText();
-            add(
-                    name,
-                    "http port",
-                    isOk,
-                    address + reason,
-                    "neuroctl logs --level warn may say more");
+            add(name, Topic.HTTP_PORT, isOk, address + reason);
         } catch (CommandException e) {
-            String hint = "start neurod there, and open the TCP port in its firewall";
+            String hint = Topic.RAFT_PORT.hint;
             add(name, "http port", Result.FAIL, String.valueOf(e.getMessage()), hint);
             return;
         }
-        add(
-                name,
-                "udp port",
-                speaksQuic(Endpoint.parse(address)),
-                address,
-                "open the UDP port in the firewall; without it, browsers and edges do without"
-                        + " HTTP/3");
+        add(name, Topic.UDP_PORT, speaksQuic(Endpoint.parse(address)), address);
         try {
             host(name, edge);
         } catch (CommandException e) {
@@ -206,46 +214,25 @@ public final class DoctorCommand implements Action {
         double skew = host.timeMs() - (before + after) / 2.0;
         // The time of the request could account for half of its duration.
         boolean isInTime = Math.abs(skew) - (after - before) / 2.0 < MAX_SKEW_MILLIS;
-        String offset = "%+.0f ms from here".formatted(skew);
-        add(name, "clock", isInTime, offset, "synchronize the clocks, for example with chrony");
+        add(name, Topic.CLOCK, isInTime, "%+.0f ms from here".formatted(skew));
 
         Long files = host.maxFiles();
         if (files != null) {
-            add(
-                    name,
-                    "open files",
-                    files >= MIN_FILES,
-                    files.toString(),
-                    "set LimitNOFILE=65536 in the systemd unit, or ulimit -n");
+            add(name, Topic.OPEN_FILES, files >= MIN_FILES, files.toString());
         }
-        freeBytes(
-                name,
-                "free disk",
-                host.diskFreeBytes(),
-                MIN_DISK_BYTES,
-                "free some space: a node cannot write its log to a full disk");
-        freeBytes(
-                name,
-                "free memory",
-                host.memoryAvailableBytes(),
-                MIN_MEMORY_BYTES,
-                "use a smaller --slab-size: hits that are not in memory wait for the disk");
+        freeBytes(name, Topic.FREE_DISK, host.diskFreeBytes(), MIN_DISK_BYTES);
+        freeBytes(name, Topic.FREE_MEMORY, host.memoryAvailableBytes(), MIN_MEMORY_BYTES);
         for (Map.Entry<String, JsonNode> site :
                 edge.metrics().at("/tls/certificate_left_s").properties()) {
             double seconds = site.getValue().asDouble();
-            add(
-                    name,
-                    "certificate",
-                    seconds > MIN_CERTIFICATE_SECONDS,
-                    "%s: %.0f days left".formatted(site.getKey(), seconds / 86_400),
-                    "renew the certificate; neuroctl logs --level warn says why a node did not");
+            String left = "%s: %.0f days left".formatted(site.getKey(), seconds / 86_400);
+            add(name, Topic.CERTIFICATE, seconds > MIN_CERTIFICATE_SECONDS, left);
         }
     }
 
-    private void freeBytes(
-            String node, String name, @Nullable Long bytes, double min, String hint) {
+    private void freeBytes(String node, Topic topic, @Nullable Long bytes, double min) {
         if (bytes != null) {
-            add(node, name, bytes >= min, (bytes >> 20) + " MiB", hint);
+            add(node, topic, bytes >= min, (bytes >> 20) + " MiB");
         }
     }
 
@@ -254,15 +241,8 @@ public final class DoctorCommand implements Action {
         ByteString key = ByteString.utf8("neurocache/config/nodes/" + id);
         Optional<Reply.Found> found = io.client().get(key, Consistency.STALE);
         if (found.isPresent()) {
-            String text = found.get().value().text();
-            String[] report = text.split(" ", 2);
-            String problem = report.length < 2 ? "" : report[1];
-            add(
-                    "n" + id,
-                    "configuration",
-                    problem.isEmpty(),
-                    "version " + report[0] + (problem.isEmpty() ? "" : ": " + problem),
-                    "neuroctl config apply replaces it on all nodes");
+            String report = found.get().value().text().strip().replaceFirst(" ", ": ");
+            add("n" + id, Topic.CONFIGURATION, !report.contains(" "), "version " + report);
         }
     }
 

@@ -19,7 +19,6 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -27,7 +26,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -99,8 +97,8 @@ public final class EventsCommand implements Action.OnEdge {
         if (!types.matches("[a-z,-]*")) {
             throw CommandException.usage("--types takes names such as incident,purge");
         }
-        long from = since.isEmpty() ? 0 : millis(since);
-        long to = until.isEmpty() ? NEVER : millis(until);
+        long from = since.isEmpty() ? 0 : instant(since).toEpochMilli();
+        long to = until.isEmpty() ? NEVER : instant(until).toEpochMilli();
         if (to < from) {
             to += Duration.ofDays(1).toMillis(); // A time of day that is still to come.
         }
@@ -131,10 +129,7 @@ public final class EventsCommand implements Action.OnEdge {
         int limit = since.isEmpty() && until.isEmpty() ? FEW : MAX_ENTRIES;
         String path =
                 "/admin/events?kinds=" + types + "&from=" + from + "&to=" + to + "&limit=" + limit;
-        JsonNode page;
-        try (BufferedReader lines = lines(client, path)) {
-            page = Json.parse(lines.readAllAsString());
-        }
+        JsonNode page = Json.parse(client.text(path));
         if (page.path("events").isEmpty()) {
             io.info("no such events");
         } else if (page.path("more").asBoolean() && limit == MAX_ENTRIES) {
@@ -214,11 +209,7 @@ public final class EventsCommand implements Action.OnEdge {
                             .filter(each -> !each.getKey().matches("t|node|type|seq|src"))
                             .map(each -> each.getKey() + "=" + each.getValue())
                             .collect(Collectors.joining(" "));
-            print(
-                    event,
-                    event.path("t").asLong(),
-                    "n%-3s %-10s %s".formatted(text(event, "node"), type, fields),
-                    io);
+            print(event, "t", "n%-3s %-10s %s".formatted(text(event, "node"), type, fields), io);
         }
     }
 
@@ -234,11 +225,7 @@ public final class EventsCommand implements Action.OnEdge {
                         && (entry.path("open").asBoolean()
                                 || entry.path("since").asLong() <= before.path("until").asLong());
         if (!isRepeat && isWanted(text(entry, "kind"))) {
-            print(
-                    entry,
-                    entry.path("since").asLong(),
-                    "%-8s  %s".formatted(text(entry, "kind"), describe(entry)),
-                    io);
+            print(entry, "since", "%-8s  %s".formatted(text(entry, "kind"), describe(entry)), io);
         }
     }
 
@@ -262,8 +249,9 @@ public final class EventsCommand implements Action.OnEdge {
                         .collect(Collectors.joining(", ", " (seen by ", ")"));
     }
 
-    private static void print(JsonNode event, long millis, String text, Io io) throws IOException {
-        String line = time(millis) + "  " + Output.printable(text);
+    private static void print(JsonNode event, String timeField, String text, Io io)
+            throws IOException {
+        String line = time(event.path(timeField).asLong()) + "  " + Output.printable(text);
         io.out().line(io.format().isObject() ? event.toString() : line);
     }
 
@@ -277,29 +265,23 @@ public final class EventsCommand implements Action.OnEdge {
         return event.path(field).asText("");
     }
 
-    /** Converts a time of day, a duration before now, or an ISO time, to milliseconds. */
-    private static long millis(String text) throws CommandException {
+    /** Parses a time of day, a duration before now, or an ISO time. */
+    private static Instant instant(String text) throws CommandException {
+        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
         try {
             if (text.equals("now")) {
-                return Instant.now().toEpochMilli();
+                return now.toInstant();
             }
             if (text.matches("\\d{1,6}[smhd]")) {
-                String iso = text.endsWith("d") ? "P" + text : "PT" + text;
-                return Instant.now()
-                        .minus(Duration.parse(iso.toUpperCase(Locale.ROOT)))
-                        .toEpochMilli();
+                return now.toInstant()
+                        .minus(Duration.parse((text.endsWith("d") ? "P" : "PT") + text));
             }
-            ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
             if (text.length() <= "14:05:30".length()) {
                 ZonedDateTime time = now.with(LocalTime.parse(text));
-                return (time.isAfter(now) ? time.minusDays(1) : time).toInstant().toEpochMilli();
+                return (time.isAfter(now) ? time.minusDays(1) : time).toInstant();
             }
-            return text.endsWith("Z")
-                    ? Instant.parse(text).toEpochMilli()
-                    : LocalDateTime.parse(text.replace(' ', 'T'))
-                            .atZone(now.getZone())
-                            .toInstant()
-                            .toEpochMilli();
+            DateTimeFormatter iso = DateTimeFormatter.ISO_DATE_TIME.withZone(now.getZone());
+            return iso.parse(text.replace(' ', 'T'), Instant::from);
         } catch (DateTimeException e) {
             throw CommandException.usage(
                     "\"" + text + "\" is not a time such as 14:05, 10m or 2026-12-23T14:05");

@@ -53,6 +53,14 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
             return new Node(name, address, votes, Optional.empty(), EdgeMetrics.NONE, error);
         }
 
+        private Node unlessReplaced(List<Node> members) {
+            String found = reportedName();
+            Stream<Node> here = members.stream().filter(other -> other.address.equals(address));
+            return !found.equals(name) && here.map(Node::name).anyMatch(found::equals)
+                    ? down(name, address, votes, found + " has its address")
+                    : this;
+        }
+
         List<String> row(long commit, EdgeMetrics earlier) {
             if (status.isEmpty()) {
                 return List.of(name, address, "unreachable: " + error);
@@ -160,7 +168,7 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
                 }
             }
         }
-        List<Node> nodes = markReplaced(results(ofMembers));
+        List<Node> nodes = new ArrayList<>(markReplaced(results(ofMembers)));
         Set<Long> clusters = nodes.stream().map(Node::clusterId).collect(Collectors.toSet());
         for (Node other : results(ofOthers)) {
             boolean isForeign = other.clusterId() != 0 && !clusters.contains(other.clusterId());
@@ -184,22 +192,7 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
 
     /** Marks members as unreachable whose address now belongs to another member. */
     static List<Node> markReplaced(List<Node> members) {
-        List<Node> result = new ArrayList<>();
-        for (Node node : members) {
-            String found = node.reportedName();
-            boolean isReplaced =
-                    !found.equals(node.name())
-                            && members.stream()
-                                    .anyMatch(other ->
-                                            other.name().equals(found)
-                                                    && other.address().equals(node.address()));
-            String error = found + " has its address";
-            result.add(
-                    isReplaced
-                            ? Node.down(node.name(), node.address(), node.votes(), error)
-                            : node);
-        }
-        return result;
+        return members.stream().map(node -> node.unlessReplaced(members)).toList();
     }
 
     /** Returns the members; none if no endpoint responds or knows all their addresses. */
@@ -359,13 +352,9 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
         }
         NodeStatus leader = current.get();
         if (areMembersHealthy()) {
-            return "%s: %d of %d nodes, leader n%d (term %d)"
-                    .formatted(
-                            isHealthy() ? "Healthy" : "Unhealthy",
-                            reachable(),
-                            nodes.size(),
-                            leader.node(),
-                            leader.term());
+            return (isHealthy() ? "Healthy" : "Unhealthy")
+                    + ": %d of %<d nodes, leader n%d (term %d)"
+                            .formatted(nodes.size(), leader.node(), leader.term());
         }
         return "Degraded: "
                 + describe(node -> node.status().isEmpty(), "unreachable")

@@ -69,18 +69,14 @@ public final class StatusCommand implements Action {
     }
 
     private static void print(Health health, Health earlier, Io io) throws IOException {
+        String summary = health.summary();
+        boolean isHealthy = health.isHealthy();
         if (io.format().isObject()) {
             List<?> nodes =
                     health.nodes().stream()
                             .map(node -> node.json(earlier.edgeOf(node.address())))
                             .toList();
-            io.object(
-                    new Report(
-                            nodes,
-                            health.zones(),
-                            health.problems(),
-                            health.isHealthy(),
-                            health.summary()));
+            io.object(new Report(nodes, health.zones(), health.problems(), isHealthy, summary));
             return;
         }
         List<String> header = new ArrayList<>(HEADER);
@@ -94,27 +90,23 @@ public final class StatusCommand implements Action {
             rows.sort(Comparator.comparing(row -> row.get(1)));
         }
         io.out().table(header, rows, row -> row);
-        printSites(health, io);
-        String summary = health.summary();
-        io.out().line(health.isHealthy() ? io.color().green(summary) : io.color().red(summary));
+        io.out().text(sitesLine(health, io));
+        io.out().line(isHealthy ? io.color().green(summary) : io.color().red(summary));
         for (EdgeMetrics.Problem problem : health.problems()) {
             io.out().line(problem.severity() + ": " + problem.message() + " " + problem.hint());
         }
     }
 
-    private static void printSites(Health health, Io io) throws IOException {
+    private static String sitesLine(Health health, Io io) {
         if (health.nodes().stream().allMatch(node -> Double.isNaN(node.edge().requests()))) {
-            return;
+            return "";
         }
-        String line;
         try {
-            line = siteNames(io.edge().sites());
+            String names = siteNames(io.edge().sites());
+            return names.isEmpty() ? "" : "Sites: " + names + "\n";
         } catch (IOException e) {
             // The health of the nodes matters more.
-            line = "unknown (" + e.getMessage() + ")";
-        }
-        if (!line.isEmpty()) {
-            io.out().line("Sites: " + line);
+            return "Sites: unknown (" + e.getMessage() + ")\n";
         }
     }
 
