@@ -1,30 +1,27 @@
 package io.neurocache.trainer;
 
+import io.neurocache.base.Check;
 import io.neurocache.predict.forecast.Agent;
 import io.neurocache.predict.forecast.RateAgent;
 import io.neurocache.predict.gpt.OnnxAgent;
 import io.neurocache.predict.gpt.Weights;
 import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ModelFile;
+import io.neurocache.predict.replay.Program;
 import io.neurocache.predict.replay.ProgressLine;
 import io.neurocache.predict.trace.Trace;
 import io.neurocache.predict.trace.TraceReader;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** The program {@code neurod train}. */
@@ -48,9 +45,6 @@ import picocli.CommandLine.Parameters;
             "",
         })
 public final class TrainerMain {
-    static final int WRITTEN = 0;
-    static final int FAILED = 1;
-    static final int INVALID_USAGE = 2;
     static final int NOT_BETTER = 3;
 
     private static final double TRAINING_SHARE = .8;
@@ -131,51 +125,24 @@ public final class TrainerMain {
 
     /** Runs the program and returns its exit code. */
     static int run(List<String> args, PrintStream out, PrintStream err, Consumer<String> progress) {
-        TrainerMain program = new TrainerMain(out, progress);
-        CommandLine line = new CommandLine(program).setExpandAtFiles(false);
-        try {
-            if (line.parseArgs(args.toArray(String[]::new)).isUsageHelpRequested()) {
-                line.usage(out);
-                return WRITTEN;
-            }
-            program.checkOptions();
-            return program.train();
-        } catch (ParameterException | IllegalArgumentException e) {
-            err.println("error: " + e.getMessage());
-            err.println("hint: neurod train --help lists the options");
-            return INVALID_USAGE;
-        } catch (IOException | UncheckedIOException e) {
-            progress.accept("");
-            String problem =
-                    switch (e) {
-                        case NoSuchFileException _ -> " does not exist";
-                        case AccessDeniedException _ -> " is not accessible to this user";
-                        default -> "";
-                    };
-            err.println("train: " + e.getMessage() + problem);
-            return FAILED;
-        }
+        TrainerMain trainer = new TrainerMain(out, progress);
+        return new Program(out, err, progress).run(trainer, args, trainer::train);
     }
 
     private void checkOptions() {
-        require(!files.isEmpty(), "name at least one access log");
-        require(lifetime > 0, "--lifetime must be at least 1, not " + lifetime);
-        require(
+        Check.argument(!files.isEmpty(), "name at least one access log");
+        Check.argument(lifetime > 0, "--lifetime must be at least 1, not " + lifetime);
+        Check.argument(
                 steps > 0 && steps <= MAX_STEPS,
                 "--steps must be from 1 to " + MAX_STEPS + ", not " + steps);
         Path directory = file.toAbsolutePath().getParent();
-        require(
+        Check.argument(
                 directory != null && Files.isWritable(directory) && !Files.isDirectory(file),
                 "--out must be a file in a writable directory, not " + file);
     }
 
-    private static void require(boolean holds, String problem) {
-        if (!holds) {
-            throw new IllegalArgumentException(problem);
-        }
-    }
-
     private int train() throws IOException {
+        checkOptions();
         List<Requests> logs = new ArrayList<>();
         List<Holdout> holdouts = new ArrayList<>();
         for (Requests log : read(files)) {
@@ -198,17 +165,13 @@ public final class TrainerMain {
             out.println("The trained models are not better, so " + file + " was not written.");
             return NOT_BETTER;
         }
+        long requests = logs.stream().mapToLong(Requests::size).sum();
         String metadata =
-                String.format(
-                        Locale.ROOT,
-                        "{\"requests\":%d,\"steps\":%d,\"seed\":%d,\"from_scratch\":%b}",
-                        logs.stream().mapToLong(Requests::size).sum(),
-                        steps,
-                        seed,
-                        isFromScratch);
+                "{\"requests\":%s,\"steps\":%s,\"seed\":%s,\"from_scratch\":%s}"
+                        .formatted(requests, steps, seed, isFromScratch);
         new ModelFile(metadata, trained.all()).write(file);
         out.println("Wrote " + file + ". To use it: neuroctl predict activate " + file);
-        return WRITTEN;
+        return Program.OK;
     }
 
     private List<Requests> read(List<Path> paths) throws IOException {

@@ -9,6 +9,7 @@ import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
 import io.neurocache.predict.gpt.OnnxAgent;
 import io.neurocache.predict.model.ModelFile;
+import io.neurocache.predict.replay.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -48,7 +49,7 @@ class TrainerMainTest {
 
         int exit = run(log.toString(), "--out", model.toString(), "--steps", "60");
 
-        assertExit(TrainerMain.WRITTEN, "neuroctl predict activate " + model, exit);
+        assertExit(Program.OK, "neuroctl predict activate " + model, exit);
         assertTrue(progress.contains("training GPT-2 [###############               ]  50%"));
         assertTrue(progress.contains("training PPO   [##############################] 100%"));
         History history = new Histories(1).of(1);
@@ -81,20 +82,20 @@ class TrainerMainTest {
     @Test
     void aLogThatCannotTeachAnythingIsRejected() throws IOException {
         String[] args = {log.toString(), "--out", model.toString()};
-        assertExit(TrainerMain.FAILED, "does not exist", run(args));
+        assertExit(Program.FAILED, "does not exist", run(args));
         Files.writeString(log, "time,key\n1700000000,/a\n");
-        assertExit(TrainerMain.FAILED, "at least 1000 are needed", run(args));
+        assertExit(Program.FAILED, "at least 1000 are needed", run(args));
         Files.writeString(log, "time,key\n" + ",/a\n".repeat(1_000));
-        assertExit(TrainerMain.FAILED, "has no times", run(args));
+        assertExit(Program.FAILED, "has no times", run(args));
     }
 
     @Test
     void invalidOptionsAreRejected() {
-        assertExit(TrainerMain.INVALID_USAGE, "at least one access log", run());
-        assertExit(TrainerMain.INVALID_USAGE, "--steps must be", run("a", "--steps", "0"));
-        assertExit(TrainerMain.INVALID_USAGE, "--lifetime must be", run("a", "--lifetime", "0"));
-        assertExit(TrainerMain.INVALID_USAGE, "--out must be", run("a", "--out", log + "/a/b"));
-        assertExit(TrainerMain.INVALID_USAGE, "--unknown", run("a", "--unknown"));
+        assertExit(Program.INVALID_USAGE, "at least one access log", run());
+        assertExit(Program.INVALID_USAGE, "--steps must be", run("a", "--steps", "0"));
+        assertExit(Program.INVALID_USAGE, "--lifetime must be", run("a", "--lifetime", "0"));
+        assertExit(Program.INVALID_USAGE, "--out must be", run("a", "--out", log + "/a/b"));
+        assertExit(Program.INVALID_USAGE, "--unknown", run("a", "--unknown"));
         assertExit(0, "Exit codes", run("--help"));
     }
 }

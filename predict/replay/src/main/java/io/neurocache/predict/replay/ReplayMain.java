@@ -5,24 +5,16 @@ import io.neurocache.predict.trace.TraceReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParameterException;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /** The program {@code neurod replay}: replays traces with each policy and size. */
 public final class ReplayMain {
-    static final int OK = 0;
-    static final int FAILED = 1;
-    private static final int INVALID_USAGE = 2;
 
     private final ReplayOptions options = new ReplayOptions();
     private final PrintStream out;
@@ -41,31 +33,12 @@ public final class ReplayMain {
 
     /** Prints the report to one stream, progress and errors to the other. Returns the exit code. */
     static int run(List<String> args, PrintStream out, PrintStream err) {
-        ReplayMain program = new ReplayMain(out, err);
-        CommandLine line =
-                new CommandLine(program.options)
-                        .setExpandAtFiles(false)
-                        .setCaseInsensitiveEnumValuesAllowed(true);
-        try {
-            if (line.parseArgs(args.toArray(String[]::new)).isUsageHelpRequested()) {
-                line.usage(out);
-            } else {
-                program.options.check();
-                program.replay();
-            }
-            return OK;
-        } catch (ParameterException e) {
-            return invalidUsage(err, reword(e));
-        } catch (IllegalArgumentException e) {
-            return invalidUsage(err, String.valueOf(e.getMessage()));
-        } catch (IOException e) {
-            return program.failed(e);
-        } catch (UncheckedIOException e) {
-            return program.failed(Objects.requireNonNull(e.getCause()));
-        }
+        ReplayMain replay = new ReplayMain(out, err);
+        return new Program(out, err, replay.progress).run(replay.options, args, replay::replay);
     }
 
-    private void replay() throws IOException {
+    private int replay() throws IOException {
+        options.check();
         List<Trace> traces = TraceReader.readAll(options.files, options.logFormat, progress);
         List<ReplayRow> rows = new ArrayList<>();
         for (Trace trace : traces) {
@@ -78,6 +51,7 @@ public final class ReplayMain {
         if (options.plot != null) {
             Files.writeString(options.plot, SizePlot.svg(rows, options.goal));
         }
+        return Program.OK;
     }
 
     private List<ReplayRow> rows(Trace trace) throws IOException {
@@ -94,20 +68,24 @@ public final class ReplayMain {
         boolean isAnswer = options.output == ReplayOutput.TABLE;
         List<CacheSize> sizes =
                 options.sizes().isEmpty() ? CacheSize.steps(trace) : options.sizes();
-        int runs = sizes.size() * options.contenders().size();
+        List<ReplayPolicy> policies = options.contenders();
+        int runs = sizes.size() * policies.size();
         AtomicInteger done = new AtomicInteger();
-        Stream<Run> all =
-                sizes.stream()
-                        .flatMap(size -> options.contenders().stream().map(p -> new Run(size, p)));
+        IntFunction<ReplayRow> replay =
+                run -> {
+                    try {
+                        CacheSize size = sizes.get(run / policies.size());
+                        return SiteReplay.run(
+                                trace, options, policies.get(run % policies.size()), size);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e.getMessage(), e);
+                    } finally {
+                        progress.accept("replaying " + done.incrementAndGet() + " of " + runs);
+                    }
+                };
+        IntStream all = IntStream.range(0, runs);
         // Times per request, which only the other reports have, need a core without other work.
-        List<ReplayRow> rows =
-                (isAnswer ? all.parallel() : all)
-                        .map(run -> {
-                            ReplayRow row = row(trace, run);
-                            progress.accept("replaying " + done.incrementAndGet() + " of " + runs);
-                            return row;
-                        })
-                        .toList();
+        List<ReplayRow> rows = (isAnswer ? all.parallel() : all).mapToObj(replay).toList();
         progress.accept("");
         if (isAnswer) {
             new Answer(trace, options, rows).print(out);
@@ -122,49 +100,5 @@ public final class ReplayMain {
                     trace.sized() ? "bytes" : "objects");
         }
         return rows;
-    }
-
-    private record Run(CacheSize size, ReplayPolicy policy) {}
-
-    private ReplayRow row(Trace trace, Run run) {
-        try {
-            return SiteReplay.run(trace, options, run.policy(), run.size());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private int failed(IOException e) {
-        String problem =
-                switch (e) {
-                    case NoSuchFileException _ -> " does not exist";
-                    case AccessDeniedException _ -> " cannot be read by this user";
-                    default -> "";
-                };
-        progress.accept("");
-        err.println("replay: " + e.getMessage() + problem);
-        return FAILED;
-    }
-
-    private static int invalidUsage(PrintStream err, String message) {
-        err.println("error: " + message);
-        err.println("hint: neurod replay --help lists all options");
-        return INVALID_USAGE;
-    }
-
-    /** Rewords picocli's messages about invalid values, which name Java types. */
-    private static String reword(ParameterException e) {
-        if (!(e.getArgSpec() instanceof OptionSpec option)
-                || e.getValue() == null
-                || !(option.type().isEnum() || option.type() == long.class)) {
-            return String.valueOf(e.getMessage());
-        }
-        String expected =
-                option.type().isEnum()
-                        ? "one of "
-                                + String.join(", ", option.completionCandidates())
-                                        .toLowerCase(Locale.ROOT)
-                        : "a whole number";
-        return "%s must be %s, not \"%s\"".formatted(option.longestName(), expected, e.getValue());
     }
 }

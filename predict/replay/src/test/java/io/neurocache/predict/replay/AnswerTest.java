@@ -44,7 +44,7 @@ class AnswerTest {
         options.addAll(List.of("--objective=" + goal, "--sizes", sizes, "--price", prices));
         plot.ifPresent(svg -> options.add("--plot=" + svg));
         assertEquals(
-                ReplayMain.OK,
+                Program.OK,
                 ReplayMain.run(
                         options,
                         new PrintStream(out, true, UTF_8),

@@ -101,7 +101,7 @@ class ReplayTest {
     void thePlotHasALineForEachPolicy() throws IOException {
         Path plot = dir.resolve("sizes.svg");
         assertEquals(
-                ReplayMain.OK,
+                Program.OK,
                 ReplayMain.run(
                         options("lru,gdsf,belady", ReplayOutput.TABLE, Optional.of(plot)),
                         new PrintStream(new ByteArrayOutputStream()),
@@ -116,7 +116,7 @@ class ReplayTest {
         Files.delete(file);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         assertEquals(
-                ReplayMain.FAILED,
+                Program.FAILED,
                 ReplayMain.run(
                         options("lru", ReplayOutput.CSV, Optional.empty()),
                         new PrintStream(out),
@@ -168,7 +168,7 @@ class ReplayTest {
     private String run(List<String> args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         assertEquals(
-                ReplayMain.OK,
+                Program.OK,
                 ReplayMain.run(args, new PrintStream(out), new PrintStream(err)),
                 err.toString(StandardCharsets.UTF_8));
         return out.toString(StandardCharsets.UTF_8);
