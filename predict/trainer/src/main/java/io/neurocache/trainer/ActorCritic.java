@@ -181,11 +181,7 @@ final class ActorCritic {
     }
 
     private static NDArray inputs(NDManager manager, List<Step> steps) {
-        float[] rows = new float[steps.size() * Observation.SIZE];
-        for (int i = 0; i < steps.size(); i++) {
-            System.arraycopy(steps.get(i).inputs, 0, rows, i * Observation.SIZE, Observation.SIZE);
-        }
-        return manager.create(rows).reshape(-1, Observation.SIZE);
+        return manager.create(steps.stream().map(step -> step.inputs).toArray(float[][]::new));
     }
 
     private static NDArray column(

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The misses that an agent's refreshes remove, for any number of extra origin requests. The cache
@@ -20,7 +21,11 @@ final class Frontier {
     /** The first price is infinite, so it refreshes nothing. The others fall from 20. */
     private static final int PRICES = 48;
 
-    private static final double[] PRICE = prices();
+    private static final double[] PRICE =
+            IntStream.range(0, PRICES)
+                    .mapToDouble(
+                            i -> i == 0 ? Double.POSITIVE_INFINITY : 20 * Math.exp((1 - i) / 4.0))
+                    .toArray();
 
     /** A price is dropped once it has caused this many times the fetches of the first. */
     private static final double MAX_FETCH_RATIO = 3;
@@ -70,15 +75,6 @@ final class Frontier {
             count(baseline, (stale & 1) == 0 ? 0 : activePrices);
             fetch(new Timer(now + lifetime, key, history, stale));
         }
-    }
-
-    private static double[] prices() {
-        double[] prices = new double[PRICES];
-        prices[0] = Double.POSITIVE_INFINITY;
-        for (int i = 1; i < PRICES; i++) {
-            prices[i] = 20 * Math.exp((1 - i) / 4.0);
-        }
-        return prices;
     }
 
     private void expire(double now) {

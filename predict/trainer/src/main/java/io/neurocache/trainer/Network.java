@@ -10,6 +10,7 @@ import ai.djl.training.GradientCollector;
 import ai.djl.training.optimizer.Optimizer;
 import io.neurocache.predict.gpt.Weights;
 import io.neurocache.predict.gpt.Weights.Parameter;
+import java.nio.FloatBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,11 +102,8 @@ final class Network {
 
     /** Returns a copy of the current weights. */
     float[] weights() {
-        float[] weights = new float[Weights.size(parameters)];
-        for (Parameter parameter : parameters) {
-            float[] values = get(parameter.name()).toFloatArray();
-            System.arraycopy(values, 0, weights, parameter.offset(), values.length);
-        }
-        return weights;
+        FloatBuffer weights = FloatBuffer.allocate(Weights.size(parameters));
+        arrays.values().forEach(array -> weights.put(array.toFloatArray()));
+        return weights.array();
     }
 }

@@ -6,22 +6,13 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /** The requests of a log in order of time. Of a large log, only those for a sample of the keys. */
-final class Requests {
+@SuppressWarnings("ArrayRecordComponent") // Neither modified nor compared.
+record Requests(Trace trace, int[] indexes, double[] times) {
     /** Training keeps about 400 bytes for each. */
     private static final int MAX_REQUESTS = 400_000;
 
     /** With fewer, neither training nor a comparison means anything. */
     private static final int MIN_REQUESTS = 1_000;
-
-    private final Trace trace;
-    private final int[] indexes;
-    private final double[] times;
-
-    private Requests(Trace trace, int[] indexes, double[] times) {
-        this.trace = trace;
-        this.indexes = indexes;
-        this.times = times;
-    }
 
     /**
      * Selects the requests of a trace.

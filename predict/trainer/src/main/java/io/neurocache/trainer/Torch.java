@@ -39,20 +39,14 @@ public final class Torch {
         if (!isAvailable()) {
             throw new IOException(absence());
         }
-        byDefault("ai.djl.offline", "true");
-        byDefault("ai.djl.pytorch.num_threads", "1");
-        byDefault("ai.djl.pytorch.num_interop_threads", "1");
-        byDefault("OPT_OUT_TRACKING", "true");
+        System.getProperties().putIfAbsent("ai.djl.offline", "true");
+        System.getProperties().putIfAbsent("ai.djl.pytorch.num_threads", "1");
+        System.getProperties().putIfAbsent("ai.djl.pytorch.num_interop_threads", "1");
+        System.getProperties().putIfAbsent("OPT_OUT_TRACKING", "true");
         try {
             return Engine.getEngine("PyTorch");
         } catch (EngineException | UnsatisfiedLinkError e) {
             throw new IOException("cannot load PyTorch: " + e.getMessage(), e);
-        }
-    }
-
-    private static void byDefault(String property, String value) {
-        if (System.getProperty(property) == null) {
-            System.setProperty(property, value);
         }
     }
 }

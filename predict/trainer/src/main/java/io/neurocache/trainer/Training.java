@@ -87,14 +87,9 @@ final class Training {
 
     private DoubleConsumer bar(String model) {
         return share -> {
-            int done = (int) (share * BAR_WIDTH);
-            progress.accept(
-                    "training %-5s [%s%s] %3.0f%%"
-                            .formatted(
-                                    model,
-                                    "#".repeat(done),
-                                    " ".repeat(BAR_WIDTH - done),
-                                    100 * share));
+            String done = "#".repeat((int) (share * BAR_WIDTH));
+            String bar = done + " ".repeat(BAR_WIDTH - done.length());
+            progress.accept("training %-5s [%s] %3.0f%%".formatted(model, bar, 100 * share));
         };
     }
 }

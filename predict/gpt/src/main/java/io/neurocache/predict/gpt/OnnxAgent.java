@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -144,9 +145,7 @@ public final class OnnxAgent implements Agent, AutoCloseable {
     private static long[] visits(History history) {
         Check.argument(history.visitCount() > 0, "the history has no visit");
         long[] visits = new long[(int) Math.min(Tokens.CONTEXT, history.visitCount())];
-        for (int i = 0; i < visits.length; i++) {
-            visits[i] = history.visit(visits.length - 1 - i);
-        }
+        Arrays.setAll(visits, i -> history.visit(visits.length - 1 - i));
         return visits;
     }
 

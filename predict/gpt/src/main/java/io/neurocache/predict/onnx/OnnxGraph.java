@@ -112,9 +112,7 @@ public final class OnnxGraph {
     private String node(
             String operator, List<String> arguments, ProtobufMessage node, String result) {
         for (String argument : arguments) {
-            if (!names.contains(argument)) {
-                throw new IllegalArgumentException("\"" + argument + "\" is not defined");
-            }
+            Check.argument(names.contains(argument), "\"" + argument + "\" is not defined");
             unused.remove(argument);
             node.text(1, argument);
         }
@@ -140,9 +138,7 @@ public final class OnnxGraph {
     }
 
     private void define(String name) {
-        if (!names.add(name)) {
-            throw new IllegalArgumentException("\"" + name + "\" is already defined");
-        }
+        Check.argument(names.add(name), "\"" + name + "\" is already defined");
     }
 
     /**
@@ -154,9 +150,7 @@ public final class OnnxGraph {
      */
     public byte[] model(String value, String outputName, long... dimensions) {
         node("Identity", List.of(value), new ProtobufMessage(), outputName);
-        if (!unused.isEmpty()) {
-            throw new IllegalArgumentException("unused constants: " + unused);
-        }
+        Check.argument(unused.isEmpty(), "unused constants: " + unused);
         graph.message(12, valueInfo(outputName, dimensions));
         return new ProtobufMessage()
                 .number(1, IR_VERSION)

@@ -23,7 +23,7 @@ final class JsonFormat implements LogFormat {
         found.clear();
         try (JsonParser parser = JSON.createParser(line)) {
             parser.nextToken();
-            readObject(parser, "", 1);
+            read(parser, "", 0);
         } catch (IOException e) {
             return null;
         }
@@ -33,34 +33,21 @@ final class JsonFormat implements LogFormat {
                 : LogEntry.of(found);
     }
 
-    private void readObject(JsonParser parser, String prefix, int depth) throws IOException {
-        while (parser.nextToken() != JsonToken.END_OBJECT) {
-            String name = prefix + parser.currentName();
-            JsonToken value = parser.nextToken();
-            if (value == null) {
-                throw new IOException("the line ends early");
+    /** Reads the current value. Those within an object are named like {@code request.uri}. */
+    private void read(JsonParser parser, String name, int depth) throws IOException {
+        JsonToken start = parser.currentToken();
+        if (start.isScalarValue() && start != JsonToken.VALUE_NULL) {
+            found.putIfAbsent(name, parser.getText());
+        } else if (start.isStructStart() && depth <= MAX_DEPTH) {
+            String prefix = depth == 0 ? "" : name + '.';
+            while (!parser.nextValue().isStructEnd()) {
+                read(
+                        parser,
+                        start == JsonToken.START_ARRAY ? name : prefix + parser.currentName(),
+                        depth + 1);
             }
-            if (value == JsonToken.START_OBJECT && depth < MAX_DEPTH) {
-                readObject(parser, name + '.', depth + 1);
-            } else if (value == JsonToken.START_ARRAY) {
-                if (parser.nextToken().isScalarValue()) {
-                    set(name, parser);
-                }
-                while (parser.currentToken() != JsonToken.END_ARRAY) {
-                    parser.skipChildren();
-                    parser.nextToken();
-                }
-            } else if (value.isScalarValue()) {
-                set(name, parser);
-            } else {
-                parser.skipChildren();
-            }
-        }
-    }
-
-    private void set(String name, JsonParser parser) throws IOException {
-        if (parser.currentToken() != JsonToken.VALUE_NULL) {
-            found.put(name, parser.getText());
+        } else {
+            parser.skipChildren();
         }
     }
 }

@@ -146,13 +146,9 @@ public record LogEntry(
         }
         String millis = LogField.MILLIS.in(values);
         // time-taken has milliseconds in IIS, and seconds with decimals in CloudFront.
-        double micros =
-                Math.max(
-                        micros(LogField.MICROS.in(values), 1),
-                        Math.max(
-                                micros(LogField.SECONDS.in(values), 1e6),
-                                micros(millis, millis.indexOf('.') < 0 ? 1e3 : 1e6)));
-        return (long) micros;
+        double micros = micros(millis, millis.indexOf('.') < 0 ? 1e3 : 1e6);
+        micros = Math.max(micros, micros(LogField.SECONDS.in(values), 1e6));
+        return (long) Math.max(micros, micros(LogField.MICROS.in(values), 1));
     }
 
     private static double micros(String text, double unit) {

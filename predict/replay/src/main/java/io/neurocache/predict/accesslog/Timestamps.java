@@ -43,14 +43,10 @@ final class Timestamps {
 
     private static long seconds(
             String text, int year, int month, int day, int clockAt, int zoneAt) {
-        LocalDateTime local =
-                LocalDateTime.of(
-                        year,
-                        month,
-                        day,
-                        digits(text, clockAt, clockAt + 2),
-                        digits(text, clockAt + 3, clockAt + 5),
-                        Math.min(59, digits(text, clockAt + 6, clockAt + 8)));
+        int hour = digits(text, clockAt, clockAt + 2);
+        int minute = digits(text, clockAt + 3, clockAt + 5);
+        int second = Math.min(59, digits(text, clockAt + 6, clockAt + 8));
+        LocalDateTime local = LocalDateTime.of(year, month, day, hour, minute, second);
         return local.toEpochSecond(
                 zoneAt == text.length() ? ZoneOffset.UTC : ZoneOffset.of(text.substring(zoneAt)));
     }

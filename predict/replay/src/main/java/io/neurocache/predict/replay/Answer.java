@@ -29,6 +29,7 @@ final class Answer {
     private final ReplayOptions options;
     private final List<ReplayRow> rows;
     private final ReplayRow best;
+    private final List<ReplayRow> ofBestSize;
 
     /** Creates the report from the results of all sizes, the smallest first. */
     Answer(Trace trace, ReplayOptions options, List<ReplayRow> rows) {
@@ -36,6 +37,7 @@ final class Answer {
         this.options = options;
         this.rows = rows;
         this.best = best(rows);
+        this.ofBestSize = rows.stream().filter(row -> row.capacity() == best.capacity()).toList();
     }
 
     /**
@@ -106,12 +108,10 @@ final class Answer {
 
     private String result() {
         List<String> shares = new ArrayList<>();
-        for (ReplayRow row : rows) {
-            if (row.capacity() == best.capacity()) {
-                String of = shares.isEmpty() ? ' ' + options.goal.unit : "";
-                String would = shares.isEmpty() ? " would have " + options.goal.verb : "";
-                shares.add(format("%s%s %.1f %%%s", row.policy().label(), would, percent(row), of));
-            }
+        for (ReplayRow row : ofBestSize) {
+            String of = shares.isEmpty() ? ' ' + options.goal.unit : "";
+            String would = shares.isEmpty() ? " would have " + options.goal.verb : "";
+            shares.add(format("%s%s %.1f %%%s", row.policy().label(), would, percent(row), of));
         }
         return "With a cache of " + size(best.capacity()) + ", " + String.join(", ", shares) + '.';
     }
@@ -122,8 +122,8 @@ final class Answer {
         }
         double bytes = trace.allBytes();
         StringBuilder others = new StringBuilder();
-        for (ReplayRow row : rows) {
-            if (row.capacity() == best.capacity() && !row.equals(best)) {
+        for (ReplayRow row : ofBestSize) {
+            if (!row.equals(best)) {
                 others.append(format(", %.2f with %s", row.monthlyCost(), row.policy().label()));
             }
         }
@@ -266,12 +266,8 @@ final class Answer {
         if (!isBytes) {
             return format("%,d objects", size);
         }
-        int unit = 0;
-        double value = size;
-        while (value >= 1024 && unit < 4) {
-            value /= 1024;
-            unit++;
-        }
+        int unit = Math.min(4, (Long.SIZE - 1 - Long.numberOfLeadingZeros(size | 1)) / 10);
+        double value = size / Math.pow(1024, unit);
         String number = format(value < 100 && value != Math.rint(value) ? "%.1f" : "%.0f", value);
         return number + " " + List.of("bytes", "KiB", "MiB", "GiB", "TiB").get(unit);
     }
@@ -286,7 +282,7 @@ final class Answer {
 
     // @FormatMethod would be a dependency for one method.
     @SuppressWarnings("AnnotateFormatMethod")
-    private static String format(String format, Object... values) {
+    static String format(String format, Object... values) {
         return String.format(Locale.ROOT, format, values);
     }
 }

@@ -1,6 +1,9 @@
 package io.neurocache.predict.replay;
 
+import static java.util.stream.Collectors.joining;
+
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Why a request had to wait for the origin. */
 enum Miss {
@@ -16,7 +19,7 @@ enum Miss {
         this.description = description;
     }
 
-    String column() {
-        return name().toLowerCase(Locale.ROOT);
+    static String columns() {
+        return Stream.of(values()).map(Miss::name).collect(joining(",")).toLowerCase(Locale.ROOT);
     }
 }

@@ -1,10 +1,10 @@
 package io.neurocache.predict.replay;
 
+import static io.neurocache.predict.replay.Answer.format;
+
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -36,34 +36,21 @@ record ReplayRow(
         double nanosPerRequest) {
     static final List<String> HEADER =
             List.of(
-                    ("trace,policy,fraction,capacity,object_hit,byte_hit,saved,monthly_cost,"
-                                    + Stream.of(Miss.values())
-                                            .map(Miss::column)
-                                            .collect(Collectors.joining(","))
-                                    + ",origin_requests,ns_per_request")
+                    "trace,policy,fraction,capacity,object_hit,byte_hit,saved,monthly_cost,%s,origin_requests,ns_per_request"
+                            .formatted(Miss.columns())
                             .split(","));
 
     /** Returns the result as text, for programs. */
     List<String> cells() {
-        List<String> cells =
-                new ArrayList<>(
-                        List.of(
-                                trace,
-                                policy.label(),
-                                // Six digits without trailing zeros, such as 0.001.
-                                format("%.6f", fraction).replaceFirst("\\.?0+$", ""),
-                                Long.toString(capacity),
-                                format("%.6f", objectHit),
-                                format("%.6f", byteHit),
-                                format("%.6f", saved),
-                                Double.isNaN(monthlyCost) ? "" : format("%.2f", monthlyCost)));
+        List<String> cells = new ArrayList<>(List.of(trace, policy.label()));
+        // Six digits without trailing zeros, such as 0.001.
+        cells.add(format("%.6f", fraction).replaceFirst("\\.?0+$", ""));
+        cells.add(Long.toString(capacity));
+        Stream.of(objectHit, byteHit, saved).forEach(share -> cells.add(format("%.6f", share)));
+        cells.add(Double.isNaN(monthlyCost) ? "" : format("%.2f", monthlyCost));
         misses.values().forEach(share -> cells.add(format("%.6f", share)));
         cells.add(Long.toString(originRequests));
         cells.add(format("%.1f", nanosPerRequest));
         return cells;
-    }
-
-    private static String format(String format, double value) {
-        return String.format(Locale.ROOT, format, value);
     }
 }

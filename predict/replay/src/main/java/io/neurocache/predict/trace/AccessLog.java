@@ -17,8 +17,6 @@ import java.io.InputStream;
 final class AccessLog {
     static final int MAX_BAD_LINES = 1_000;
 
-    private static final int SHOWN_CHARS = 100;
-
     private static final int PROGRESS_LINES = 1 << 15;
 
     /**
@@ -75,13 +73,10 @@ final class AccessLog {
         if (entry == null) {
             badLines++;
             if (badLines > MAX_BAD_LINES && badLines > line / 10) {
-                throw new TraceException(
-                        name,
-                        line,
-                        "invalid, like %d other lines of this log; do they have the format of the"
-                                        .formatted(badLines - 1)
-                                + " first ones? "
-                                + text.substring(0, Math.min(text.length(), SHOWN_CHARS)));
+                String problem =
+                        "invalid, like %d other lines of this log; do they have the format of the first ones? %.100s"
+                                .formatted(badLines - 1, text);
+                throw new TraceException(name, line, problem);
             }
         } else if (entry.kind() == LogEntry.Kind.CACHEABLE) {
             trace.isMixed |= entry.time() < trace.latest - MAX_DELAY_SECONDS;

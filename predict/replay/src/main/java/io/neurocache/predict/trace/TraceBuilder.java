@@ -7,6 +7,7 @@ import io.neurocache.predict.accesslog.LogEntry;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * Collects the requests of a trace in order.
@@ -42,7 +43,7 @@ public final class TraceBuilder {
     long[] micros = {};
 
     /** By key: how many response times are known. */
-    private int[] timed = {};
+    private long[] timed = {};
 
     boolean sized;
 
@@ -153,9 +154,7 @@ public final class TraceBuilder {
                         .average()
                         .orElse(1);
         long unknown = Math.max(1, Math.round(mean));
-        for (int each = 0; each < sizes.length; each++) {
-            sizes[each] = sizes[each] == 0 ? unknown : Math.max(1, sizes[each] - 1);
-        }
+        Arrays.setAll(sizes, each -> sizes[each] == 0 ? unknown : Math.max(1, sizes[each] - 1));
         return new Trace(this);
     }
 
@@ -164,9 +163,7 @@ public final class TraceBuilder {
         micros = Arrays.copyOf(micros, keys.size());
         timed = Arrays.copyOf(timed, keys.size());
         long unknown = Arrays.stream(micros).sum() / Math.max(1, Arrays.stream(timed).sum());
-        for (int each = 0; each < micros.length; each++) {
-            micros[each] = timed[each] == 0 ? unknown : micros[each] / timed[each];
-        }
+        Arrays.setAll(micros, each -> timed[each] == 0 ? unknown : micros[each] / timed[each]);
     }
 
     /** Uses other bits of the hash than the tables of the policies. */
@@ -201,20 +198,17 @@ public final class TraceBuilder {
             }
         }
         requests = kept;
-        for (int each = 0; each < numbers.length; each++) {
-            if (numbers[each] != REMOVED) {
-                sizes[numbers[each]] = sizes[each];
-                if (each < timed.length) {
-                    micros[numbers[each]] = micros[each];
-                    timed[numbers[each]] = timed[each];
-                }
-            }
-        }
-        Arrays.fill(sizes, keys.size(), sizes.length, 0);
-        if (keys.size() < timed.length) {
-            Arrays.fill(micros, keys.size(), timed.length, 0);
-            Arrays.fill(timed, keys.size(), timed.length, 0);
-        }
+        int[] old =
+                IntStream.range(0, all.size()).filter(each -> numbers[each] != REMOVED).toArray();
+        sizes = ofKeys(sizes, old);
+        micros = ofKeys(micros, old);
+        timed = ofKeys(timed, old);
+    }
+
+    /** Returns a column of the same length with only some keys, which are numbered again. */
+    private static long[] ofKeys(long[] column, int[] keys) {
+        IntStream known = Arrays.stream(keys).filter(key -> key < column.length);
+        return Arrays.copyOf(known.mapToLong(key -> column[key]).toArray(), column.length);
     }
 
     /** Sorts the requests by time; those of one second keep their order. */

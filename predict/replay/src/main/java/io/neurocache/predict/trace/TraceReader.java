@@ -140,16 +140,11 @@ public final class TraceReader {
     }
 
     private static LogFormat format(String fileName, List<String> head) throws TraceException {
-        String first = head.getFirst();
+        String problem =
+                "neither an access log of a known format nor CSV with the columns time,client,key,size: \"%.80s\""
+                        .formatted(head.getFirst());
         return LogFormat.recognize(head)
-                .orElseThrow(() ->
-                        new TraceException(
-                                fileName,
-                                1,
-                                "neither an access log of a known format nor CSV with the"
-                                        + " columns time,client,key,size: \""
-                                        + first.substring(0, Math.min(80, first.length()))
-                                        + '"'));
+                .orElseThrow(() -> new TraceException(fileName, 1, problem));
     }
 
     private static String nameOf(Path file) {
