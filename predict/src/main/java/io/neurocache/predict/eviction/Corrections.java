@@ -51,7 +51,7 @@ final class Corrections {
 
     Corrections(ObjectTable objects, ValueModelTrainer trainer) {
         this.objects = objects;
-        this.histories = objects.histories();
+        this.histories = objects.histories;
         this.trainer = trainer;
     }
 

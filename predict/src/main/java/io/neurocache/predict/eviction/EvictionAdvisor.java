@@ -68,28 +68,26 @@ public final class EvictionAdvisor {
         for (int i = 0; i < worth.length; i++) {
             long hash = hashes.get(i);
             float hits = (float) (worth[i] * evictionAge * secondsPerRequest);
-            lock.accept(() -> policy.corrections().correct(hash, hits));
+            lock.accept(() -> policy.corrections.correct(hash, hits));
         }
     }
 
     private void takeBatch(List<Long> hashes, double now) {
-        if (!policy.corrections().needsReview()) {
+        if (!policy.corrections.needsReview()) {
             return;
         }
-        evictionAge = policy.trainer().evictionAge();
+        evictionAge = policy.trainer.evictionAge();
         horizon = Math.max(MIN_HORIZON_REQUESTS, HORIZON * evictionAge);
         // The first time only starts to measure the pace.
         if (!Double.isNaN(lastTime)) {
-            long requests = policy.trainer().now() - lastRequests;
+            long requests = policy.trainer.now() - lastRequests;
             double decay = Math.exp(-requests / horizon);
             recentRequests = recentRequests * decay + requests;
             recentSeconds = recentSeconds * decay + now - lastTime;
-            policy.corrections()
-                    .review(
-                            (int) Math.min(MAX_BATCH, (now - lastTime) * OBJECTS_PER_SECOND),
-                            hashes);
+            policy.corrections.review(
+                    (int) Math.min(MAX_BATCH, (now - lastTime) * OBJECTS_PER_SECOND), hashes);
         }
         lastTime = now;
-        lastRequests = policy.trainer().now();
+        lastRequests = policy.trainer.now();
     }
 }

@@ -91,13 +91,9 @@ final class GdsfPolicy implements Policy {
     private void siftUp(int from) {
         int id = at(from);
         int at = from;
-        while (at > 0) {
-            int parent = (at - 1) / CHILDREN;
-            if (priority(at(parent)) <= priority(id)) {
-                break;
-            }
-            put(at, at(parent));
-            at = parent;
+        while (at > 0 && priority(at((at - 1) / CHILDREN)) > priority(id)) {
+            put(at, at((at - 1) / CHILDREN));
+            at = (at - 1) / CHILDREN;
         }
         put(at, id);
     }
@@ -105,22 +101,18 @@ final class GdsfPolicy implements Policy {
     private void siftDown(int from) {
         int id = at(from);
         int at = from;
-        while (true) {
-            int least = leastChild(at);
-            if (least == NONE || priority(at(least)) >= priority(id)) {
-                break;
-            }
+        int least = leastChild(at);
+        while (least < size && priority(at(least)) < priority(id)) {
             put(at, at(least));
             at = least;
+            least = leastChild(at);
         }
         put(at, id);
     }
 
+    /** Returns an index beyond the heap if there is no child. */
     private int leastChild(int parent) {
         int first = parent * CHILDREN + 1;
-        if (first >= size) {
-            return NONE;
-        }
         int least = first;
         for (int child = first + 1; child < Math.min(size, first + CHILDREN); child++) {
             if (priority(at(child)) < priority(at(least))) {

@@ -61,13 +61,13 @@ final class GuardedPolicy implements Policy {
 
     @Override
     public void hit(int id) {
-        int node = learned.objects().nodeOf(id);
+        int node = learned.objects.nodeOf(id);
         if (node == NONE) {
             return;
         }
         learned.hit(id);
-        long hash = learned.objects().hash(node);
-        long bytes = learned.objects().bytes(node);
+        long hash = learned.objects.hash(node);
+        long bytes = learned.objects.bytes(node);
         if (takeoverPolicy != null) {
             if (takeoverPolicy.knows(id)) {
                 takeoverPolicy.hit(id);
@@ -75,7 +75,7 @@ final class GuardedPolicy implements Policy {
                 takeoverPolicy.adopt(id, hash, bytes);
             }
         }
-        AccessHistories histories = learned.objects().histories();
+        AccessHistories histories = learned.objects.histories;
         compare(hash, bytes, histories.cost(node), histories.group(node), true);
         decide();
     }
@@ -94,7 +94,7 @@ final class GuardedPolicy implements Policy {
         if (other == null) {
             return learned.victim();
         }
-        long unknown = learned.objects().cachedBytes() - other.knownBytes();
+        long unknown = learned.objects.cachedBytes() - other.knownBytes();
         int victim = NONE;
         if (unknown > 0 && !other.sparesUnknown(unknown)) {
             // The objects that it knows were requested since it took over, so they are the newest
@@ -120,7 +120,7 @@ final class GuardedPolicy implements Policy {
 
     @Override
     public Optional<GuardStats> guardStats() {
-        return Optional.of(guard.stats(learned.trainer().model().resets()));
+        return Optional.of(guard.stats(learned.trainer.model.resets()));
     }
 
     @Override
@@ -130,14 +130,14 @@ final class GuardedPolicy implements Policy {
 
     /** Returns the least recently requested of the eligible objects that lead their class. */
     private int oldest(IntPredicate eligible) {
-        ObjectTable objects = learned.objects();
+        ObjectTable objects = learned.objects;
         int found = NONE;
         int age = -1;
         // In reverse, because an empty class is replaced by the last one.
         for (int index = objects.activeClasses() - 1; index >= 0; index--) {
             int node = objects.oldest(index);
             if (node != NONE && eligible.test(objects.idOf(node))) {
-                int candidateAge = learned.trainer().age(node);
+                int candidateAge = learned.trainer.age(node);
                 if (candidateAge > age) {
                     age = candidateAge;
                     found = objects.idOf(node);
@@ -148,7 +148,7 @@ final class GuardedPolicy implements Policy {
     }
 
     private void compare(long hash, long bytes, float cost, int group, boolean hit) {
-        EvictionAge lru = learned.trainer().shadow();
+        EvictionAge lru = learned.trainer.shadow();
         if (!lru.wasSampled()) {
             return;
         }
@@ -173,7 +173,7 @@ final class GuardedPolicy implements Policy {
     }
 
     private void decide() {
-        EvictionAge lru = learned.trainer().shadow();
+        EvictionAge lru = learned.trainer.shadow();
         if (lru.sampledBits() != sampledBits) {
             resample();
             guard.restart();
@@ -193,7 +193,7 @@ final class GuardedPolicy implements Policy {
                     case LEARNED -> null;
                     case S3FIFO ->
                             sampledBits == 0
-                                    ? new ShadowMirror(s3fifo, learned.objects())
+                                    ? new ShadowMirror(s3fifo, learned.objects)
                                     : new S3FifoPolicy(capacity);
                     case LRU -> new LruPolicy();
                 };
@@ -204,14 +204,14 @@ final class GuardedPolicy implements Policy {
             PolicyConfig small =
                     new PolicyConfig(share, config.objective(), config.seed(), config.weights());
             LearnedPolicy shadow = new LearnedPolicy(small);
-            shadow.trainer().model().copy(learned.trainer().model());
+            shadow.trainer.model.copy(learned.trainer.model);
             learnedShadow = new ShadowCache(shadow, share);
         }
     }
 
     /** Adapts the shadow caches to the sample and capacity of the shadow LRU. */
     private void resample() {
-        sampledBits = learned.trainer().shadow().sampledBits();
+        sampledBits = learned.trainer.shadow().sampledBits();
         long mask = (1L << sampledBits) - 1;
         s3fifo.thin(mask, capacity >> sampledBits);
         if (learnedShadow != null) {
@@ -288,18 +288,8 @@ final class GuardedPolicy implements Policy {
         }
 
         @Override
-        public void adopt(int id, long hash, long bytes) {
-            throw new IllegalStateException("a mirror knows all objects");
-        }
-
-        @Override
         public long knownBytes() {
             return objects.cachedBytes();
-        }
-
-        @Override
-        public boolean sparesUnknown(long unknownBytes) {
-            return true;
         }
 
         private void queue(long hash) {
@@ -308,11 +298,9 @@ final class GuardedPolicy implements Policy {
                 queueUnshadowed();
             }
             if (count == victims.length) {
-                long[] longer = Arrays.copyOf(victims, count * 2);
-                System.arraycopy(victims, from, longer, 0, count - from);
-                System.arraycopy(victims, 0, longer, count - from, from);
-                victims = longer;
-                from = 0;
+                // With the ring twice in a row, the queue no longer wraps around.
+                victims = Arrays.copyOf(victims, count * 2);
+                System.arraycopy(victims, 0, victims, count, count);
             }
             victims[(from + count++) % victims.length] = hash;
         }

@@ -28,10 +28,10 @@ import java.util.SplittableRandom;
  * 30 valuations.
  */
 public final class LearnedPolicy implements Policy {
-    private final ObjectTable objects;
-    private final ValueModelTrainer trainer;
+    final ObjectTable objects;
+    final ValueModelTrainer trainer;
     private final VictimSearch search;
-    private final Corrections corrections;
+    final Corrections corrections;
     private long capacity;
 
     LearnedPolicy(PolicyConfig config) {
@@ -101,14 +101,6 @@ public final class LearnedPolicy implements Policy {
         trainer.missed(requestOutside(hash, bytes), cost, group);
     }
 
-    ObjectTable objects() {
-        return objects;
-    }
-
-    ValueModelTrainer trainer() {
-        return trainer;
-    }
-
     @Override
     public void setCapacity(long bytes) {
         capacity = bytes;
@@ -128,10 +120,6 @@ public final class LearnedPolicy implements Policy {
     /** Continues to learn from saved tables. The histories of its objects stay. */
     public void restore(ValueTables tables) {
         trainer.restore(tables);
-    }
-
-    Corrections corrections() {
-        return corrections;
     }
 
     private int uncache(int node) {

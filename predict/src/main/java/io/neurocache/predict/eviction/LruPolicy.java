@@ -36,17 +36,7 @@ final class LruPolicy implements TakeoverPolicy {
     }
 
     @Override
-    public void adopt(int id, long hash, long bytes) {
-        added(id, hash, bytes);
-    }
-
-    @Override
     public long knownBytes() {
         return order.bytes(ALL);
-    }
-
-    @Override
-    public boolean sparesUnknown(long unknownBytes) {
-        return false;
     }
 }

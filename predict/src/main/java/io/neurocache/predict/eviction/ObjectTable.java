@@ -27,7 +27,7 @@ final class ObjectTable {
     private final SplittableRandom random;
     private final Lists lists = new Lists(Features.CLASSES + 1);
     private final HashIndex index = new HashIndex();
-    private final AccessHistories accessHistories = new AccessHistories();
+    final AccessHistories histories = new AccessHistories();
 
     /** Classes that may have cached objects. */
     private final int[] active = new int[Features.CLASSES];
@@ -72,10 +72,6 @@ final class ObjectTable {
         return index.hash(node);
     }
 
-    AccessHistories histories() {
-        return accessHistories;
-    }
-
     int cached() {
         return cached;
     }
@@ -104,7 +100,7 @@ final class ObjectTable {
         ids = Math.max(ids, id + 1);
         lists.add(objectClass, node, lists.bytesOf(ghost));
         activate(objectClass);
-        accessHistories.copy(ghost, node);
+        histories.copy(ghost, node);
         index.move(ghost, node);
         lists.remove(ghost);
         index.free(ghost);
@@ -122,7 +118,7 @@ final class ObjectTable {
     int uncache(int node) {
         int ghost = takeGhost();
         lists.add(GHOSTS, ghost, lists.bytesOf(node));
-        accessHistories.copy(node, ghost);
+        histories.copy(node, ghost);
         index.move(node, ghost);
         lists.remove(node);
         cached--;
@@ -152,7 +148,7 @@ final class ObjectTable {
                 nextLimited = 0;
             }
             if (lists.contains(nextLimited)) {
-                accessHistories.limitAge(nextLimited, now);
+                histories.limitAge(nextLimited, now);
             }
             nextLimited++;
         }

@@ -10,11 +10,15 @@ interface TakeoverPolicy extends Policy {
     boolean knows(int id);
 
     /** Called when an unknown cached object is requested, which makes it known. */
-    void adopt(int id, long hash, long bytes);
+    default void adopt(int id, long hash, long bytes) {
+        added(id, hash, bytes);
+    }
 
     /** Returns the total size of the known objects. */
     long knownBytes();
 
     /** Returns whether a known object should be evicted before any unknown one. */
-    boolean sparesUnknown(long unknownBytes);
+    default boolean sparesUnknown(long unknownBytes) {
+        return false;
+    }
 }

@@ -32,8 +32,8 @@ final class ValueModelTrainer {
 
     private final ObjectTable objects;
     private final SplittableRandom random;
-    private final AccessHistories accessHistories;
-    private final SurvivalModel model = new SurvivalModel();
+    private final AccessHistories histories;
+    final SurvivalModel model = new SurvivalModel();
     private final OpenSamples samples = new OpenSamples(model, MAX_SAMPLES);
     private final EvictionAge evictionAge;
     private final boolean weighsSizes;
@@ -53,7 +53,7 @@ final class ValueModelTrainer {
 
     ValueModelTrainer(PolicyConfig config, ObjectTable objects, SplittableRandom random) {
         this.objects = objects;
-        accessHistories = objects.histories();
+        histories = objects.histories;
         this.random = random;
         evictionAge = new EvictionAge(config.capacity());
         weighsSizes = config.objective() != Objective.BYTES;
@@ -64,10 +64,6 @@ final class ValueModelTrainer {
     /** Returns the shadow LRU, which also knows whether the last request was a hit there. */
     EvictionAge shadow() {
         return evictionAge;
-    }
-
-    SurvivalModel model() {
-        return model;
     }
 
     Optional<ValueTables> tables() {
@@ -90,19 +86,19 @@ final class ValueModelTrainer {
 
     /** Returns the number of requests since an object's last one, at most about a billion. */
     int age(int node) {
-        return accessHistories.age(node, (int) now);
+        return histories.age(node, (int) now);
     }
 
     /** Starts the history of an unknown object. */
     void begin(int node) {
-        accessHistories.begin(node, (int) now + 1);
+        histories.begin(node, (int) now + 1);
     }
 
     /** Records an object's group, and what its miss cost if that is part of the objective. */
     void missed(int node, float cost, int group) {
-        accessHistories.setGroup(node, group);
+        histories.setGroup(node, group);
         if (weighsCosts) {
-            accessHistories.setCost(node, cost);
+            histories.setCost(node, cost);
         }
     }
 
@@ -118,7 +114,7 @@ final class ValueModelTrainer {
         perEvictionAge = 1 / evictionAge();
         samples.requested(hash, (int) now);
         samples.expire((int) now);
-        accessHistories.request(node, (int) now, perEvictionAge);
+        histories.request(node, (int) now, perEvictionAge);
         float rate = now < TRAINING_REQUESTS ? 1 : LATER_RATE;
         float maxRate =
                 MAX_SAMPLES / (SAMPLES_PER_REQUEST * SurvivalModel.horizon(1) * evictionAge());
@@ -156,8 +152,8 @@ final class ValueModelTrainer {
      */
     private float cost(int node) {
         float size = weighsSizes ? FastLog.log2((float) objects.bytes(node)) : 0;
-        float weighted = size - weights.log(accessHistories.group(node));
-        return weighsCosts ? weighted - accessHistories.costLog(node) : weighted;
+        float weighted = size - weights.log(histories.group(node));
+        return weighsCosts ? weighted - histories.costLog(node) : weighted;
     }
 
     /**
@@ -165,10 +161,10 @@ final class ValueModelTrainer {
      * Within a class, the value depends almost only on the age.
      */
     int classOf(int node) {
-        int count = accessHistories.count(node);
+        int count = histories.count(node);
         int kind = 0;
         if (count > 1) {
-            int gap = Features.gap(accessHistories.gap(node), evictionAgeLog);
+            int gap = Features.gap(histories.gap(node), evictionAgeLog);
             int gapClass = gap <= 4 ? 0 : gap <= 7 ? 1 : gap <= 9 ? 2 : 3;
             kind = (count == 2 ? 1 : count <= 6 ? 5 : 9) + gapClass;
         }
@@ -182,22 +178,22 @@ final class ValueModelTrainer {
     }
 
     private long features(int node) {
-        return ownFeatures(node) | (long) accessHistories.correction(node) << Features.CORRECTION;
+        return ownFeatures(node) | (long) histories.correction(node) << Features.CORRECTION;
     }
 
     private long ownFeatures(int node) {
-        return accessHistories.features(node, (int) now, perEvictionAge, evictionAgeLog)
+        return histories.features(node, (int) now, perEvictionAge, evictionAgeLog)
                 | (long) Features.sizeClass(objects.bytes(node)) << Features.SIZE
                 | (objects.isCached(node) ? 1L << Features.CACHED : 0);
     }
 
     private float prior(int node) {
-        return ownPrior(node) + Corrections.prior(accessHistories.correction(node));
+        return ownPrior(node) + Corrections.prior(histories.correction(node));
     }
 
     private float ownPrior(int node) {
         int age = age(node);
-        float rate = accessHistories.longRate(node, age, perEvictionAge);
+        float rate = histories.longRate(node, age, perEvictionAge);
         return SurvivalModel.prior(rate, age, perEvictionAge);
     }
 }

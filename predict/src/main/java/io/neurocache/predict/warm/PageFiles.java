@@ -141,8 +141,12 @@ final class PageFiles {
                 : chance(file, file.inNewViews, newViews);
     }
 
-    /** Returns the highest such probability for any view. */
-    double maxChance(File file) {
+    /** Returns the keys of the files that follow some kind of view with at least a probability. */
+    List<String> likely(double min) {
+        return files.stream().filter(file -> maxChance(file) >= min).map(file -> file.key).toList();
+    }
+
+    private double maxChance(File file) {
         return Math.max(
                 chance(file, file.inReturningViews, returningViews),
                 chance(file, file.inNewViews, newViews));

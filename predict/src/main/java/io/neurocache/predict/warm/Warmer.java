@@ -215,9 +215,8 @@ public final class Warmer {
 
     private void watch(String page, PageFiles files) {
         double from = NEVER;
-        for (PageFiles.File file : files.all()) {
-            KnownObject object =
-                    files.maxChance(file) < MIN_FILE_CHANCE ? null : objects.get(file.key);
+        for (String key : files.likely(MIN_FILE_CHANCE)) {
+            KnownObject object = objects.get(key);
             // A file that was refreshed at its last expiry probably will be at the next one.
             if (object != null
                     && obstacle(object) == null
@@ -657,20 +656,10 @@ public final class Warmer {
             Agent.Expiry expiry = new Agent.Expiry(history, object.lifetime);
             worth = agent.refreshWorth(List.of(expiry), now)[0] * object.slowness();
         }
-        PageFiles files = object.files;
-        return new Forecast(
-                object.lifetime,
-                chance,
-                worth,
-                object.origin.price(),
-                cache.state(key, object.variant) == State.FORBIDDEN
-                        ? Decision.FORBIDDEN
-                        : decide(object, worth),
-                files == null
-                        ? List.of()
-                        : files.all().stream()
-                                .filter(file -> files.maxChance(file) >= MIN_FILE_CHANCE)
-                                .map(file -> file.key)
-                                .toList());
+        boolean isForbidden = cache.state(key, object.variant) == State.FORBIDDEN;
+        Decision decision = isForbidden ? Decision.FORBIDDEN : decide(object, worth);
+        List<String> files =
+                object.files == null ? List.of() : object.files.likely(MIN_FILE_CHANCE);
+        return new Forecast(object.lifetime, chance, worth, object.origin.price(), decision, files);
     }
 }

@@ -131,7 +131,7 @@ class LearnedPolicyTest {
         Field now = ValueModelTrainer.class.getDeclaredField("now");
         now.setAccessible(true);
         for (int i = 0; i < 10; i++) {
-            now.setLong(policy.trainer(), policy.trainer().now() + (1 << 28));
+            now.setLong(policy.trainer, policy.trainer.now() + (1 << 28));
             for (int hit = 0; hit < 10_000; hit++) {
                 cache.request(0, 1);
             }
@@ -154,7 +154,7 @@ class LearnedPolicyTest {
             policy.admit(hash(7), 1 + id, 1, GroupWeights.NONE);
             policy.added(id, hash(7), 1 + id);
             policy.removed(id - 1);
-            assertEquals(1 + id, policy.objects().cachedBytes());
+            assertEquals(1 + id, policy.objects.cachedBytes());
         }
     }
 
