@@ -56,6 +56,15 @@ record Finding(
         }
     }
 
+    /** Returns the same finding for something that has happened some times. */
+    Finding times(long count) {
+        return new Finding(kind, severity, subject, count, message, hint);
+    }
+
+    Finding as(Severity other) {
+        return new Finding(kind, other, subject, events, message, hint);
+    }
+
     String id() {
         return id(kind, subject);
     }

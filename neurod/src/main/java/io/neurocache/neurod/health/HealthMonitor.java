@@ -121,14 +121,11 @@ public final class HealthMonitor {
         if (error.isEmpty()) {
             ended.add(Finding.id(Kind.RELOAD_FAILED, ""));
         } else if (!isOpen) {
+            String message = "A node serves no sites: " + error + ".";
             findings.add(
-                    new Finding(
-                            Kind.RELOAD_FAILED,
-                            Severity.ERROR,
-                            "",
-                            0,
-                            "A node serves no sites: " + error + ".",
-                            "neuroctl logs shows which one."));
+                    Kind.RELOAD_FAILED
+                            .of(message, "neuroctl logs shows which one.")
+                            .as(Severity.ERROR));
         } else {
             findings.add(
                     Kind.RELOAD_FAILED.of(
@@ -176,28 +173,25 @@ public final class HealthMonitor {
     }
 
     private void disk(List<Finding> found) {
+        String name = data.toString();
         try {
             FileStore disk = Files.getFileStore(data);
             if (!Files.isWritable(data)) {
+                String hint = "Check the disk: Linux makes it read-only after errors.";
                 found.add(
                         Kind.DISK_READ_ONLY.about(
-                                data.toString(),
-                                "The data directory cannot be written.",
-                                "Check the disk: Linux makes it read-only after errors."));
+                                name, "The data directory cannot be written.", hint));
             } else if (disk.getUsableSpace() < MIN_FREE_BYTES) {
+                String message =
+                        "The disk is almost full. Pages are served; purges and writes may fail.";
                 found.add(
                         Kind.DISK_FULL.about(
-                                data.toString(),
-                                "The disk is almost full. Pages are served; purges and writes may"
-                                        + " fail.",
-                                "Free some space, or use a larger disk."));
+                                name, message, "Free some space, or use a larger disk."));
             }
         } catch (IOException e) {
+            String message = "The data directory cannot be read: " + e.getMessage() + ".";
             found.add(
-                    Kind.DISK_READ_ONLY.about(
-                            data.toString(),
-                            "The data directory cannot be read: " + e.getMessage() + ".",
-                            "Check whether its disk is mounted."));
+                    Kind.DISK_READ_ONLY.about(name, message, "Check whether its disk is mounted."));
         }
     }
 
@@ -228,31 +222,20 @@ public final class HealthMonitor {
             return;
         }
         boolean isExpired = now.isAfter(end);
-        found.add(
-                new Finding(
-                        Kind.CERTIFICATE_EXPIRING,
-                        isExpired ? Severity.ERROR : Severity.WARNING,
-                        host,
-                        0,
-                        "The certificate "
-                                + (isExpired ? "expired on " : "expires on ")
-                                + end.toString().substring(0, 10)
-                                + ".",
-                        "Renew it and reload neurod. With acme, the log says why that failed."));
+        String message =
+                "The certificate %s on %.10s.".formatted(isExpired ? "expired" : "expires", end);
+        String hint = "Renew it and reload neurod. With acme, the log says why that failed.";
+        Finding finding = Kind.CERTIFICATE_EXPIRING.about(host, message, hint);
+        found.add(isExpired ? finding.as(Severity.ERROR) : finding);
     }
 
     private void accessLog(List<Finding> findings, long dropped) {
         long lines = dropped - droppedLines;
         droppedLines = dropped;
         if (lines > 0) {
-            findings.add(
-                    new Finding(
-                            Kind.ACCESS_LOG_DROPPING,
-                            Severity.WARNING,
-                            "",
-                            lines,
-                            "The access log loses lines because its disk is too slow.",
-                            "Write it to another disk: --access-log."));
+            String message = "The access log loses lines because its disk is too slow.";
+            String hint = "Write it to another disk: --access-log.";
+            findings.add(Kind.ACCESS_LOG_DROPPING.of(message, hint).times(lines));
         }
     }
 

@@ -3,7 +3,6 @@ package io.neurocache.neurod.health;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginStats;
-import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.insight.RouteTraffic;
@@ -15,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Finds errors that visitors get, and origins that fail. */
 final class TrafficCheck {
@@ -50,14 +50,11 @@ final class TrafficCheck {
         long requests = total.requests(Outcome.HITS) + total.requests(Outcome.MISSES);
         ofVisitors.add(requests, total.requests(List.of(Outcome.ERROR)));
         if (ofVisitors.isAtLeastOneIn(VISITORS_PER_ERROR)) {
+            String hint = "See which route and origin they come from: neuroctl cache origins.";
             findings.add(
-                    new Finding(
-                            Kind.VISITOR_ERRORS,
-                            Severity.ERROR,
-                            "",
-                            ofVisitors.latest(),
-                            "Visitors get errors.",
-                            "See which route and origin they come from: neuroctl cache origins."));
+                    Kind.VISITOR_ERRORS
+                            .of("Visitors get errors.", hint)
+                            .times(ofVisitors.latest()));
         }
     }
 
@@ -87,30 +84,22 @@ final class TrafficCheck {
                         outage == null
                                 ? name + " responds with errors."
                                 : name + " does not respond: " + outage.reason() + ".";
+                Finding failing =
+                        Kind.ORIGIN_FAILING
+                                .about(address.toString(), message, HINT)
+                                .times(recent.latest());
                 findings.add(
-                        new Finding(
-                                Kind.ORIGIN_FAILING,
-                                isReplaceable(routes, address) ? Severity.WARNING : Severity.ERROR,
-                                address.toString(),
-                                recent.latest(),
-                                message,
-                                HINT));
+                        isReplaceable(routes, address) ? failing.as(Severity.WARNING) : failing);
             }
         }
     }
 
     /** Returns whether each route of an origin has another one that responds. */
     private boolean isReplaceable(Routes routes, OriginAddress address) {
-        for (Routes.Listed listed : routes.all()) {
-            Route route = listed.route();
-            if (route.origins().contains(address)
-                    && route.origins().stream()
-                            .allMatch(each ->
-                                    each.equals(address)
-                                            || edge.originStats(each).outage() != null)) {
-                return false;
-            }
-        }
-        return true;
+        Predicate<OriginAddress> replaces =
+                other -> !other.equals(address) && edge.originStats(other).outage() == null;
+        return routes.all().stream()
+                .map(listed -> listed.route().origins())
+                .allMatch(all -> !all.contains(address) || all.stream().anyMatch(replaces));
     }
 }
