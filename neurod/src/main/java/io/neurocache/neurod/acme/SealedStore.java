@@ -27,7 +27,6 @@ final class SealedStore {
     static final int MAX_FINDS = 256;
 
     private final Semaphore finds = new Semaphore(MAX_FINDS);
-    private final ClusterAccess cluster;
     private final ClusterStore store;
     private volatile @Nullable SharedSecret secret;
 
@@ -45,7 +44,6 @@ final class SealedStore {
     }
 
     SealedStore(ClusterAccess cluster) {
-        this.cluster = cluster;
         this.store = new ClusterStore(cluster);
     }
 
@@ -65,12 +63,14 @@ final class SealedStore {
             return;
         }
         String key = PREFIX + name;
-        cluster.readValue(
-                ByteString.utf8(key),
-                found -> {
-                    finds.release();
-                    callback.accept(found.map(content -> open(key, content).text()).orElse(""));
-                });
+        store.cluster()
+                .readValue(
+                        ByteString.utf8(key),
+                        found -> {
+                            finds.release();
+                            callback.accept(
+                                    found.map(content -> open(key, content).text()).orElse(""));
+                        });
     }
 
     /** Reads this node's copy, which may be slightly out of date. */

@@ -21,15 +21,9 @@ import java.util.function.LongFunction;
  * at most {@value #TIMEOUT_SECONDS} seconds and a lease. Safe from any thread except Raft's event
  * loop.
  */
-public final class ClusterStore {
+public record ClusterStore(ClusterAccess cluster) {
     /** Longer than the cluster's own timeout for requests, unless elections take over 6 s. */
     private static final long TIMEOUT_SECONDS = 30;
-
-    private final ClusterAccess cluster;
-
-    public ClusterStore(ClusterAccess cluster) {
-        this.cluster = cluster;
-    }
 
     /** Reads this node's copy of a value, which may be slightly out of date. */
     public Content read(String key) throws IOException, InterruptedException {

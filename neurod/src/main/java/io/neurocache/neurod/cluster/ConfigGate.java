@@ -1,6 +1,6 @@
 package io.neurocache.neurod.cluster;
 
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * Notifies the daemon when the log has changed the cluster's configuration or certificates, and
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigGate {
     public static final long NONE = -1;
 
-    private volatile @Nullable Runnable follower;
+    private volatile Optional<Runnable> follower = Optional.empty();
     private volatile boolean isCaughtUp;
     private volatile long changedIndex;
     private volatile long enforcedIndex = NONE;
@@ -24,7 +24,7 @@ public final class ConfigGate {
 
     /** Starts to hold back leases. The listener runs for each change, and must not block. */
     public void follow(Runnable onChange) {
-        follower = onChange;
+        follower = Optional.of(onChange);
     }
 
     /** Returns whether the applied log has reached the first lease of this process. */
@@ -46,7 +46,7 @@ public final class ConfigGate {
     void changed(long index) {
         if (index != changedIndex) {
             changedIndex = index;
-            notifyFollower();
+            follower.ifPresent(Runnable::run);
         }
     }
 
@@ -54,15 +54,8 @@ public final class ConfigGate {
     boolean admits(long index) {
         if (!isCaughtUp) {
             isCaughtUp = true;
-            notifyFollower();
+            follower.ifPresent(Runnable::run);
         }
-        return follower == null || enforcedIndex >= Math.min(index, changedIndex);
-    }
-
-    private void notifyFollower() {
-        Runnable onChange = follower;
-        if (onChange != null) {
-            onChange.run();
-        }
+        return follower.isEmpty() || enforcedIndex >= Math.min(index, changedIndex);
     }
 }

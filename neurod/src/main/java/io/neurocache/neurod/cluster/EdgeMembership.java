@@ -44,9 +44,11 @@ public final class EdgeMembership {
     private final Consumer<PeerSet> peers;
     private final AtomicBoolean isAnnouncing = new AtomicBoolean();
     private volatile List<KnownEdge> edges = List.of();
-    private volatile @Nullable EdgeIdentity own;
+    private volatile @Nullable Own own;
     private volatile boolean isShuttingDown;
     private volatile long clusterId;
+
+    private record Own(HostPort address, List<ByteString> keys) {}
 
     /**
      * Creates the membership of one member's edge.
@@ -99,15 +101,16 @@ public final class EdgeMembership {
                         .sorted(Comparator.comparing(KeyFingerprint::sha256))
                         .map(key -> ByteString.wrap(key.bytes()))
                         .toList();
-        announce(address.toString(), fingerprints);
+        own = new Own(address, fingerprints);
+        announce();
     }
 
     /** Announces that peers reach this edge at another host. */
     public void moveTo(String host) {
-        EdgeIdentity old = own;
+        Own old = own;
         if (old != null) {
-            HostPort address = new HostPort(host, HostPort.parse(old.address()).port());
-            announce(address.toString(), old.fingerprints());
+            own = new Own(new HostPort(host, old.address.port()), old.keys);
+            announce();
         }
     }
 
@@ -123,21 +126,6 @@ public final class EdgeMembership {
     /** Announces that this edge is shutting down, so that peers stop sending requests to it. */
     public void announceShutdown() {
         isShuttingDown = true;
-        EdgeIdentity identity = own;
-        if (identity != null) {
-            announce(identity.address(), identity.fingerprints());
-        }
-    }
-
-    private void announce(String address, List<ByteString> fingerprints) {
-        own =
-                new EdgeIdentity(
-                        member,
-                        address,
-                        fingerprints,
-                        isShuttingDown,
-                        place.zone(),
-                        place.weight());
         announce();
     }
 
@@ -160,12 +148,16 @@ public final class EdgeMembership {
     }
 
     private void announce() {
-        EdgeIdentity identity = own;
-        boolean isKnown = edges.stream().anyMatch(each -> each.identity().equals(identity));
-        if (identity == null || isKnown) {
+        Own self = own;
+        if (self == null) {
             return;
         }
-        if (isAnnouncing.compareAndSet(false, true)) {
+        String address = self.address.toString();
+        var identity =
+                new EdgeIdentity(
+                        member, address, self.keys, isShuttingDown, place.zone(), place.weight());
+        boolean isKnown = edges.stream().anyMatch(each -> each.identity().equals(identity));
+        if (!isKnown && isAnnouncing.compareAndSet(false, true)) {
             cluster.sendToLeader(
                     id -> new EdgeRequest.Announce(id, identity),
                     reply -> {

@@ -13,14 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The cluster's catalog of cached objects, as this node's Raft server has applied it. */
-public final class RaftCatalog implements ObjectCatalog {
-    private final ClusterAccess cluster;
-    private final int member;
-
-    public RaftCatalog(ClusterAccess cluster, int member) {
-        this.cluster = cluster;
-        this.member = member;
-    }
+public record RaftCatalog(ClusterAccess cluster, int member) implements ObjectCatalog {
 
     @Override
     public void locate(List<String> keys, Consumer<List<Known>> callback) {

@@ -6,7 +6,6 @@ import io.neurocache.neurod.config.Identity;
 import io.neurocache.neurod.config.Nodes;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
-import io.neurocache.neurod.config.Timing;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.server.RaftServerConfig;
@@ -16,7 +15,9 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** What the configuration says about the cluster. */
 public final class RaftSettings {
@@ -33,16 +34,10 @@ public final class RaftSettings {
                         "cannot secure the Raft port",
                         "see --raft-secret-file and --raft-tls-cert in neurod --help",
                         settings::readSecurity);
-        Timing timing = settings.timing();
+        Duration election = settings.timing().electionTimeout();
         RaftServerConfig raft =
-                RaftServerConfig.of(
-                        settings.id(),
-                        listen,
-                        members,
-                        directory,
-                        security,
-                        timing.electionTimeout());
-        return ClusterServerConfig.of(raft, version, timing.lease());
+                RaftServerConfig.of(settings.id(), listen, members, directory, security, election);
+        return ClusterServerConfig.of(raft, version, settings.timing().lease());
     }
 
     /** Returns whether nodes.yaml lists other nodes, apart from those that wait to be added. */
@@ -68,12 +63,10 @@ public final class RaftSettings {
                     ? List.of(new MemberAddress(own, host, settings.raftListen().port(), edge))
                     : List.of();
         }
-        List<Nodes.Member> initialMembers =
+        List<Nodes.Member> initial =
                 settings.nodes().stream().filter(each -> each.role() != Nodes.Role.JOINS).toList();
-        boolean isInitialMember = initialMembers.stream().anyMatch(each -> each.id() == own);
-        return isInitialMember
-                ? initialMembers.stream().map(RaftSettings::member).toList()
-                : List.of();
+        boolean isInitial = listed(settings).filter(initial::contains).isPresent();
+        return isInitial ? initial.stream().map(RaftSettings::member).toList() : List.of();
     }
 
     private static MemberAddress member(Nodes.Member node) {
@@ -94,14 +87,14 @@ public final class RaftSettings {
      * @param host that of its Raft port
      */
     public static HostPort edgeAddress(Settings settings, String host, int port) {
-        for (Nodes.Member each : settings.nodes()) {
-            HostPort listed = each.edge();
-            if (each.id() == settings.id() && listed != null) {
-                return listed;
-            }
-        }
         HostPort listen = settings.listen();
-        return new HostPort(listen.isWildcard() ? host : listen.host(), port);
+        return listed(settings)
+                .map(Nodes.Member::edge)
+                .orElseGet(() -> new HostPort(listen.isWildcard() ? host : listen.host(), port));
+    }
+
+    private static Optional<Nodes.Member> listed(Settings settings) {
+        return settings.nodes().stream().filter(each -> each.id() == settings.id()).findFirst();
     }
 
     /** Returns where peers reach the Raft port, given the host of the identity or "". */
@@ -110,11 +103,7 @@ public final class RaftSettings {
         if (!given.isEmpty() || !settings.raftListen().isWildcard()) {
             return given.isEmpty() ? settings.raftListen().host() : given;
         }
-        return settings.nodes().stream()
-                .filter(each -> each.id() == settings.id())
-                .map(each -> each.raft().host())
-                .findFirst()
-                .orElseGet(RaftSettings::defaultHost);
+        return listed(settings).map(own -> own.raft().host()).orElseGet(RaftSettings::defaultHost);
     }
 
     /** Returns the address of the default route, or else of any interface. */

@@ -29,8 +29,8 @@ public final class ClusterProjection implements StateProjection {
     private final String version;
     private final SortedMap<Integer, NodeView> views = new TreeMap<>();
     private final LongSupplier sinceMillis;
-    private volatile List<Reply.Member> members = List.of();
-    private volatile Routes routes = Routes.NONE;
+    volatile List<Reply.Member> members = List.of();
+    volatile Routes routes = Routes.NONE;
 
     /** Creates a projection, given how far the archive reaches back. */
     ClusterProjection(int self, String version, LongSupplier sinceMillis) {
@@ -38,18 +38,6 @@ public final class ClusterProjection implements StateProjection {
         this.self = self;
         this.version = version;
         view(self).setUp(true, version);
-    }
-
-    void members(List<Reply.Member> known) {
-        members = List.copyOf(known);
-    }
-
-    List<Reply.Member> members() {
-        return members;
-    }
-
-    void routes(Routes newRoutes) {
-        routes = newRoutes;
     }
 
     private NodeView view(int node) {

@@ -82,7 +82,7 @@ public final class NodeEvents implements AutoCloseable {
         this.objects = new ObjectEvents(eviction.label(), eventBus::publish, writer::record);
         this.peerEventSync =
                 new PeerEventSync(
-                        self, version, projection::members, archive.store(), new PeerHost());
+                        self, version, () -> projection.members, archive.store(), new PeerHost());
     }
 
     private final class PeerHost implements PeerEventSync.Host {
@@ -127,7 +127,7 @@ public final class NodeEvents implements AutoCloseable {
 
             @Override
             public void membersChanged(List<Reply.Member> members) {
-                projection.members(members);
+                projection.members = List.copyOf(members);
                 raft.members(members, leader == self);
             }
 
@@ -157,7 +157,7 @@ public final class NodeEvents implements AutoCloseable {
     }
 
     public void configure(Origins origins) {
-        projection.routes(origins.routes());
+        projection.routes = origins.routes();
         notifier.setWebhook(origins.webhook());
     }
 
@@ -231,7 +231,7 @@ public final class NodeEvents implements AutoCloseable {
             return leader == self;
         }
         List<Integer> unreachable = projection.unreachable();
-        return projection.members().stream()
+        return projection.members.stream()
                 .allMatch(member -> member.id() >= self || unreachable.contains(member.id()));
     }
 

@@ -163,13 +163,20 @@ final class RaftEvents {
                         .map(Reply.Member::id)
                         .collect(Collectors.toSet());
         synchronized (appends) {
-            appends.forEach((to, sum) -> {
+            appends.replaceAll((to, sum) -> {
                 long interval =
                         (sum.entries > 0 ? SUM_NANOS : HEARTBEAT_NANOS)
                                 * (learners.contains(to) ? learners.size() : 1);
-                if (sum.messages > 0 && nowNanos - sum.publishedNanos >= interval) {
-                    publishAppends(to, sum, matches.getOrDefault(to, 0L), nowNanos);
+                if (sum.messages == 0 || nowNanos - sum.publishedNanos < interval) {
+                    return sum;
                 }
+                long match = matches.getOrDefault(to, 0L);
+                publisher.accept(
+                        new EventBody.Append(
+                                self, to, sum.messages, sum.entries, sum.bytes, match));
+                AppendCounts next = new AppendCounts();
+                next.publishedNanos = nowNanos;
+                return next;
             });
         }
         var commit = new EventBody.Commit(now.commit(), now.applied(), now.term(), role(now));
@@ -185,16 +192,5 @@ final class RaftEvents {
             case NodeStatus.REPAIRING, NodeStatus.LOST_DISK, NodeStatus.REMOVED -> "follower";
             default -> now.role();
         };
-    }
-
-    private void publishAppends(int to, AppendCounts counts, long match, long nowNanos) {
-
-        publisher.accept(
-                new EventBody.Append(
-                        self, to, counts.messages, counts.entries, counts.bytes, match));
-        counts.messages = 0;
-        counts.entries = 0;
-        counts.bytes = 0;
-        counts.publishedNanos = nowNanos;
     }
 }

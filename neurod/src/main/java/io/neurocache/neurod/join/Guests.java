@@ -63,24 +63,20 @@ final class Guests implements GuestHandler {
         if (!requests.tryAcquire()) {
             return CompletableFuture.completedStage(json(TRY_AGAIN));
         }
-        CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        Thread.ofVirtual()
-                .name("guest")
-                .start(() -> {
-                    try {
-                        Request parsed = AdminJson.read(new String(request, UTF_8), Request.class);
-                        reply.complete(json(serve(parsed)));
-                    } catch (IOException e) {
-                        // Anyone can cause this, so it must not fill the log.
-                        LOG.debug("cannot serve a guest: {}", e.getClass().getSimpleName());
-                        reply.complete(json(TRY_AGAIN));
-                    } catch (InterruptedException | RuntimeException e) {
-                        reply.completeExceptionally(e);
-                    } finally {
-                        requests.release();
-                    }
-                });
-        return reply;
+        return CompletableFuture.supplyAsync(
+                () -> json(reply(request)), Thread.ofVirtual().name("guest")::start);
+    }
+
+    private Reply reply(byte[] request) {
+        try {
+            return serve(AdminJson.read(new String(request, UTF_8), Request.class));
+        } catch (IOException | InterruptedException e) {
+            // Anyone can cause this, so it must not fill the log.
+            LOG.debug("cannot serve a guest: {}", e.getClass().getSimpleName());
+            return TRY_AGAIN;
+        } finally {
+            requests.release();
+        }
     }
 
     private static byte[] json(Object message) {

@@ -3,10 +3,9 @@ package io.neurocache.neurod.prediction;
 import io.neurocache.base.Check;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Outcome;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.net.InetAddress;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * acquires. Numbers never repeat, so there is no ABA problem.
  */
 final class EventRing {
-    private static final VarHandle SEQUENCE = sequenceHandle();
+    private static final AtomicLongFieldUpdater<Event> SEQUENCE =
+            AtomicLongFieldUpdater.newUpdater(Event.class, "sequence");
 
     private final Event[] cells;
     private final AtomicLong tail = new AtomicLong();
@@ -78,18 +78,10 @@ final class EventRing {
         /** Whether it is among the first of its batch, in all rings. */
         boolean isEarly;
 
-        private long sequence;
+        volatile long sequence;
 
         private Event(long sequence) {
             this.sequence = sequence;
-        }
-    }
-
-    private static VarHandle sequenceHandle() {
-        try {
-            return MethodHandles.lookup().findVarHandle(Event.class, "sequence", long.class);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("an event has no sequence", e);
         }
     }
 
@@ -104,7 +96,7 @@ final class EventRing {
         while (true) {
             long number = tail.get();
             Event cell = cell(number);
-            long sequence = (long) SEQUENCE.getAcquire(cell);
+            long sequence = cell.sequence;
             if (sequence < number) {
                 dropped.increment();
                 return null;
@@ -122,7 +114,7 @@ final class EventRing {
     /** Returns whether the current batch has just filled half of the ring. */
     boolean publish(Event claimed) {
         long number = claimed.sequence;
-        SEQUENCE.setRelease(claimed, number + 1);
+        SEQUENCE.lazySet(claimed, number + 1);
         return number - batchStart == cells.length / 2;
     }
 
@@ -138,7 +130,7 @@ final class EventRing {
     /** Returns the oldest event from before the batch; null if none has been published. */
     @Nullable Event peek() {
         Event cell = cell(head);
-        return head < batchStart && (long) SEQUENCE.getAcquire(cell) == head + 1 ? cell : null;
+        return head < batchStart && cell.sequence == head + 1 ? cell : null;
     }
 
     /** Frees the event that {@link #peek} has returned. Consumer only. */
@@ -147,7 +139,7 @@ final class EventRing {
         cell.key = "";
         cell.route = null;
         cell.userAgent = null;
-        SEQUENCE.setRelease(cell, head + cells.length);
+        SEQUENCE.lazySet(cell, head + cells.length);
         head++;
     }
 

@@ -27,11 +27,11 @@ class ClusterProjectionTest {
 
     @BeforeEach
     void setMembers() {
-        projection.members(
+        projection.members =
                 List.of(
                         member(1, Reply.MemberKind.VOTER),
                         member(2, Reply.MemberKind.VOTER),
-                        member(3, Reply.MemberKind.LEARNER)));
+                        member(3, Reply.MemberKind.LEARNER));
     }
 
     private static Reply.Member member(int id, Reply.MemberKind kind) {
@@ -171,7 +171,7 @@ class ClusterProjectionTest {
     @Test
     void includesRoutesWithHostAndOrigins() throws IOException {
         OriginAddress one = OriginAddress.parse("http://127.0.0.1:9000");
-        projection.routes(new Routes(List.of(Rules.of(Glob.of("img/**"), List.of(one)))));
+        projection.routes = new Routes(List.of(Rules.of(Glob.of("img/**"), List.of(one))));
         assertEquals(
                 List.of(
                         Map.of(
