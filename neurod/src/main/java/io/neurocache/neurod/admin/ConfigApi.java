@@ -60,10 +60,7 @@ final class ConfigApi {
             requests.start(exchange, () -> show(exchange, query));
         } else if (base.matches("\\d{1,18}")) {
             Consumer<byte[]> apply =
-                    file ->
-                            requests.start(
-                                    exchange,
-                                    () -> Responses.json(exchange, apply(file, base, query)));
+                    file -> requests.json(exchange, query, _ -> apply(file, base, query));
             Runnable reject =
                     () -> Responses.text(exchange, 413, "The file is larger than 512 KiB.");
             BodyAggregator.collect(exchange, ClusterConfig.MAX_BYTES, apply, reject);
@@ -120,8 +117,8 @@ final class ConfigApi {
         return (email.isEmpty() ? file : file.withAcme(email)).text();
     }
 
-    void history(Exchange exchange) {
-        requests.start(exchange, () -> Responses.json(exchange, history()));
+    void history(Exchange exchange, Query query) {
+        requests.json(exchange, query, _ -> history());
     }
 
     private AdminReply.ConfigHistory history() throws IOException, InterruptedException {

@@ -87,6 +87,9 @@ public final class OperatorHandler implements ExchangeHandler {
     private final ReloadApi reloads = new ReloadApi();
     private final BlockingRequests past = new BlockingRequests("past", 16);
 
+    private final BlockingRequests searches = new BlockingRequests("traffic", 8);
+    private final BlockingRequests samples = new BlockingRequests("traffic-sample", 16);
+    private final BlockingRequests pages = new BlockingRequests("object-page", 32);
     private final Dashboard dashboard = new Dashboard();
     private volatile Origins origins = Origins.NONE;
     private volatile boolean isDraining;
@@ -189,16 +192,19 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/admin/origins" -> json(exchange, _ -> OriginsJson.routes(origins.routes()));
             case "/admin/sites" -> json(exchange, _ -> OriginsJson.sites(origins, edge));
             case "/admin/slab" -> json(exchange, _ -> slab());
-            case "/admin/traffic" -> trafficApi.lists(exchange, read(exchange));
-            case "/admin/findings" -> trafficApi.findings(exchange, read(exchange));
-            case "/admin/sample" -> trafficApi.sample(exchange, readSecrets(exchange));
+            case "/admin/traffic" -> searches.json(exchange, read(exchange), trafficApi::lists);
+            case "/admin/findings" -> searches.json(exchange, read(exchange), trafficApi::findings);
+            case "/admin/sample" ->
+                    samples.json(exchange, readSecrets(exchange), trafficApi::sample);
             case "/admin/top" -> catalogApi.top(exchange, read(exchange));
             case "/admin/object" -> catalogApi.object(exchange, read(exchange));
             case "/admin/explain" -> explain(exchange, read(exchange));
             case "/admin/purge" -> catalogApi.count(exchange, read(exchange));
             case "/admin/host" -> json(exchange, _ -> diagnosticsApi.host());
             case "/admin/objects" -> catalogApi.list(exchange, readSecrets(exchange));
-            case "/admin/stored" -> catalogApi.stored(exchange, readSecrets(exchange));
+            case "/admin/stored" ->
+                    pages.json(
+                            exchange, readSecrets(exchange), it -> catalogApi.stored(exchange, it));
             case "/admin/logs" -> json(exchange, this::logs);
             case "/admin/threads" -> send(exchange, Responses.TEXT, DiagnosticsApi::threads);
             case "/admin/profile" -> diagnosticsApi.profile(exchange, read(exchange));
@@ -218,10 +224,7 @@ public final class OperatorHandler implements ExchangeHandler {
                 require(Scope.ADMIN, exchange);
                 configApi.handle(exchange, Query.of(exchange.request().target()));
             }
-            case "/admin/config/history" -> {
-                read(exchange);
-                configApi.history(exchange);
-            }
+            case "/admin/config/history" -> configApi.history(exchange, read(exchange));
             default -> Responses.text(exchange, 404, "Page not found.");
         }
     }

@@ -10,14 +10,11 @@ import io.neurocache.edge.Edge;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
-import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.neurod.config.Origins;
-import io.neurocache.neurod.http.BlockingRequests;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
-import io.neurocache.neurod.http.Responses;
 import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.neurod.traffic.SampledRequest;
 import io.neurocache.neurod.traffic.SampledRequest.Kind;
@@ -80,8 +77,6 @@ final class TrafficApi {
     private final TrafficSampler sampler;
     private final RelayApi relay;
     private final Supplier<Origins> origins;
-    private final BlockingRequests searches = new BlockingRequests("traffic", 8);
-    private final BlockingRequests samples = new BlockingRequests("traffic-sample", 16);
 
     TrafficApi(NodeMetrics.Parts parts, RelayApi relay, Supplier<Origins> origins) {
         this.edge = parts.edge();
@@ -91,11 +86,7 @@ final class TrafficApi {
         this.origins = origins;
     }
 
-    void lists(Exchange exchange, Query query) {
-        searches.start(exchange, () -> Responses.json(exchange, lists(query)));
-    }
-
-    private AdminReply.Traffic lists(Query query)
+    AdminReply.Traffic lists(Query query)
             throws RequestException, IOException, InterruptedException {
         ToLongFunction<TopEntry> by = query.choice("by", MEASURES, "requests");
         int limit = query.count("limit", DEFAULT_LIMIT, MAX_LIMIT);
@@ -163,11 +154,7 @@ final class TrafficApi {
         return parts.stream().filter(part -> part.kind() == kind).mapToLong(Part::requests).sum();
     }
 
-    void findings(Exchange exchange, Query query) {
-        searches.start(exchange, () -> Responses.json(exchange, findings(query)));
-    }
-
-    private AdminReply.Findings findings(Query query)
+    AdminReply.Findings findings(Query query)
             throws RequestException, IOException, InterruptedException {
         NodeReplies<Traffic> replies = collect(query, Window.MINUTES, true);
         var found = Findings.in(Traffic.sum(replies.values()), origins.get().routes(), causes());
@@ -211,13 +198,9 @@ final class TrafficApi {
         return site.hosts().getFirst();
     }
 
-    /** Sends this node's traffic to another one. */
-    void sample(Exchange exchange, Query query) throws RequestException {
-        Window window = window(query);
-        String site = query.text("site");
+    /** Returns this node's traffic, for another one. */
+    Traffic sample(Query query) throws RequestException {
         int size = query.count("size", MAX_SAMPLE, MAX_SAMPLE);
-        boolean hasCauses = query.text("causes").equals("true");
-        samples.start(
-                exchange, () -> Responses.json(exchange, read(site, window, size, hasCauses)));
+        return read(query.text("site"), window(query), size, query.text("causes").equals("true"));
     }
 }

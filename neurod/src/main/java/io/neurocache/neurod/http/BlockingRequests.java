@@ -1,6 +1,7 @@
 package io.neurocache.neurod.http;
 
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.predict.warm.Response.Source;
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
@@ -18,6 +19,10 @@ public final class BlockingRequests {
         void run() throws RequestException, IOException, InterruptedException;
     }
 
+    public interface Source {
+        Object get(Query query) throws RequestException, IOException, InterruptedException;
+    }
+
     public BlockingRequests(String name, int limit) {
         this.name = name;
         this.permits = new Semaphore(limit);
@@ -30,7 +35,12 @@ public final class BlockingRequests {
         }
     }
 
-    /** The same, but returns false above the limit. */
+    /** The same for a handler that returns a record or a map. */
+    public void json(Exchange exchange, Query query, Source source) {
+        start(exchange, () -> Responses.json(exchange, source.get(query)));
+    }
+
+    /** Like {@link #start}, but returns false above the limit. */
     public boolean tryStart(Exchange exchange, Handler handler) {
         boolean isAdmitted = permits.tryAcquire();
         if (isAdmitted) {
