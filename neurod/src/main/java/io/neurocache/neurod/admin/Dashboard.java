@@ -62,9 +62,7 @@ final class Dashboard {
 
     /** Whether a file is served without authentication, because the sign-in page needs it. */
     boolean isPublic(String path) {
-        return path.equals(PATH + "sign-in.js")
-                || path.equals(PATH + "sign-in.css")
-                || path.equals(PATH + "favicon.svg");
+        return path.matches(PATH + "(sign-in\\.(js|css)|favicon\\.svg)");
     }
 
     void signIn(Exchange exchange) throws RequestException {

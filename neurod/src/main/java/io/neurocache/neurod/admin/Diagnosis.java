@@ -86,6 +86,7 @@ record Diagnosis(
         REDIRECT(Verdict.NOT_CACHED, Decider.ROUTE, "", "Redirected"),
         RESPOND(Verdict.NOT_CACHED, Decider.ROUTE, "", "Fixed response"),
         FORWARD_AUTH(Verdict.NOT_CACHED, Decider.ROUTE, "", "For one user"),
+        NO_ROUTE(Verdict.FAILING, Decider.ROUTE, "", "Not found"),
         PUT(Verdict.CACHED, Decider.REQUEST, "", "Served from cache"),
         MAX_AGE(Verdict.CACHED, Decider.RESPONSE, "Cache-Control", "Served from cache"),
         EXPIRES(Verdict.CACHED, Decider.RESPONSE, "Expires", "Served from cache"),

@@ -220,22 +220,19 @@ final class NotStored {
     }
 
     private static Diagnosis noRoute(UrlReport report) {
-        boolean isKey = report.request().authority().isEmpty();
         String host = report.request().authority();
-        return new Diagnosis(
-                isKey ? Verdict.UNKNOWN : Verdict.FAILING,
-                "no-route",
-                Decider.ROUTE,
-                "",
-                isKey ? "Not stored" : "Not found",
-                isKey
-                        ? "No object is stored under this key, and no route says where to get it."
-                        : "No site or route matches this URL, so visitors get 404.",
-                isKey
-                        ? Change.of("Store it with PUT, or add a route to origins.yaml.")
-                        : Change.toRoute(
-                                "Add the site to origins.yaml, with the address of its server:",
-                                "sites: { \"" + host + "\": \"http://127.0.0.1:8000\" }"));
+        boolean isKey = host.isEmpty();
+        if (isKey) {
+            String text = "No object is stored under this key, and no route says where to get it.";
+            Change put = Change.of("Store it with PUT, or add a route to origins.yaml.");
+            return new Diagnosis(
+                    Verdict.UNKNOWN, "no-route", Decider.ROUTE, "", "Not stored", text, put);
+        }
+        return Code.NO_ROUTE.of(
+                "No site or route matches this URL, so visitors get 404.",
+                Change.toRoute(
+                        "Add the site to origins.yaml, with the address of its server:",
+                        "sites: { \"" + host + "\": \"http://127.0.0.1:8000\" }"));
     }
 
     private static Diagnosis failing(OriginError error, UrlReport report) {
@@ -257,22 +254,18 @@ final class NotStored {
 
     /** Returns how curl reaches a target at the origin that failed. */
     private static String curlArguments(OriginError error, @Nullable Route route, String target) {
-        OriginAddress failed =
-                (route == null ? List.<OriginAddress>of() : route.origins())
-                        .stream()
-                                .filter(origin -> origin.hostAndPort().equals(error.upstream()))
-                                .findFirst()
-                                .orElse(null);
-        if (failed != null && failed.isSocket()) {
-            return "--unix-socket "
-                    + quoted(failed.socket())
-                    + " "
-                    + quoted("http://localhost" + target);
+        for (OriginAddress origin : route == null ? List.<OriginAddress>of() : route.origins()) {
+            if (origin.hostAndPort().equals(error.upstream())) {
+                String local = quoted("http://localhost" + target);
+                return origin.isSocket()
+                        ? "--unix-socket " + quoted(origin.socket()) + " " + local
+                        : quoted(
+                                (origin.tls() ? "https://" : "http://")
+                                        + error.upstream()
+                                        + target);
+            }
         }
-        return quoted(
-                (failed != null && failed.tls() ? "https://" : "http://")
-                        + error.upstream()
-                        + target);
+        return quoted("http://" + error.upstream() + target);
     }
 
     private static Diagnosis neverRequested(UrlReport report) {

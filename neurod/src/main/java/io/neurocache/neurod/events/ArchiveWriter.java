@@ -37,12 +37,9 @@ final class ArchiveWriter {
 
     void raft(EventBody event) {
         switch (event) {
-            case EventBody.Leader leader when leader.id() == self ->
+            case EventBody.Leader(int id, long term, _) when id == self ->
                     archive.add(
-                            Kind.LEADER,
-                            "" + leader.term(),
-                            "n" + self + " became leader",
-                            "term " + leader.term());
+                            Kind.LEADER, "" + term, "n" + id + " became leader", "term " + term);
             case EventBody.Member member ->
                     archive.add(Kind.CLUSTER, "n" + member.id() + change(member), member.addr());
             case EventBody.Annotation(String why) -> archive.add(Kind.CLUSTER, why, "");

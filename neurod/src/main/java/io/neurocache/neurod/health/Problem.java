@@ -38,8 +38,7 @@ public record Problem(
 
     /** Returns the kind, which is the part of the id before the subject. */
     public String kind() {
-        int colon = id.indexOf(':');
-        return colon < 0 ? id : id.substring(0, colon);
+        return id.split(":", 2)[0];
     }
 
     /** Returns whether it would look the same to an operator, whatever its count. */

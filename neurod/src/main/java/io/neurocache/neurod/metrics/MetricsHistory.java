@@ -20,13 +20,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,8 +89,8 @@ public final class MetricsHistory {
 
     private long savedMinute;
 
-    /** The origin that each group of columns belongs to; null if it is free. */
-    private final @Nullable String[] origins = new String[MAX_ORIGINS];
+    /** The origin that each group of columns belongs to; empty if it is free. */
+    private final List<String> origins = new ArrayList<>(Collections.nCopies(MAX_ORIGINS, ""));
 
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Totals(long second, long[] ofNode, Map<String, long[]> byOrigin) {}
@@ -188,9 +188,9 @@ public final class MetricsHistory {
         long[] grown = new long[firstColumn(node, MAX_ORIGINS)];
         subtract(now, last.ofNode, grown, 0);
         for (int i = 0; i < MAX_ORIGINS; i++) {
-            long[] numbers = byOrigin.get(String.valueOf(origins[i]));
+            long[] numbers = byOrigin.get(origins.get(i));
             if (numbers != null) {
-                long[] before = last.byOrigin.getOrDefault(origins[i], numbers);
+                long[] before = last.byOrigin.getOrDefault(origins.get(i), numbers);
                 subtract(numbers, before, grown, firstColumn(node, i));
             }
         }
@@ -222,22 +222,15 @@ public final class MetricsHistory {
 
     /** Gives an origin its columns, if there are any left. */
     private void place(String origin, Map<String, long[]> active) {
-        int free = -1;
-        for (int i = 0; i < MAX_ORIGINS; i++) {
-            String used = origins[i];
-            if (origin.equals(used)) {
-                return;
-            }
-            boolean isBetter = used == null && (free < 0 || origins[free] != null);
-            if (isBetter || (free < 0 && !active.containsKey(String.valueOf(used)))) {
-                free = i;
-            }
+        int free = origins.indexOf("");
+        for (int i = 0; free < 0 && i < MAX_ORIGINS; i++) {
+            free = active.containsKey(origins.get(i)) ? -1 : i;
         }
-        if (free >= 0) {
+        if (free >= 0 && !origins.contains(origin)) {
             for (int node : nodes.keySet()) {
                 rows(node).clear(firstColumn(node, free), firstColumn(node, free + 1));
             }
-            origins[free] = origin;
+            origins.set(free, origin);
         }
     }
 
@@ -290,8 +283,8 @@ public final class MetricsHistory {
     private NodePoints points(int node, List<int[]> rows) {
         List<OriginPoints> byOrigin = new ArrayList<>();
         for (int i = 0; i < MAX_ORIGINS; i++) {
-            String origin = origins[i];
-            if (origin != null) {
+            String origin = origins.get(i);
+            if (!origin.isEmpty()) {
                 int first = firstColumn(node, i);
                 int width = firstColumn(node, i + 1) - first;
                 byOrigin.add(new OriginPoints(origin, points(rows, first, width)));
@@ -327,7 +320,7 @@ public final class MetricsHistory {
                 new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(bytes)))) {
             out.writeInt(VERSION);
             for (String origin : origins) {
-                out.writeUTF(origin == null ? "" : origin);
+                out.writeUTF(origin);
             }
             out.writeInt(self);
             out.writeInt(nodes.size());
@@ -347,7 +340,7 @@ public final class MetricsHistory {
             read(Files.readAllBytes(file));
         } catch (IOException e) {
             LOG.warn("starting without the metrics history, {} is damaged: {}", file, e.toString());
-            Arrays.fill(origins, null);
+            Collections.fill(origins, "");
             nodes.clear();
         }
     }
@@ -360,12 +353,11 @@ public final class MetricsHistory {
                 throw new IOException("unknown version " + version);
             }
             for (int i = 0; i < MAX_ORIGINS; i++) {
-                String origin = in.readUTF();
-                origins[i] = origin.isEmpty() ? null : origin;
+                origins.set(i, in.readUTF());
             }
             if (in.readInt() != self) {
                 // The node has joined another cluster.
-                Arrays.fill(origins, null);
+                Collections.fill(origins, "");
                 return;
             }
             int count = in.readInt();

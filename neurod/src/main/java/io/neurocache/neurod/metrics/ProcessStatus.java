@@ -4,15 +4,16 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
-import java.lang.management.OperatingSystemMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what this process uses from the kernel and the JVM. Unknown values are null. */
 public final class ProcessStatus {
-    private static final OperatingSystemMXBean SYSTEM =
-            ManagementFactory.getOperatingSystemMXBean();
+    private static final @Nullable UnixOperatingSystemMXBean SYSTEM =
+            ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                    ? unix
+                    : null;
 
     private ProcessStatus() {}
 
@@ -45,21 +46,15 @@ public final class ProcessStatus {
 
     /** Returns the memory of the machine, or the limit of the cgroup; the maximum if unknown. */
     public static long totalBytes() {
-        return SYSTEM instanceof UnixOperatingSystemMXBean unix
-                ? unix.getTotalMemorySize()
-                : Long.MAX_VALUE;
+        return SYSTEM == null ? Long.MAX_VALUE : SYSTEM.getTotalMemorySize();
     }
 
     public static @Nullable Long openFiles() {
-        return SYSTEM instanceof UnixOperatingSystemMXBean unix
-                ? unix.getOpenFileDescriptorCount()
-                : null;
+        return SYSTEM == null ? null : SYSTEM.getOpenFileDescriptorCount();
     }
 
     public static @Nullable Long maxFiles() {
-        return SYSTEM instanceof UnixOperatingSystemMXBean unix
-                ? unix.getMaxFileDescriptorCount()
-                : null;
+        return SYSTEM == null ? null : SYSTEM.getMaxFileDescriptorCount();
     }
 
     static @Nullable Double cpuSeconds() {

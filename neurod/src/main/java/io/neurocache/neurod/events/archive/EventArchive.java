@@ -92,20 +92,11 @@ public final class EventArchive {
     }
 
     void put(String kind, String id, long millis, String text, String note) {
-        store.report(
+        List<Integer> nodes = List.of(self);
+        var entry =
                 new Archived(
-                        id,
-                        kind,
-                        millis,
-                        millis,
-                        false,
-                        "",
-                        shown(text),
-                        shown(note),
-                        0,
-                        0,
-                        List.of(self)),
-                clock.millis());
+                        id, kind, millis, millis, false, "", shown(text), shown(note), 0, 0, nodes);
+        store.report(entry, clock.millis());
     }
 
     /** Returns a short text that cannot control a terminal. */

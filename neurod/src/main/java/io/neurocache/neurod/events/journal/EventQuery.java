@@ -4,6 +4,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -39,15 +40,7 @@ record EventQuery(long after, long maxBytes, Set<String> types, int node, boolea
                 query.number("bytes", Long.MAX_VALUE),
                 types.isEmpty() ? Set.of() : Set.copyOf(List.of(types.split(",", -1))),
                 (int) Math.min(query.number("node", 0), Integer.MAX_VALUE),
-                isSet(query, "batch"));
-    }
-
-    private static boolean isSet(Query query, String name) throws RequestException {
-        @Nullable String value = query.values().get(name);
-        if (value != null && !value.equals("1") && !value.equals("0")) {
-            throw new RequestException(name + " must be 0 or 1.");
-        }
-        return "1".equals(value);
+                query.choice("batch", Map.of("0", false, "1", true), "0"));
     }
 
     /**

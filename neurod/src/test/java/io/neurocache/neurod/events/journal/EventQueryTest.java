@@ -82,7 +82,7 @@ class EventQueryTest {
                 "?after=١|after must be a whole number",
                 "?after=%zz|after has an invalid percent-encoding",
                 "?after=1&after=2|after must not be repeated",
-                "?batch=yes|batch must be 0 or 1",
+                "?batch=yes|batch must be one of 0, 1",
                 "?bytes=1k|bytes must be a whole number",
                 "?since=5|unknown parameter",
                 "?node=1&&to=2|unknown parameter",
