@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * and pages of other sites may only link to the dashboard.
  */
 public final class AccessControl {
+    public static final String CHALLENGE = "Bearer realm=\"neurocache\"";
     private static final String BEARER = "bearer ";
 
     private static final String FETCH_SITE = "Sec-Fetch-Site";
@@ -64,7 +65,7 @@ public final class AccessControl {
                 new Denial(
                         401,
                         "This request needs a token: Authorization: Bearer TOKEN.",
-                        Fields.of("WWW-Authenticate", "Bearer realm=\"neurocache\""));
+                        Fields.of("WWW-Authenticate", CHALLENGE));
 
         private static final Denial OTHER_SITE =
                 new Denial(403, "Pages of other sites may not use this node.", Fields.EMPTY);
@@ -88,14 +89,9 @@ public final class AccessControl {
         /** The scope that is missing (RFC 6750 §3.1). */
         private static Denial forbidden(Scope needed) {
             String scope = needed.name().toLowerCase(Locale.ROOT);
-            return new Denial(
-                    403,
-                    "This request needs a token with the scope " + scope + ".",
-                    Fields.of(
-                            "WWW-Authenticate",
-                            "Bearer realm=\"neurocache\", error=\"insufficient_scope\", scope=\""
-                                    + scope
-                                    + "\""));
+            String message = "This request needs a token with the scope " + scope + ".";
+            String error = ", error=\"insufficient_scope\", scope=\"" + scope + "\"";
+            return new Denial(403, message, Fields.of("WWW-Authenticate", CHALLENGE + error));
         }
     }
 
@@ -110,7 +106,7 @@ public final class AccessControl {
      * Returns one with the same tokens but no sessions, for listeners where all clients need one.
      */
     public AccessControl withoutLoopback() {
-        return new AccessControl(tokens, false, browserSessions.clock());
+        return new AccessControl(tokens, false, browserSessions.clock);
     }
 
     /** Replaces the routes that decide under which hosts browsers are trusted. */
@@ -195,8 +191,8 @@ public final class AccessControl {
     /** Returns the token of a request, unless it has none that other nodes may accept. */
     public @Nullable String clusterToken(RequestHead request) {
         @Nullable String secret = bearer(request);
-        @Nullable String token = secret == null ? null : tokens.find(secret);
-        return token == null || token.equals(tokens.own()) ? null : secret;
+        @Nullable String token = tokens.find(secret);
+        return token == null || token.equals(tokens.own) ? null : secret;
     }
 
     /** Returns whether a request has a token that is valid here, or may be on another node. */
@@ -219,10 +215,9 @@ public final class AccessControl {
         boolean isOwnPage = request.isRead() || !hasForeignOrigin(request);
         boolean isShared = hosts.isShared(request.authority());
         if (isOwnPage && !(isShared && isFromBrowser(request)) && isLocal(request, isOwnUser)) {
-            return tokens.own();
+            return tokens.own;
         }
-        @Nullable String secret = bearer(request);
-        @Nullable String token = secret == null ? null : tokens.find(secret);
+        @Nullable String token = tokens.find(bearer(request));
         if (token != null || !isOwnPage || isShared) {
             return token;
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class AccessTokens {
     private static final Pattern GENERATED = Pattern.compile("nc_[\\w-]{43}(\\.\\p{XDigit}{32})?");
 
-    private final String own;
+    final String own;
 
     private volatile String local = "";
     private volatile List<String> derived = List.of();
@@ -57,13 +57,9 @@ public final class AccessTokens {
         return GENERATED.matcher(secret).matches();
     }
 
-    String own() {
-        return own;
-    }
-
     /** Returns the hash of a secret; null if the secret is not valid. */
-    @Nullable String find(String secret) {
-        if (secret.length() > AccessToken.MAX_CHARS) {
+    @Nullable String find(@Nullable String secret) {
+        if (secret == null || secret.length() > AccessToken.MAX_CHARS) {
             return null;
         }
         // The time that a lookup takes depends on the hash, which reveals nothing about the secret.

@@ -42,7 +42,7 @@ public final class BrowserSessions {
             Pattern.compile("(\\w{16})-([0-7]\\p{XDigit}{15})-(\\w+)");
 
     private final AccessTokens tokens;
-    private final InstantSource clock;
+    final InstantSource clock;
 
     /** The first one signs. */
     private volatile List<byte[]> keys;
@@ -64,10 +64,6 @@ public final class BrowserSessions {
         random.nextBytes(key);
         this.keys = List.of(key);
         this.serial = random.nextInt();
-    }
-
-    InstantSource clock() {
-        return clock;
     }
 
     /** Replaces the keys. The first one signs new sessions, and all are accepted. */

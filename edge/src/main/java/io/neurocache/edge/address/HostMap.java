@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
  * Values by host name. An exact name wins over a wildcard: {@code *.example.com} matches one label
  * before {@code example.com}, not for the bare domain. {@link #ANY} comes last.
  */
-public final class HostMap<T> {
+public record HostMap<T>(Map<String, T> byHost) {
     /** Matches every host. */
     public static final String ANY = "*";
 
-    private final Map<String, T> values = new LinkedHashMap<>();
-
     /** Takes hosts in any spelling that {@link #normalized} accepts. */
-    public HostMap(Map<String, T> values) {
-        values.forEach((host, value) -> this.values.put(normalized(host), value));
+    public HostMap {
+        Map<String, T> normalized = new LinkedHashMap<>();
+        byHost.forEach((host, value) -> normalized.put(normalized(host), value));
+        byHost = Collections.unmodifiableMap(normalized);
     }
 
     /**
@@ -35,19 +35,19 @@ public final class HostMap<T> {
     public @Nullable T find(String authority) {
         T named = findNamed(authority);
         // Objects under /cache/ have no host, and belong to no site.
-        return named != null || authority.isEmpty() ? named : values.get(ANY);
+        return named != null || authority.isEmpty() ? named : byHost.get(ANY);
     }
 
     /** Like {@link #find}, but other hosts do not get the value of {@link #ANY}. */
     public @Nullable T findNamed(String authority) {
-        T exact = values.get(authority);
-        if (exact != null || values.isEmpty()) {
+        T exact = byHost.get(authority);
+        if (exact != null || byHost.isEmpty()) {
             return exact;
         }
         String host = normalized(authority);
-        T named = values.get(host);
+        T named = byHost.get(host);
         int dot = host.indexOf('.');
-        return named != null || dot <= 0 ? named : values.get("*" + host.substring(dot));
+        return named != null || dot <= 0 ? named : byHost.get("*" + host.substring(dot));
     }
 
     /**
@@ -87,40 +87,25 @@ public final class HostMap<T> {
     /** Returns a map with converted values. Each distinct value is converted once. */
     public <R, E extends Exception> HostMap<R> map(Converter<T, R, E> converter) throws E {
         IdentityHashMap<T, R> converted = new IdentityHashMap<>();
-        Map<String, R> byHost = new LinkedHashMap<>();
-        for (Map.Entry<String, T> entry : values.entrySet()) {
+        Map<String, R> results = new LinkedHashMap<>();
+        for (Map.Entry<String, T> entry : byHost.entrySet()) {
             R result = converted.get(entry.getValue());
             if (result == null) {
                 result = converter.convert(entry.getValue());
                 converted.put(entry.getValue(), result);
             }
-            byHost.put(entry.getKey(), result);
+            results.put(entry.getKey(), result);
         }
-        return new HostMap<>(byHost);
+        return new HostMap<>(results);
     }
 
     /** Returns the hosts and wildcards, in the order in which they were added. */
     public Set<String> hosts() {
-        return Collections.unmodifiableSet(values.keySet());
+        return byHost.keySet();
     }
 
     /** Returns the distinct values, in the order in which they were added. */
     public Collection<T> values() {
-        return new LinkedHashSet<>(values.values());
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof HostMap<?> map && map.values.equals(values);
-    }
-
-    @Override
-    public int hashCode() {
-        return values.hashCode();
-    }
-
-    @Override
-    public String toString() {
-        return values.toString();
+        return new LinkedHashSet<>(byHost.values());
     }
 }

@@ -112,7 +112,7 @@ public final class Route {
                         rules.all(RouteKey.BASIC_AUTH),
                         rules.all(RouteKey.RATE_LIMIT),
                         rules.all(RouteKey.SIGNED_URLS),
-                        rules.all(RouteKey.FORWARD_AUTH).stream().distinct().toList());
+                        rules.all(RouteKey.FORWARD_AUTH));
         maxUploadBytes = rules.all(RouteKey.MAX_UPLOAD).stream().reduce(Long.MAX_VALUE, Math::min);
         storePolicy = newStorePolicy(rules.keyFields(), false);
         keyNormalizer =
@@ -224,7 +224,7 @@ public final class Route {
     /** Returns the value of a key, or the first one if they add up; null if no rule sets it. */
     @SuppressWarnings("unchecked") // Each value is at the index of the key of its type.
     public <T> @Nullable T find(RouteKey<T> key) {
-        return (T) values[key.index()];
+        return (T) values[key.index];
     }
 
     /** Returns the rules that apply, in order. */

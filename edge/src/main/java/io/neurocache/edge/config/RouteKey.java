@@ -274,7 +274,7 @@ public final class RouteKey<T> {
     public static final RouteKey<String> NAME = string("name", RouteKey::metricName);
 
     private final String name;
-    private final int index = KEYS.size();
+    final int index = KEYS.size();
     private final Reader<T> reader;
     private @Nullable T defaultValue;
     private Function<T, Match> needed = _ -> Match.LITERAL;
@@ -322,10 +322,6 @@ public final class RouteKey<T> {
     /** Returns a value as text for people, without secrets. */
     String show(T value) {
         return shown.apply(value);
-    }
-
-    int index() {
-        return index;
     }
 
     @Nullable T read(Mapping from, Glob path) {
@@ -490,10 +486,8 @@ public final class RouteKey<T> {
         return switch (Units.asOnOrOff(text)) {
             case "on" -> List.of(Directive.NO_CACHE, Directive.MUST_REVALIDATE);
             case "off" -> List.of();
-            case "no-cache" -> List.of(Directive.NO_CACHE);
-            case "no-store" -> List.of(Directive.NO_STORE);
-            case "private" -> List.of(Directive.PRIVATE);
-            case "must-revalidate" -> List.of(Directive.MUST_REVALIDATE);
+            case "no-cache", "no-store", "private", "must-revalidate" ->
+                    List.of(Units.choices(Directive.class).apply(text));
             default ->
                     throw new IllegalArgumentException(
                             "must be on, off, or a list of no-cache, no-store, private and"

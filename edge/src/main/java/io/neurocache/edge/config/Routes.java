@@ -160,7 +160,7 @@ public final class Routes {
 
     /** Returns the general rules. */
     public List<Rule> list() {
-        return general.rules();
+        return general.rules;
     }
 
     /** Returns all rules: those of the sites, then the general ones. */
@@ -258,7 +258,7 @@ public final class Routes {
                         .filter(each ->
                                 Stream.of(from, to)
                                         .anyMatch(path -> each.rule.isBelow(host, path, request)))
-                        .filter(each -> of(host).rules().contains(each.rule))
+                        .filter(each -> of(host).rules.contains(each.rule))
                         .map(Listed::route);
         Route written = match(host, to, request);
         return written != null
@@ -280,7 +280,7 @@ public final class Routes {
     public boolean mayHaveOrigin(String key) {
         String path = UrlPath.of(key).literal();
         return CacheKey.isPage(key)
-                || of("").rules().stream()
+                || of("").rules.stream()
                         .anyMatch(rule ->
                                 rule.has(RouteKey.ORIGIN)
                                         && rule.conditions().allowHost("")

@@ -37,7 +37,7 @@ final class RuleList {
     /** The maximum number of nodes for each rule. Ordinary requests need one or two. */
     private static final int MAX_NODES_PER_RULE = 16;
 
-    private final List<Rule> rules;
+    final List<Rule> rules;
     private final List<String> hosts;
     private final boolean namesHosts;
 
@@ -89,10 +89,6 @@ final class RuleList {
                         .flatMap(rule -> rule.get(RouteKey.ORIGIN, List.of()).stream())
                         .distinct()
                         .toList();
-    }
-
-    List<Rule> rules() {
-        return rules;
     }
 
     /** Returns the route of a request, or null if no rule gives it an origin or a redirect. */

@@ -3,6 +3,7 @@ package io.neurocache.edge.glob;
 import io.neurocache.base.Check;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Parses a pattern in one pass.
@@ -91,39 +92,26 @@ final class GlobScanner {
         if (negated) {
             at++;
         }
-        List<Range> ranges = new ArrayList<>();
-        while (at < pattern.length() && (peek() != ']' || ranges.isEmpty())) {
+        IntPredicate members = _ -> false;
+        int highest = -1;
+        while (at < pattern.length() && (peek() != ']' || highest < 0)) {
             int low = character();
-            int high = low;
-            if (at + 1 < pattern.length() && peek() == '-' && pattern.charAt(at + 1) != ']') {
-                at++;
-                high = character();
-            }
+            boolean isRange =
+                    at + 1 < pattern.length() && peek() == '-' && pattern.charAt(at + 1) != ']';
+            at += isRange ? 1 : 0;
+            int high = isRange ? character() : low;
             if (high < low) {
                 throw malformed("the range in [ ] is reversed", start);
             }
-            ranges.add(new Range(low, high));
+            members = members.or(c -> c >= low && c <= high);
+            highest = Math.max(highest, high);
         }
         if (at == pattern.length()) {
             throw malformed("[ is not closed", start);
         }
         at++;
-        return new GlobElement(
-                c -> c != '/' && Range.anyHas(ranges, c) != negated,
-                false,
-                ranges.stream().allMatch(range -> range.high <= 0xff));
-    }
-
-    /** Both ends are inclusive. */
-    private record Range(int low, int high) {
-        static boolean anyHas(List<Range> ranges, int character) {
-            for (Range range : ranges) {
-                if (character >= range.low && character <= range.high) {
-                    return true;
-                }
-            }
-            return false;
-        }
+        IntPredicate accepts = negated ? members.negate() : members;
+        return new GlobElement(accepts.and(c -> c != '/'), false, highest <= 0xff);
     }
 
     private char peek() {

@@ -92,11 +92,7 @@ public final class DevelopmentCertificates {
     }
 
     ServerCertificate ofEdge(SubjectNames names) throws IOException {
-        Location files =
-                new Location(
-                        directory.resolve("cert.pem"),
-                        directory.resolve("key.pem"),
-                        directory.resolve("checked"));
+        Location files = location("cert.pem", "key.pem", "checked");
         return ensure(files, names, (key, validity) -> authority.edge(key, names, validity));
     }
 
@@ -106,15 +102,16 @@ public final class DevelopmentCertificates {
      * @param host a host name in lower case, or a wildcard such as {@code *.example.com}
      */
     public ServerCertificate ofHost(String host) throws IOException {
-        Path name = directory.resolve("hosts").resolve(host.replace('*', '_'));
-        Location files =
-                new Location(
-                        Path.of(name + ".pem"),
-                        Path.of(name + "-key.pem"),
-                        Path.of(name + "-checked"));
+        String name = "hosts/" + host.replace('*', '_');
+        Location files = location(name + ".pem", name + "-key.pem", name + "-checked");
         SubjectNames names = new SubjectNames(List.of(host), List.of());
         return ensure(
                 files, names, (key, validity) -> List.of(authority.site(key, names, validity)));
+    }
+
+    private Location location(String chain, String key, String checked) {
+        return new Location(
+                directory.resolve(chain), directory.resolve(key), directory.resolve(checked));
     }
 
     private ServerCertificate ensure(Location files, SubjectNames names, Issuer issuer)

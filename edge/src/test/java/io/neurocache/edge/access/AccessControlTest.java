@@ -179,7 +179,7 @@ class AccessControlTest {
 
     /** Returns the cookie of a browser that logged in with the token, and remembers the key. */
     private String cookie() {
-        return cookieOf(accessControl.sessions().start(request("a"), tokens.own(), false));
+        return cookieOf(accessControl.sessions().start(request("a"), tokens.own, false));
     }
 
     private String cookieOf(Fields started) {

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.admin;
 
+import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
@@ -28,7 +29,6 @@ final class Dashboard {
     static final String PATH = "/ui/";
 
     private static final String PAGE = "index.html";
-    private static final String CHALLENGE = "Bearer realm=\"neurocache\"";
     private static final String IMMUTABLE = "public, max-age=31536000, immutable";
     private static final String SIGN_IN = "sign-in.html";
     private static final Pattern FILE =
@@ -69,7 +69,7 @@ final class Dashboard {
         if (file(SIGN_IN).isPresent()) {
             send(exchange, 401, SIGN_IN);
         } else {
-            Fields challenge = Fields.of("WWW-Authenticate", CHALLENGE);
+            Fields challenge = Fields.of("WWW-Authenticate", AccessControl.CHALLENGE);
             throw new RequestException(401, "The dashboard needs a token.", challenge);
         }
     }
@@ -91,7 +91,7 @@ final class Dashboard {
             fields.add("Content-Encoding", encoding);
         }
         if (status == 401) {
-            fields.add("WWW-Authenticate", CHALLENGE);
+            fields.add("WWW-Authenticate", AccessControl.CHALLENGE);
         }
         exchange.send(status, fields.addAll(SECURITY_FIELDS), body);
     }

@@ -33,7 +33,7 @@ final class AcmeReader {
         if (!root.has(KEY)) {
             return null;
         }
-        int before = root.errors().count();
+        int before = root.errors.count();
         YamlMapping mapping = root.isMapping(KEY) ? root.mapping(KEY, KEYS) : null;
         // The short form is an address, with the defaults of the other keys.
         YamlMapping acme = mapping == null ? root : mapping;
@@ -49,16 +49,17 @@ final class AcmeReader {
             root.addAtKey(
                     KEY, "acme needs sites with a listener, on which the authority checks them");
         }
-        if (email == null || root.errors().count() != before) {
+        if (email == null || root.errors.count() != before) {
             return null;
         }
-        HostMap<CertificateSource.Files> certificates = sites.certificates();
+        HostMap<CertificateSource.Files> certificates = new HostMap<>(sites.certificates);
         Set<String> hosts =
-                sites.sites().hosts().stream()
-                        .filter(host -> certificates.findNamed(host) == null)
-                        .filter(host -> Acme.canIssue(directory, host))
-                        .filter(host -> dns != null || !host.startsWith("*"))
-                        .collect(Collectors.toSet());
+                new HostMap<>(sites.sites)
+                        .hosts().stream()
+                                .filter(host -> certificates.findNamed(host) == null)
+                                .filter(host -> Acme.canIssue(directory, host))
+                                .filter(host -> dns != null || !host.startsWith("*"))
+                                .collect(Collectors.toSet());
         List<Listener.Scheme> schemes =
                 listeners.stream().map(Listener::scheme).distinct().sorted().toList();
         return new Acme(email, directory, authorities, hosts, schemes, dns, delay, binding);
@@ -104,7 +105,7 @@ final class AcmeReader {
 
     private static Acme.Hook hook(YamlMapping acme, Path command) {
         Check.argument(
-                !acme.file().equals(OriginsFile.SHARED) || HOOKS.equals(command.getParent()),
+                !acme.file.equals(OriginsFile.SHARED) || HOOKS.equals(command.getParent()),
                 "a file for all nodes may only name a program in " + HOOKS);
         Check.argument(
                 Files.isRegularFile(command) && Files.isExecutable(command),

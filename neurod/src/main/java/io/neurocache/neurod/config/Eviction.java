@@ -5,20 +5,14 @@ import io.neurocache.predict.eviction.PolicyKind;
 
 /** The eviction policies that {@code --eviction} accepts. */
 public enum Eviction {
-    LRU(PolicyKind.LRU),
-    S3FIFO(PolicyKind.S3FIFO),
-    GDSF(PolicyKind.GDSF),
+    LRU,
+    S3FIFO,
+    GDSF,
     /** The learned policy, corrected by the PPO agent. */
-    PPO(PolicyKind.LEARNED);
-
-    private final PolicyKind kind;
-
-    Eviction(PolicyKind kind) {
-        this.kind = kind;
-    }
+    PPO;
 
     public PolicyKind kind() {
-        return kind;
+        return this == PPO ? PolicyKind.LEARNED : PolicyKind.valueOf(name());
     }
 
     public String label() {

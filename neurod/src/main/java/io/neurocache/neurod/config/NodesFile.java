@@ -30,12 +30,11 @@ public final class NodesFile {
     private NodesFile() {}
 
     /** Reads the file. Returns its valid parts and adds the errors of the others. */
-    static Nodes read(Path file, ConfigErrors configErrors) {
-        Node root = new YamlFile(file, "\"nodes:\" and a list of nodes", configErrors).read();
+    static Nodes read(Path file, ConfigErrors errors) {
+        Node root = new YamlFile(file, "\"nodes:\" and a list of nodes", errors).read();
         boolean isShort = isShortForm(root);
         YamlMapping mapping =
-                YamlMapping.of(
-                        file, configErrors, root, "the file", isShort ? List.of() : FILE_KEYS);
+                YamlMapping.of(file, errors, root, "the file", isShort ? List.of() : FILE_KEYS);
         if (mapping == null) {
             return Nodes.NONE;
         }
@@ -123,10 +122,7 @@ public final class NodesFile {
         YamlMapping mapping = file.mapping("limits", Limit.KEYS);
         if (mapping != null) {
             for (Limit limit : Limit.values()) {
-                Long value = mapping.string(limit.key(), limit::parse);
-                if (value != null) {
-                    limits.put(limit, value);
-                }
+                limits.computeIfAbsent(limit, _ -> mapping.string(limit.key(), limit::parse));
             }
         }
         return limits;

@@ -10,6 +10,7 @@ import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.config.Site;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -35,41 +36,42 @@ public final class OriginsFile {
 
     /** Reads and validates the file, and the certificates that it names. */
     public static Origins read(Path file) throws ConfigException {
-        ConfigErrors configErrors = new ConfigErrors();
-        Origins origins = read(file, configErrors);
-        configErrors.throwIfAny();
+        ConfigErrors errors = new ConfigErrors();
+        Origins origins = read(file, errors);
+        errors.throwIfAny();
         return origins;
     }
 
     /** Returns the valid parts of the file and adds the errors of the others. */
-    static Origins read(Path file, ConfigErrors configErrors) {
-        return origins(file, new YamlFile(file, EXPECTED, configErrors).read(), configErrors);
+    static Origins read(Path file, ConfigErrors errors) {
+        return origins(file, new YamlFile(file, EXPECTED, errors).read(), errors);
     }
 
-    static Origins parse(Path file, String text, ConfigErrors configErrors) {
-        return origins(file, new YamlFile(file, EXPECTED, configErrors).parse(text), configErrors);
+    static Origins parse(Path file, String text, ConfigErrors errors) {
+        return origins(file, new YamlFile(file, EXPECTED, errors).parse(text), errors);
     }
 
-    private static Origins origins(Path file, @Nullable Node root, ConfigErrors configErrors) {
-        YamlMapping mapping = YamlMapping.of(file, configErrors, root, "the file", FILE_KEYS);
+    private static Origins origins(Path file, @Nullable Node root, ConfigErrors errors) {
+        YamlMapping mapping = YamlMapping.of(file, errors, root, "the file", FILE_KEYS);
         if (mapping == null) {
             return Origins.NONE;
         }
         if (!mapping.has("sites") && !mapping.has("origins")) {
             mapping.addAtStart("missing key \"sites\"");
         }
-        RuleReader rules = new RuleReader();
-        SitesReader sites = new SitesReader(rules);
+        SitesReader sites = new SitesReader();
         sites.read(mapping);
+        HostMap<Site> byHost = new HostMap<>(sites.sites);
         List<Listener> listeners = ListenersReader.read(mapping);
         Acme acme = AcmeReader.read(mapping, sites, listeners);
-        int before = configErrors.count();
+        int before = errors.count();
         List<String> keys = RuleReader.routeKeys("pattern", "preset");
-        List<Rule> routes = RuleReader.list(mapping, "origins", keys, each -> route(each, rules));
-        if (configErrors.count() == before) {
+        List<Rule> routes =
+                RuleReader.list(mapping, "origins", keys, each -> route(each, sites.reader));
+        if (errors.count() == before) {
             RuleReader.checkEffects(routes, mapping);
         }
-        if (sites.sites().hosts().contains(HostMap.ANY)) {
+        if (byHost.hosts().contains(HostMap.ANY)) {
             routes.stream()
                     .filter(rule -> !rule.conditions().host().isEmpty())
                     .findFirst()
@@ -80,17 +82,17 @@ public final class OriginsFile {
                                             + " it a site"));
         }
         if (file.equals(SHARED)) {
-            sites.sites().values().forEach(site -> checkSockets(site.rules(), mapping));
+            byHost.values().forEach(site -> checkSockets(site.rules(), mapping));
             checkSockets(routes, mapping);
         }
         List<AddressRange> trustedProxies =
                 mapping.list("trusted-proxies", Routes.MAX_TRUSTED_PROXIES, AddressRange::parse);
         try {
             return new Origins(
-                    new Routes(sites.sites(), routes, trustedProxies),
+                    new Routes(byHost, routes, trustedProxies),
                     listeners,
-                    sites.certificates(),
-                    sites.clientAuthorities(),
+                    new HostMap<>(sites.certificates),
+                    new HostMap<>(sites.clientAuthorities),
                     acme,
                     mapping.string("notify", OriginsFile::webhook),
                     file.toString());
@@ -144,7 +146,7 @@ public final class OriginsFile {
         }
         return preset == null
                 ? own
-                : preset.around(own.getFirst(), mapping.line("preset"), mapping.errors());
+                : preset.around(own.getFirst(), mapping.line("preset"), mapping.errors);
     }
 
     static String host(String text) {

@@ -87,11 +87,11 @@ final class RuleReader {
     List<Rule> route(YamlMapping mapping, String pathKey, Rule.Source source) {
         List<Glob> paths = mapping.list(pathKey, MAX_PATHS, RuleReader::pattern);
         Conditions conditions = conditions(mapping);
-        int before = mapping.errors().count();
+        int before = mapping.errors.count();
         int earlierLimits = rateLimitCount;
         List<Rule> rules = new ArrayList<>();
         for (Glob path : paths.isEmpty() ? List.of(EVERYTHING) : paths) {
-            if (mapping.errors().count() == before
+            if (mapping.errors.count() == before
                     && rules.stream().noneMatch(rule -> rule.pattern().covers(path))) {
                 // All paths count against the same rate limit.
                 rateLimitCount = earlierLimits;
@@ -116,13 +116,13 @@ final class RuleReader {
 
     /** Returns a rule with the keys of a mapping. If there are errors, it is incomplete. */
     Rule read(YamlMapping mapping, Rule empty) {
-        int before = mapping.errors().count();
+        int before = mapping.errors.count();
         Rule rule = empty.withKeysOf(mapping);
         List<OriginAddress> origins = rule.get(RouteKey.ORIGIN, List.of());
         List<Integer> weights = rule.find(RouteKey.WEIGHTS);
         if (weights != null
                 && !origins.isEmpty()
-                && mapping.errors().count() == before
+                && mapping.errors.count() == before
                 && weights.size() != origins.size()) {
             mapping.addAtValue(
                     "weights",

@@ -108,17 +108,13 @@ public record Settings(
         if (objective != CacheObjective.MONEY || hasPrice) {
             return "";
         }
-        return "--objective money needs to know what an origin charges; "
-                + (routes.isEmpty()
-                        ? "add one to origins.yaml, with \"price: 0.09\" (per GB)"
-                        : "add \"price: 0.09\" (per GB) to the one in line "
-                                + routes.stream()
-                                        .map(Routes.Listed::rule)
-                                        .filter(rule -> rule.has(RouteKey.ORIGIN))
-                                        .findFirst()
-                                        .orElse(routes.getFirst().rule())
-                                        .source()
-                                        .line());
+        String problem = "--objective money needs to know what an origin charges; ";
+        if (routes.isEmpty()) {
+            return problem + "add one to origins.yaml, with \"price: 0.09\" (per GB)";
+        }
+        var withOrigin = routes.stream().filter(each -> each.rule().has(RouteKey.ORIGIN));
+        int line = withOrigin.findFirst().orElse(routes.getFirst()).rule().source().line();
+        return problem + "add \"price: 0.09\" (per GB) to the one in line " + line;
     }
 
     /**

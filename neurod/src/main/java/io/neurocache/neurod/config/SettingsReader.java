@@ -11,7 +11,6 @@ import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.config.Zones;
 import io.neurocache.edge.tls.CertificateSource;
-import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.raft.auth.SecurityFiles;
 import io.neurocache.raft.auth.TlsFiles;
 import io.neurocache.slab.SlabConfig;
@@ -51,7 +50,7 @@ final class SettingsReader {
 
     private final Instant readAt = Instant.now();
     private final Options options;
-    private final ConfigErrors configErrors = new ConfigErrors();
+    private final ConfigErrors errors = new ConfigErrors();
 
     SettingsReader(Options options) {
         this.options = options;
@@ -59,18 +58,17 @@ final class SettingsReader {
 
     Settings read() throws ConfigException {
         Path nodesFile = value(Flag.CONFIG, Values::path);
-        Nodes nodes = nodesFile == null ? Nodes.NONE : NodesFile.read(nodesFile, configErrors);
+        Nodes nodes = nodesFile == null ? Nodes.NONE : NodesFile.read(nodesFile, errors);
         int id = id(nodes, nodesFile);
         Path dataDirectory = dataDirectory(id);
         Path clusterOrigins = dataDirectory.resolve(Settings.CLUSTER_ORIGINS);
         Path originsFile = value(Flag.ORIGINS, Values::path);
-        CommandLineSites sites = new CommandLineSites(options.sites, configErrors);
+        CommandLineSites sites = new CommandLineSites(options.sites, errors);
         String arguments = originsText(sites);
         boolean isShared = Files.exists(clusterOrigins);
         Path activeOrigins = isShared ? clusterOrigins : originsFile;
         // Only a running node can receive a corrected version of the cluster's file.
-        ConfigErrors originsErrors =
-                isShared && !options.isCheck() ? new ConfigErrors() : configErrors;
+        ConfigErrors originsErrors = isShared && !options.isCheck() ? new ConfigErrors() : errors;
         int before = originsErrors.count();
         Origins parsed =
                 activeOrigins != null
@@ -124,9 +122,9 @@ final class SettingsReader {
         String rejection = settings.reject(origins);
         if (hasOrigins && !rejection.isEmpty()) {
             String source = options.source(Flag.ORIGINS);
-            configErrors.add(Objects.toString(activeOrigins, source), rejection);
+            errors.add(Objects.toString(activeOrigins, source), rejection);
         }
-        configErrors.throwIfAny();
+        errors.throwIfAny();
         return settings;
     }
 
@@ -178,11 +176,10 @@ final class SettingsReader {
     }
 
     private CacheObjective objective(Eviction eviction) {
-        CacheObjective objective = value(Flag.OBJECTIVE, Values.oneOf(CacheObjective.class));
-        if (objective != null && eviction.kind() != PolicyKind.LEARNED) {
+        if (options.has(Flag.OBJECTIVE) && eviction != Eviction.PPO) {
             reject(Flag.OBJECTIVE, "only --eviction ppo has an objective");
         }
-        return objective == null ? CacheObjective.HITS : objective;
+        return choice(Flag.OBJECTIVE, CacheObjective.HITS);
     }
 
     private int id(Nodes nodes, @Nullable Path nodesFile) {
@@ -212,7 +209,7 @@ final class SettingsReader {
         if (certificate != null && key != null && authority != null) {
             tls = new TlsFiles(certificate, key, authority);
         } else if (certificate != null || key != null || authority != null) {
-            configErrors.add(
+            errors.add(
                     "--raft-tls-cert",
                     "requires --raft-tls-cert, --raft-tls-key and --raft-tls-ca together");
         }
@@ -220,7 +217,7 @@ final class SettingsReader {
         try {
             files.read();
         } catch (IOException e) {
-            configErrors.add("Raft port security", String.valueOf(e.getMessage()));
+            errors.add("Raft port security", String.valueOf(e.getMessage()));
         }
         return files;
     }
@@ -233,16 +230,14 @@ final class SettingsReader {
             Nodes nodes, int id, @Nullable Path nodesFile, SecurityFiles security) {
         HostPort configured = value(Flag.RAFT_LISTEN, HostPort::parse);
         Nodes.Member member = nodes.find(id);
-        HostPort listen = DEFAULT_RAFT_LISTEN;
+        HostPort listen = Objects.requireNonNullElse(configured, DEFAULT_RAFT_LISTEN);
         String source = options.source(Flag.RAFT_LISTEN);
-        if (configured != null) {
-            listen = configured;
-        } else if (member != null) {
+        if (configured == null && member != null) {
             listen = member.raft();
             source = nodesFile + ", node " + id;
         }
         if (!listen.isLoopback() && security.secret() == null && nodes.list().size() > 1) {
-            configErrors.add(
+            errors.add(
                     source,
                     ConfigErrors.quoted(listen.toString())
                             + " is not a loopback address; set --raft-secret-file to the same"
@@ -294,7 +289,7 @@ final class SettingsReader {
         }
         long body = values.getOrDefault(Limit.MAX_BODY, largestObject);
         if (body > largestObject) {
-            configErrors.add(
+            errors.add(
                     Limit.MAX_BODY.key(),
                     Units.formatSize(body)
                             + " exceeds a quarter of the slab size, "
@@ -306,7 +301,7 @@ final class SettingsReader {
     private void readLimit(String setting, String source, Map<Limit, Long> values) {
         int equals = setting.indexOf('=');
         if (equals < 0) {
-            configErrors.add(
+            errors.add(
                     source,
                     ConfigErrors.quoted(setting) + ": must be KEY=VALUE, such as idle-timeout=30s");
             return;
@@ -316,13 +311,13 @@ final class SettingsReader {
         Limit limit = Limit.ofKey(key);
         if (limit == null) {
             String suggestion = Suggestion.of(key, Limit.KEYS);
-            configErrors.add(source, "unknown limit " + ConfigErrors.quoted(key) + suggestion);
+            errors.add(source, "unknown limit " + ConfigErrors.quoted(key) + suggestion);
             return;
         }
         try {
             values.put(limit, limit.parse(text));
         } catch (IllegalArgumentException e) {
-            configErrors.add(source, key + " " + ConfigErrors.quoted(text) + ": " + e.getMessage());
+            errors.add(source, key + " " + ConfigErrors.quoted(text) + ": " + e.getMessage());
         }
     }
 
@@ -361,25 +356,16 @@ final class SettingsReader {
     }
 
     private Optional<Path> snapshots(Path dataDirectory) {
-        return options.text(Flag.SNAPSHOT_DIR).equals("off")
-                ? Optional.empty()
-                : Optional.of(
-                        value(Flag.SNAPSHOT_DIR, Values::path, dataDirectory.resolve("snapshots")));
+        Path path = value(Flag.SNAPSHOT_DIR, Values::path, dataDirectory.resolve("snapshots"));
+        return options.text(Flag.SNAPSHOT_DIR).equals("off") ? Optional.empty() : Optional.of(path);
     }
 
     private Optional<AccessLogSettings> accessLog(Path dataDirectory) {
         var format = choice(Flag.ACCESS_LOG_FORMAT, AccessLogSettings.Format.JSON);
-        if (!options.has(Flag.ACCESS_LOG)) {
-            return Optional.of(
-                    new AccessLogSettings(dataDirectory.resolve("access.log"), format, true));
-        }
-        return switch (options.text(Flag.ACCESS_LOG)) {
-            case "off" -> Optional.empty();
-            case "-" -> Optional.of(new AccessLogSettings(null, format, false));
-            default ->
-                    Optional.ofNullable(value(Flag.ACCESS_LOG, Values::path))
-                            .map(file -> new AccessLogSettings(file, format, false));
-        };
+        String text = options.text(Flag.ACCESS_LOG);
+        Path file = value(Flag.ACCESS_LOG, Values::path, dataDirectory.resolve("access.log"));
+        var log = new AccessLogSettings(text.equals("-") ? null : file, format, text.isEmpty());
+        return text.equals("off") ? Optional.empty() : Optional.of(log);
     }
 
     /** Parses an option; returns null if it is not set, or if it is invalid and reported. */
@@ -401,6 +387,6 @@ final class SettingsReader {
     }
 
     private void reject(Flag flag, String message) {
-        configErrors.add(options.source(flag), message);
+        errors.add(options.source(flag), message);
     }
 }

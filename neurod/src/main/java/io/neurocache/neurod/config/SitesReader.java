@@ -37,27 +37,11 @@ final class SitesReader {
         SERVE
     }
 
-    private final RuleReader reader;
-    private final Map<String, Site> sites = new LinkedHashMap<>();
-    private final Map<String, CertificateSource.Files> certificates = new LinkedHashMap<>();
-    private final Map<String, Path> clientAuthorities = new LinkedHashMap<>();
+    final RuleReader reader = new RuleReader();
+    final Map<String, Site> sites = new LinkedHashMap<>();
+    final Map<String, CertificateSource.Files> certificates = new LinkedHashMap<>();
+    final Map<String, Path> clientAuthorities = new LinkedHashMap<>();
     private final Map<String, Integer> firstLines = new HashMap<>();
-
-    SitesReader(RuleReader reader) {
-        this.reader = reader;
-    }
-
-    HostMap<Site> sites() {
-        return new HostMap<>(sites);
-    }
-
-    HostMap<CertificateSource.Files> certificates() {
-        return new HostMap<>(certificates);
-    }
-
-    HostMap<Path> clientAuthorities() {
-        return new HostMap<>(clientAuthorities);
-    }
 
     void read(YamlMapping file) {
         YamlMapping byHost = file.isMapping("sites") ? file.mapping("sites", List.of()) : null;
@@ -120,7 +104,7 @@ final class SitesReader {
         routes.addAll(
                 preset == null
                         ? List.of(own)
-                        : preset.around(own, mapping.line("preset"), mapping.errors()));
+                        : preset.around(own, mapping.line("preset"), mapping.errors));
         RuleReader.checkEffects(routes, mapping);
 
         if (clientAuthority != null) {

@@ -39,17 +39,17 @@ final class YamlFile {
     private final Path file;
     private final String name;
     private final String expected;
-    private final ConfigErrors configErrors;
+    private final ConfigErrors errors;
     private @Nullable Event last;
 
     /**
      * Creates a parser. What is expected describes the content, for the error about an empty file.
      */
-    YamlFile(Path file, String expected, ConfigErrors configErrors) {
+    YamlFile(Path file, String expected, ConfigErrors errors) {
         this.file = file;
         this.name = file.toString();
         this.expected = expected;
-        this.configErrors = configErrors;
+        this.errors = errors;
     }
 
     /** Reads the tree. Returns null if errors were added. */
@@ -57,18 +57,18 @@ final class YamlFile {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
             if (bytes.length > MAX_FILE_BYTES) {
-                configErrors.add(name, "file is larger than " + Units.formatSize(MAX_FILE_BYTES));
+                errors.add(name, "file is larger than " + Units.formatSize(MAX_FILE_BYTES));
                 return null;
             }
             return parse(UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
         } catch (NoSuchFileException _) {
-            configErrors.add(name, "no such file");
+            errors.add(name, "no such file");
         } catch (AccessDeniedException _) {
-            configErrors.add(name, "permission denied");
+            errors.add(name, "permission denied");
         } catch (CharacterCodingException _) {
-            configErrors.add(name, "file is not valid UTF-8");
+            errors.add(name, "file is not valid UTF-8");
         } catch (IOException e) {
-            configErrors.add(name, "cannot read the file: " + e.getMessage());
+            errors.add(name, "cannot read the file: " + e.getMessage());
         }
         return null;
     }
@@ -80,15 +80,15 @@ final class YamlFile {
         options.setCodePointLimit(MAX_FILE_BYTES);
         options.setMaxAliasesForCollections(0);
         Yaml yaml = new Yaml(options);
-        int before = configErrors.count();
+        int before = errors.count();
         try {
             checkEvents(yaml.parse(new StringReader(text)));
-            if (configErrors.count() > before) {
+            if (errors.count() > before) {
                 return null;
             }
             Node root = yaml.compose(new StringReader(text));
             if (root == null) {
-                configErrors.add(name, "file is empty; expected " + expected);
+                errors.add(name, "file is empty; expected " + expected);
             }
             return root;
         } catch (MarkedYAMLException e) {
@@ -97,16 +97,16 @@ final class YamlFile {
                     context.contains("scanning an alias")
                             ? "; quote a value that starts with *"
                             : "";
-            configErrors.add(
+            errors.add(
                     name, e.getProblemMark(), "invalid YAML: " + context + e.getProblem() + advice);
         } catch (ReaderException e) {
             addCharacterError(text, e);
         } catch (YAMLException e) {
-            configErrors.add(name, String.valueOf(e.getMessage()));
+            errors.add(name, String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             // For example, SnakeYAML does not check that digits follow "\\x".
             Mark mark = last == null ? null : last.getEndMark();
-            configErrors.add(name, mark, "invalid YAML: cannot parse the next value");
+            errors.add(name, mark, "invalid YAML: cannot parse the next value");
         }
         return null;
     }
@@ -134,7 +134,7 @@ final class YamlFile {
     }
 
     private void addAt(Event event, String message) {
-        configErrors.add(name, event.getStartMark(), message);
+        errors.add(name, event.getStartMark(), message);
     }
 
     private void addCharacterError(String text, ReaderException e) {
@@ -145,7 +145,6 @@ final class YamlFile {
         int line = 1 + (int) text.chars().limit(end).filter(c -> c == '\n').count();
         int column = end - text.lastIndexOf('\n', end - 1);
         String source = name + ":" + line + ":" + column;
-        configErrors.add(
-                source, String.format("character U+%04X is not allowed", e.getCodePoint()));
+        errors.add(source, String.format("character U+%04X is not allowed", e.getCodePoint()));
     }
 }

@@ -66,9 +66,9 @@ final class YamlMapping implements Mapping {
                     "respond",
                     "forward-auth");
 
-    private final Path file;
+    final Path file;
     private final String subject;
-    private final ConfigErrors configErrors;
+    final ConfigErrors errors;
     private final int earlierErrors;
     private final Node mapping;
     private final Map<String, Node> values = new LinkedHashMap<>();
@@ -76,18 +76,18 @@ final class YamlMapping implements Mapping {
 
     private boolean isInTemplate;
 
-    private YamlMapping(Path file, ConfigErrors configErrors, Node mapping, String subject) {
+    private YamlMapping(Path file, ConfigErrors errors, Node mapping, String subject) {
         this.subject = subject;
         this.file = file;
-        this.configErrors = configErrors;
-        this.earlierErrors = configErrors.count();
+        this.errors = errors;
+        this.earlierErrors = errors.count();
         this.mapping = mapping;
     }
 
     /** Reads a node like {@link #mapping}. */
     static @Nullable YamlMapping of(
             Path file,
-            ConfigErrors configErrors,
+            ConfigErrors errors,
             @Nullable Node node,
             String subject,
             Collection<String> known) {
@@ -96,11 +96,11 @@ final class YamlMapping implements Mapping {
         }
         if (!(node instanceof MappingNode mappingNode)) {
             String instead = SECRET.contains(subject) ? "" : ", not " + describe(node);
-            configErrors.add(
+            errors.add(
                     file.toString(), node.getStartMark(), subject + " must be a mapping" + instead);
             return null;
         }
-        YamlMapping result = new YamlMapping(file, configErrors, node, subject);
+        YamlMapping result = new YamlMapping(file, errors, node, subject);
         for (NodeTuple tuple : mappingNode.getValue()) {
             result.take(tuple, known);
         }
@@ -147,7 +147,7 @@ final class YamlMapping implements Mapping {
 
     @Override
     public @Nullable YamlMapping mapping(String key, Collection<String> known) {
-        YamlMapping nested = of(file, configErrors, values.get(key), key, known);
+        YamlMapping nested = of(file, errors, values.get(key), key, known);
         if (nested != null) {
             nested.isInTemplate =
                     (isInTemplate && !key.equals("origin-tls")) || TEMPLATES.contains(key);
@@ -170,7 +170,7 @@ final class YamlMapping implements Mapping {
         Node node = values.get(key);
         if (node instanceof SequenceNode sequence) {
             for (Node each : sequence.getValue()) {
-                YamlMapping found = of(file, configErrors, each, item, known);
+                YamlMapping found = of(file, errors, each, item, known);
                 if (found != null) {
                     reader.accept(found);
                 }
@@ -182,15 +182,7 @@ final class YamlMapping implements Mapping {
 
     /** Returns whether no error was added since this mapping was read. */
     boolean isValid() {
-        return configErrors.count() == earlierErrors;
-    }
-
-    ConfigErrors errors() {
-        return configErrors;
-    }
-
-    Path file() {
-        return file;
+        return errors.count() == earlierErrors;
     }
 
     /** Returns the 1-based line of a key. */
@@ -209,7 +201,7 @@ final class YamlMapping implements Mapping {
     }
 
     void addAtRule(Rule rule, String message) {
-        configErrors.add(file + ":" + rule.source().line(), message);
+        errors.add(file + ":" + rule.source().line(), message);
     }
 
     /** Returns the 1-based line at which the mapping starts. */
@@ -376,7 +368,7 @@ final class YamlMapping implements Mapping {
     }
 
     private void addAt(Node node, String message) {
-        configErrors.add(file.toString(), node.getStartMark(), message);
+        errors.add(file.toString(), node.getStartMark(), message);
     }
 
     static String describe(Node node) {

@@ -1,7 +1,7 @@
 package io.neurocache.base;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,20 +36,14 @@ public final class AtomicFiles {
     }
 
     private static void write(Path file, byte[] content, FileAttribute<?> mode) throws IOException {
-        Path directory = file.toAbsolutePath().getParent();
-        if (directory == null) {
-            throw new IllegalArgumentException("the file must have a parent directory");
-        }
+        Path directory = file.resolveSibling(".");
         Path partial = file.resolveSibling(file.getFileName() + ".tmp");
         Files.deleteIfExists(partial);
 
         Set<StandardOpenOption> options =
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         try (FileChannel channel = FileChannel.open(partial, options, mode)) {
-            ByteBuffer buffer = ByteBuffer.wrap(content);
-            while (buffer.hasRemaining()) {
-                channel.write(buffer);
-            }
+            Channels.newOutputStream(channel).write(content);
             channel.force(true);
         }
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);

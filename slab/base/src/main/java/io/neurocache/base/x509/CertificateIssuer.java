@@ -20,7 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Creates and signs X.509 certificates (RFC 5280) with P-256 keys. */
-public final class CertificateIssuer {
+public record CertificateIssuer(SecureRandom random) {
     private static final int SERIAL_BITS = 127;
 
     /** The leftmost 160 bits of SHA-256 (RFC 7093 §2, method 1). */
@@ -46,12 +46,6 @@ public final class CertificateIssuer {
 
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
-
-    private final SecureRandom random;
-
-    public CertificateIssuer(SecureRandom random) {
-        this.random = random;
-    }
 
     /** The validity period of a certificate, both ends inclusive. */
     public record Validity(Instant from, Instant to) {}

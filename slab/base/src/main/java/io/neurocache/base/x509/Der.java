@@ -10,6 +10,7 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * Encodes the subset of DER (X.690) that certificates need. Each method returns a complete
@@ -37,11 +38,11 @@ public final class Der {
     private Der() {}
 
     public static byte[] sequence(byte[]... items) {
-        return tagged(SEQUENCE, concatenated(items));
+        return tagged(SEQUENCE, items);
     }
 
     public static byte[] set(byte[]... items) {
-        return tagged(SET, concatenated(items));
+        return tagged(SET, items);
     }
 
     public static byte[] integer(BigInteger value) {
@@ -62,7 +63,7 @@ public final class Der {
 
     /** Encodes a bit string whose last byte has {@code unusedBits} unused bits. */
     public static byte[] bitString(int unusedBits, byte[] value) {
-        return tagged(BIT_STRING, concatenated(new byte[] {(byte) unusedBits}, value));
+        return tagged(BIT_STRING, new byte[] {(byte) unusedBits}, value);
     }
 
     public static byte[] utf8(String value) {
@@ -107,27 +108,20 @@ public final class Der {
         }
     }
 
-    private static byte[] tagged(int tag, byte[] content) {
+    private static byte[] tagged(int tag, byte[]... parts) {
+        int length = Stream.of(parts).mapToInt(part -> part.length).sum();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(tag);
-        if (content.length < LONG_LENGTH) {
-            out.write(content.length);
+        if (length < LONG_LENGTH) {
+            out.write(length);
         } else {
-            int count = (Integer.SIZE - Integer.numberOfLeadingZeros(content.length) + 7) / 8;
+            int count = (Integer.SIZE - Integer.numberOfLeadingZeros(length) + 7) / 8;
             out.write(LONG_LENGTH | count);
             for (int index = count - 1; index >= 0; index--) {
-                out.write(content.length >>> (Byte.SIZE * index));
+                out.write(length >>> (Byte.SIZE * index));
             }
         }
-        out.writeBytes(content);
-        return out.toByteArray();
-    }
-
-    private static byte[] concatenated(byte[]... parts) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        for (byte[] part : parts) {
-            out.writeBytes(part);
-        }
+        Stream.of(parts).forEach(out::writeBytes);
         return out.toByteArray();
     }
 }
