@@ -2,6 +2,7 @@ package io.neurocache.neurod.demo;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.neurocache.base.Check;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -24,7 +25,6 @@ public final class DemoOrigin implements AutoCloseable {
     private static final String USAGE =
             "usage: DemoOrigin [--port PORT]   (default 0: any free port)";
     private static final int BACKLOG = 1_024;
-    private static final int MAX_LOGGED = 128;
 
     private final HttpServer server;
     private final ExecutorService threads =
@@ -72,11 +72,7 @@ public final class DemoOrigin implements AutoCloseable {
             String target = exchange.getRequestURI().toString();
             if (!exchange.getRequestURI().getPath().equals("/stats")) {
                 counts.add(target, demoResponse.status());
-                LOG.info(
-                        "{} {} {}",
-                        method,
-                        target.substring(0, Math.min(target.length(), MAX_LOGGED)),
-                        demoResponse.status());
+                LOG.info("{} {} {}", method, "%.128s".formatted(target), demoResponse.status());
                 // Stored with the response, so that it shows which origin response a client got.
                 exchange.getResponseHeaders()
                         .set("Demo-Request", Long.toString(requests.incrementAndGet()));
@@ -115,13 +111,9 @@ public final class DemoOrigin implements AutoCloseable {
         if (args.length == 0) {
             return 0;
         }
-        if (args.length != 2 || !args[0].equals("--port")) {
-            throw new IllegalArgumentException("unknown argument " + args[0]);
-        }
-        if (!args[1].matches("\\d{1,5}") || Integer.parseInt(args[1]) > 65_535) {
-            throw new IllegalArgumentException(
-                    "the port must be between 0 and 65535, not " + args[1]);
-        }
+        Check.argument(args.length == 2 && args[0].equals("--port"), "unknown argument " + args[0]);
+        boolean isPort = args[1].matches("\\d{1,5}") && Integer.parseInt(args[1]) <= 65_535;
+        Check.argument(isPort, "the port must be between 0 and 65535, not " + args[1]);
         return Integer.parseInt(args[1]);
     }
 }

@@ -19,20 +19,18 @@ final class RequestCounts {
      * @param notModified how many of the requests got a 304
      */
     record Count(long requests, long notModified) {
-        private static final Count NONE = new Count(0, 0);
-
-        private Count plus(boolean isNotModified) {
-            return new Count(requests + 1, notModified + (isNotModified ? 1 : 0));
+        private Count plus(Count other) {
+            return new Count(requests + other.requests, notModified + other.notModified);
         }
     }
 
     synchronized void add(String path, int status) {
         String name = counts.containsKey(path) || counts.size() < MAX_PATHS ? path : OTHER;
-        counts.put(name, counts.getOrDefault(name, Count.NONE).plus(status == 304));
+        counts.merge(name, new Count(1, status == 304 ? 1 : 0), Count::plus);
     }
 
     synchronized Count of(String path) {
-        return counts.getOrDefault(path, Count.NONE);
+        return counts.getOrDefault(path, new Count(0, 0));
     }
 
     record All(long total, Map<String, Count> paths) {}
