@@ -1,5 +1,7 @@
 package io.neurocache.predict.eviction;
 
+import io.neurocache.slab.HashIndex;
+
 /**
  * Ghost entries: hash and size of evicted objects, from oldest to newest.
  *

@@ -1,5 +1,6 @@
 package io.neurocache.predict.eviction;
 
+import io.neurocache.slab.HashIndex;
 import java.util.SplittableRandom;
 
 /**

@@ -1,6 +1,7 @@
 package io.neurocache.predict.eviction;
 
 import io.neurocache.base.Check;
+import io.neurocache.slab.HashIndex;
 import io.neurocache.slab.OffHeapTable;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,6 @@
-package io.neurocache.predict.eviction;
+package io.neurocache.slab;
 
 import io.neurocache.base.Check;
-import io.neurocache.slab.OffHeapTable;
 
 /**
  * Index of nodes by the hash of their key, which it also stores. It uses linear hashing (Litwin,
@@ -11,8 +10,8 @@ import io.neurocache.slab.OffHeapTable;
  *
  * <p>Hashes must be well mixed, and are assumed to be unique.
  */
-final class HashIndex {
-    static final int NONE = -1;
+public final class HashIndex {
+    public static final int NONE = -1;
 
     private static final int FIRST_BUCKETS = 64;
     private static final int MAX_BUCKETS = 1 << 30;
@@ -40,17 +39,19 @@ final class HashIndex {
 
     private int allocated;
 
-    int size() {
+    public HashIndex() {}
+
+    public int size() {
         return size;
     }
 
     /** Returns the hash under which a node was last added. */
-    long hash(int node) {
+    public long hash(int node) {
         return nodes.getLong(node, HASH);
     }
 
     /** Returns the node with a hash, or NONE. */
-    int find(long hash) {
+    public int find(long hash) {
         int node = first.getInt(bucket(hash), 0) - 1;
         while (node != NONE && hash(node) != hash) {
             node = next(node);
@@ -59,7 +60,7 @@ final class HashIndex {
     }
 
     /** Returns the node that was freed last, or else the lowest that was never allocated. */
-    int allocate() {
+    public int allocate() {
         if (firstFree == 0) {
             return allocated++;
         }
@@ -69,18 +70,18 @@ final class HashIndex {
     }
 
     /** Frees an allocated node that is not in the index. */
-    void free(int node) {
+    public void free(int node) {
         next(node, firstFree - 1);
         firstFree = node + 1;
     }
 
     /** Returns the highest node that was ever allocated, + 1. */
-    int allocated() {
+    public int allocated() {
         return allocated;
     }
 
     /** Adds a node under a hash that is not present yet. */
-    void put(long hash, int node) {
+    public void put(long hash, int node) {
         nodes.putLong(node, HASH, hash);
         link(bucket(hash), node);
         size++;
@@ -90,13 +91,13 @@ final class HashIndex {
     }
 
     /** Removes a node, which must be present. */
-    void remove(int node) {
+    public void remove(int node) {
         replace(node, next(node));
         size--;
     }
 
     /** Replaces a node, which must be present, with another. */
-    void move(int node, int to) {
+    public void move(int node, int to) {
         nodes.putLong(to, HASH, hash(node));
         next(to, next(node));
         replace(node, to);

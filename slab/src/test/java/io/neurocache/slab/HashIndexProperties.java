@@ -1,4 +1,4 @@
-package io.neurocache.predict.eviction;
+package io.neurocache.slab;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
