@@ -1,5 +1,7 @@
 package io.neurocache.predict.forecast;
 
+import java.util.Arrays;
+
 /**
  * What is known at a visit. All facts of a visit fit into one {@code long}: each is rounded to one
  * of a few levels between its bounds. The trained models depend on this layout.
@@ -34,7 +36,11 @@ public enum Fact {
     CRAWLER(1, 0, 1);
 
     /** The position of each fact's lowest bit. */
-    private static final int[] SHIFTS = shifts();
+    private static final int[] SHIFTS = new int[values().length];
+
+    static {
+        Arrays.setAll(SHIFTS, i -> i == 0 ? 0 : SHIFTS[i - 1] + values()[i - 1].bits);
+    }
 
     private final int bits;
     private final double min;
@@ -44,15 +50,6 @@ public enum Fact {
         this.bits = bits;
         this.min = min;
         this.max = max;
-    }
-
-    private static int[] shifts() {
-        Fact[] facts = values();
-        int[] shifts = new int[facts.length];
-        for (int i = 1; i < facts.length; i++) {
-            shifts[i] = shifts[i - 1] + facts[i - 1].bits;
-        }
-        return shifts;
     }
 
     /** Returns this fact of a visit, from 0 for its lower bound to 1 for its upper one. */

@@ -1,5 +1,6 @@
 package io.neurocache.predict.warm;
 
+import io.neurocache.base.Tally;
 import io.neurocache.predict.warm.OriginStats.Load;
 import io.neurocache.predict.warm.WarmedCache.Reason;
 import java.util.ArrayDeque;
@@ -56,9 +57,7 @@ final class OriginBudget {
     private double meanWait;
     private Load with = Load.NONE;
     private Load without = Load.NONE;
-    private long refreshes;
-    private long pageFetches;
-    private long purgeFetches;
+    private final Tally<Reason> fetches = new Tally<>(Reason.class);
     private long usedFetches;
 
     OriginBudget(String name) {
@@ -117,11 +116,7 @@ final class OriginBudget {
 
     void started(Reason reason) {
         running++;
-        switch (reason) {
-            case EXPIRY -> refreshes++;
-            case PAGE -> pageFetches++;
-            case PURGE -> purgeFetches++;
-        }
+        fetches.count(reason);
     }
 
     void used() {
@@ -144,7 +139,9 @@ final class OriginBudget {
     }
 
     OriginStats stats() {
-        return new OriginStats(
-                name, with, without, refreshes, pageFetches, purgeFetches, usedFetches, price());
+        long refreshes = fetches.of(Reason.EXPIRY);
+        long pages = fetches.of(Reason.PAGE);
+        long purges = fetches.of(Reason.PURGE);
+        return new OriginStats(name, with, without, refreshes, pages, purges, usedFetches, price());
     }
 }

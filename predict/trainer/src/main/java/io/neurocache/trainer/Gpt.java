@@ -158,12 +158,8 @@ final class Gpt {
     }
 
     private NDArray norm(NDArray x, String name) {
-        return LayerNorm.layerNorm(
-                        x,
-                        new Shape(WIDTH),
-                        network.get(name + ".scale"),
-                        network.get(name + ".shift"),
-                        EPSILON)
-                .singletonOrThrow();
+        NDArray scale = network.get(name + ".scale");
+        NDArray shift = network.get(name + ".shift");
+        return LayerNorm.layerNorm(x, new Shape(WIDTH), scale, shift, EPSILON).singletonOrThrow();
     }
 }

@@ -3,10 +3,11 @@ package io.neurocache.trainer;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
 import io.neurocache.predict.gpt.Tokens;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 
 /**
  * The visits of a log as a node's {@link History} records them, with what a node cannot know: when
@@ -43,7 +44,7 @@ final class Visits {
         loads = new float[requests.size()];
         long[] factsByRequest = new long[requests.size()];
         int[] earlierByRequest = new int[requests.size()];
-        IntStream.Builder beginnings = IntStream.builder();
+        List<Integer> beginnings = new ArrayList<>();
         Histories histories = new Histories(requests.keys());
         for (int request = 0; request < requests.size(); request++) {
             double now = requests.time(request) * variation.slowness();
@@ -59,19 +60,13 @@ final class Visits {
                 earlierByRequest[request] = (int) before;
             }
         }
-        int[] order =
-                beginnings
-                        .build()
-                        .boxed()
-                        .sorted(Comparator.comparingInt(requests::key))
-                        .mapToInt(Integer::intValue)
-                        .toArray();
-        facts = Arrays.stream(order).mapToLong(request -> factsByRequest[request]).toArray();
-        times = Arrays.stream(order).mapToDouble(request -> requestTimes[request]).toArray();
-        earlier = Arrays.stream(order).map(request -> earlierByRequest[request]).toArray();
-        ends = new int[order.length];
-        for (int visit = order.length - 1; visit >= 0; visit--) {
-            boolean isLast = visit + 1 == order.length || earlier[visit + 1] == 0;
+        beginnings.sort(Comparator.comparingInt(requests::key));
+        facts = beginnings.stream().mapToLong(request -> factsByRequest[request]).toArray();
+        times = beginnings.stream().mapToDouble(request -> requestTimes[request]).toArray();
+        earlier = beginnings.stream().mapToInt(request -> earlierByRequest[request]).toArray();
+        ends = new int[facts.length];
+        for (int visit = facts.length - 1; visit >= 0; visit--) {
+            boolean isLast = visit + 1 == facts.length || earlier[visit + 1] == 0;
             ends[visit] = isLast ? visit + 1 : ends[visit + 1];
         }
     }

@@ -1,6 +1,5 @@
 package io.neurocache.predict.replay;
 
-import io.neurocache.predict.accesslog.LogEntry;
 import io.neurocache.predict.trace.Trace;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -83,27 +82,11 @@ final class Answer {
     }
 
     private String source() {
-        List<String> left = new ArrayList<>();
-        for (LogEntry.Kind kind : LogEntry.Kind.values()) {
-            if (trace.skippedLines(kind) > 0) {
-                left.add(format("%,d %s", trace.skippedLines(kind), kind.label()));
-            }
-        }
-        if (trace.badLines() > 0) {
-            left.add(format("%,d invalid", trace.badLines()));
-        }
-        if (trace.isCut()) {
-            left.add("the end of the file, which is damaged or still being written");
-        }
-        return format(
-                        "%s: %,d requests%s for %,d objects",
-                        trace.name(),
-                        trace.allRequests(),
-                        trace.seconds() == 0 ? "" : " in " + duration(trace.seconds()),
-                        (long) (trace.keys() / trace.sampling()))
+        return format("%s: %,d requests", trace.name(), trace.allRequests())
+                + (trace.seconds() == 0 ? "" : " in " + duration(trace.seconds()))
+                + format(" for %,d objects", (long) (trace.keys() / trace.sampling()))
                 + (trace.sized() ? " of " + size(trace.footprint()) : "")
-                + (left.isEmpty() ? "" : ".\nLeft out: " + String.join(", ", left))
-                + '.';
+                + (trace.leftOut().isEmpty() ? "." : ".\nLeft out: " + trace.leftOut() + '.');
     }
 
     private String result() {

@@ -2,6 +2,7 @@ package io.neurocache.predict.replay;
 
 import io.neurocache.base.Check;
 import io.neurocache.predict.trace.Trace;
+import io.neurocache.slab.SlabConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -10,7 +11,7 @@ import java.util.stream.IntStream;
 /** The size of a cache, as a share of a trace's footprint or in bytes. */
 public sealed interface CacheSize {
     /** The limits of a node's cache. */
-    long MIN_BYTES = 8L << 20;
+    long MIN_BYTES = SlabConfig.MIN_SIZE_BYTES;
 
     long MAX_BYTES = 256L << 30;
 
@@ -25,7 +26,11 @@ public sealed interface CacheSize {
     /** Returns the capacity for a trace, at least 1. */
     long capacity(Trace trace);
 
-    double fraction(Trace trace);
+    default double fraction(Trace trace) {
+        return this instanceof Share(double share)
+                ? share
+                : (double) capacity(trace) / trace.footprint();
+    }
 
     /**
      * Returns sizes for a trace that a node can have: up to eight, each twice as large as the one
@@ -90,11 +95,6 @@ public sealed interface CacheSize {
         public long capacity(Trace trace) {
             return Math.max(1, (long) (trace.footprint() * share));
         }
-
-        @Override
-        public double fraction(Trace trace) {
-            return share;
-        }
     }
 
     /** Bytes, or objects if the trace has no sizes. */
@@ -106,11 +106,6 @@ public sealed interface CacheSize {
         @Override
         public long capacity(Trace trace) {
             return bytes;
-        }
-
-        @Override
-        public double fraction(Trace trace) {
-            return (double) bytes / trace.footprint();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.neurocache.predict.replay;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
@@ -28,30 +29,20 @@ enum ReplayOutput {
         }
     }
 
-    private static void table(List<String> header, List<List<String>> rows, PrintStream out) {
-        int[] widths = new int[header.size()];
-        for (int i = 0; i < widths.length; i++) {
-            widths[i] = header.get(i).length();
-            for (List<String> row : rows) {
-                widths[i] = Math.max(widths[i], row.get(i).length());
-            }
-        }
-        List<String> shown = header.stream().map(name -> name.replace('_', ' ')).toList();
-        line(shown.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList(), widths, rows, out);
-        rows.forEach(row -> line(row, widths, rows, out));
-    }
-
     /** Numbers and their headers are right-aligned. */
-    private static void line(
-            List<String> cells, int[] widths, List<List<String>> rows, PrintStream out) {
-        StringBuilder line = new StringBuilder();
-        for (int i = 0; i < widths.length; i++) {
-            String cell = cells.get(i);
-            String room = " ".repeat(widths[i] - cell.length());
-            boolean isNumber = !rows.isEmpty() && isNumber(rows.getFirst().get(i));
-            line.append(i == 0 ? "" : "  ").append(isNumber ? room + cell : cell + room);
+    private static void table(List<String> header, List<List<String>> rows, PrintStream out) {
+        List<List<String>> lines = new ArrayList<>(rows);
+        lines.addFirst(
+                header.stream().map(it -> it.replace('_', ' ').toUpperCase(Locale.ROOT)).toList());
+        StringJoiner format = new StringJoiner("  ");
+        for (int i = 0; i < header.size(); i++) {
+            int column = i;
+            int width = lines.stream().map(line -> line.get(column).length()).reduce(1, Math::max);
+            boolean isNumber = !rows.isEmpty() && isNumber(rows.getFirst().get(column));
+            format.add((isNumber ? "%" : "%-") + width + "s");
         }
-        out.println(line.toString().stripTrailing());
+        lines.forEach(
+                line -> out.println(format.toString().formatted(line.toArray()).stripTrailing()));
     }
 
     private static void csv(List<String> cells, PrintStream out) {

@@ -2,6 +2,8 @@ package io.neurocache.predict.trace;
 
 import io.neurocache.predict.accesslog.LogEntry;
 import java.util.Arrays;
+import java.util.Locale;
+import java.util.StringJoiner;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 
@@ -147,6 +149,21 @@ public final class Trace {
     /** Returns a well-mixed hash of a key; the same in every run. */
     public long keyHash(int key) {
         return columns.keys.hash(key);
+    }
+
+    /** Describes the parts of the source that are not in the trace; empty if there are none. */
+    public String leftOut() {
+        StringJoiner left = new StringJoiner(", ");
+        for (LogEntry.Kind kind : columns.skipped.keySet()) {
+            left.add(String.format(Locale.ROOT, "%,d %s", skippedLines(kind), kind.label()));
+        }
+        if (badLines() > 0) {
+            left.add(String.format(Locale.ROOT, "%,d invalid", badLines()));
+        }
+        if (isCut()) {
+            left.add("the end of the file, which is damaged or still being written");
+        }
+        return left.toString();
     }
 
     /** Returns the number of log lines of a kind that are not requests of the trace. */

@@ -63,7 +63,9 @@ public final class TraceReader {
         TraceBuilder log = reader.log;
         if (log != null) {
             if (log.requests == 0) {
-                throw new TraceException(log.name, 1, "no cacheable request" + skipped(log));
+                String left = log.build().leftOut();
+                throw new TraceException(
+                        log.name, 1, "no cacheable request" + (left.isEmpty() ? "" : ", " + left));
             }
             traces.addFirst(log.build());
         }
@@ -130,13 +132,6 @@ public final class TraceReader {
             // The next read reports it.
             return "";
         }
-    }
-
-    private static String skipped(TraceBuilder log) {
-        StringBuilder text = new StringBuilder();
-        log.skipped.forEach(
-                (kind, lines) -> text.append(", ").append(lines).append(' ').append(kind.label()));
-        return text + (log.badLines == 0 ? "" : ", " + log.badLines + " invalid");
     }
 
     private static LogFormat format(String fileName, List<String> head) throws TraceException {
