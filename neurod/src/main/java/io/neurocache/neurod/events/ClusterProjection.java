@@ -101,13 +101,11 @@ public final class ClusterProjection implements StateProjection {
     private static final class NodeView {
 
         private final SortedSet<Integer> misses = new TreeSet<>();
-        private String role = "unknown";
+        private EventBody.Commit commit = new EventBody.Commit(0, 0, 0, "unknown");
         private String version = "";
         private String action = "";
         private long term;
         private int leader;
-        private long commit;
-        private long applied;
         private long electionMillis;
 
         /** Whether this node receives messages from it; null if unknown. */
@@ -134,10 +132,8 @@ public final class ClusterProjection implements StateProjection {
                             known.electionMillis() > 0 ? known.electionMillis() : electionMillis;
                 }
                 case EventBody.Commit progress -> {
-                    commit = progress.index();
-                    applied = progress.applied();
+                    commit = progress;
                     term = progress.term();
-                    role = progress.role();
                 }
                 case EventBody.NodeUp other -> misses.remove(other.id());
                 case EventBody.NodeDown other when other.id() > 0 -> misses.add(other.id());
@@ -169,11 +165,11 @@ public final class ClusterProjection implements StateProjection {
                     electionMillis,
                     isUp,
                     version,
-                    role,
+                    commit.role(),
                     term,
                     leader,
-                    commit,
-                    applied,
+                    commit.index(),
+                    commit.applied(),
                     List.copyOf(misses),
                     action,
                     slab,

@@ -15,28 +15,24 @@ final class HitCounts {
     /** The limit that matters if keys are long. */
     private static final int MAX_CHARS = 256 << 10;
 
-    private Map<String, int[]> counts = new HashMap<>();
+    private Map<String, Integer> counts = new HashMap<>();
     private int chars;
 
     synchronized void add(String key) {
-        int[] count = counts.get(key);
-        if (count == null && counts.size() < MAX_KEYS && chars < MAX_CHARS) {
-            chars += key.length();
-            count = new int[1];
-            counts.put(key, count);
-        }
-        if (count != null) {
-            count[0]++;
+        boolean isKnown = counts.containsKey(key);
+        if (isKnown || (counts.size() < MAX_KEYS && chars < MAX_CHARS)) {
+            chars += isKnown ? 0 : key.length();
+            counts.merge(key, 1, Integer::sum);
         }
     }
 
     /** Passes on the counts and starts over. */
     void drain(ObjIntConsumer<String> consumer) {
-        swap().forEach((key, count) -> consumer.accept(key, count[0]));
+        swap().forEach(consumer::accept);
     }
 
-    private synchronized Map<String, int[]> swap() {
-        Map<String, int[]> taken = counts;
+    private synchronized Map<String, Integer> swap() {
+        Map<String, Integer> taken = counts;
         chars = 0;
         counts = new HashMap<>();
         return taken;

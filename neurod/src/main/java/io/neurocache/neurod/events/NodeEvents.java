@@ -11,7 +11,6 @@ import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.events.archive.EventArchive;
 import io.neurocache.neurod.events.archive.EventArchive.Kind;
 import io.neurocache.neurod.events.archive.Notifier;
-import io.neurocache.neurod.events.journal.Event;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBus;
 import io.neurocache.neurod.eviction.EvictionManager;
@@ -82,29 +81,12 @@ public final class NodeEvents implements AutoCloseable {
         this.objects = new ObjectEvents(eviction.label(), eventBus::publish, writer::record);
         this.peerEventSync =
                 new PeerEventSync(
-                        self, version, () -> projection.members, archive.store(), new PeerHost());
-    }
-
-    private final class PeerHost implements PeerEventSync.Host {
-        @Override
-        public void send(int to, ByteString body) {
-            cluster.sendSideChannel(to, body);
-        }
-
-        @Override
-        public EventBus.EventBatch ownEventsAfter(long after, boolean isWatched) {
-            return eventBus.ownEventsAfter(after, isWatched);
-        }
-
-        @Override
-        public void append(Event event) {
-            eventBus.append(event);
-        }
-
-        @Override
-        public void publish(EventBody body) {
-            eventBus.publish(body);
-        }
+                        self,
+                        version,
+                        () -> projection.members,
+                        archive.store(),
+                        eventBus,
+                        cluster::sendSideChannel);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.neurocache.neurod.events.archive.ReportStore;
 import io.neurocache.neurod.events.journal.Event;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBus;
+import io.neurocache.neurod.events.journal.EventLog;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.wire.Default;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -62,21 +64,14 @@ final class PeerEventSync {
     private final String version;
     private final Supplier<List<Reply.Member>> members;
     private final ReportStore reports;
-    private final Host host;
+    private final EventLog log;
+
+    /** Sends a message to another node. It may be lost. */
+    private final BiConsumer<Integer, ByteString> network;
+
     private final BlockingQueue<PeerMessage> inbox = new ArrayBlockingQueue<>(MAX_INBOX);
     private final Map<Integer, PeerState> peers = new HashMap<>();
     private boolean hasNewWatcher;
-
-    interface Host {
-        /** Sends a message to another node. It may be lost. */
-        void send(int to, ByteString body);
-
-        EventBus.EventBatch ownEventsAfter(long after, boolean isWatched);
-
-        void append(Event event);
-
-        void publish(EventBody body);
-    }
 
     private record PeerMessage(int from, ByteString body) {}
 
@@ -104,12 +99,14 @@ final class PeerEventSync {
             String version,
             Supplier<List<Reply.Member>> members,
             ReportStore reports,
-            Host host) {
+            EventLog log,
+            BiConsumer<Integer, ByteString> network) {
         this.self = self;
         this.version = version;
         this.members = members;
         this.reports = reports;
-        this.host = host;
+        this.log = log;
+        this.network = network;
     }
 
     void received(int from, ByteString body) {
@@ -140,7 +137,7 @@ final class PeerEventSync {
             detectDown(id, each, nowNanos);
             if (nowNanos - each.requestedNanos >= (isWatched ? POLL_NANOS / 2 : POLL_NANOS)) {
                 each.requestedNanos = nowNanos;
-                host.send(
+                network.accept(
                         id, json(new Poll(each.reached, version, isWatched, reports.revision(id))));
             }
         });
@@ -175,7 +172,7 @@ final class PeerEventSync {
         if (!peer.isUp) {
             peer.isUp = true;
             peer.isDown = false;
-            host.publish(new EventBody.NodeUp(id, peer.address, itsVersion));
+            log.publish(new EventBody.NodeUp(id, peer.address, itsVersion));
         }
     }
 
@@ -203,7 +200,7 @@ final class PeerEventSync {
             return;
         }
         if (event.source() > from.reached) {
-            host.append(event);
+            log.append(event);
             from.reached = event.source();
         }
     }
@@ -213,7 +210,7 @@ final class PeerEventSync {
             each.isDown = true;
             each.isUp = false;
             String reason = "no message for " + DOWN_NANOS / 1_000_000_000L + " s";
-            host.publish(new EventBody.NodeDown(id, reason));
+            log.publish(new EventBody.NodeDown(id, reason));
         }
     }
 
@@ -222,7 +219,7 @@ final class PeerEventSync {
      */
     private void reply(int id, Poll poll) {
         long after = poll.after() == FROM_NOW ? Long.MAX_VALUE : poll.after();
-        EventBus.EventBatch batch = host.ownEventsAfter(after, poll.watched());
+        EventBus.EventBatch batch = log.ownEventsAfter(after, poll.watched());
         List<Report> due = reports.ownAfter(poll.revision());
         ByteString body = json(new Batch(poll.after(), batch.reached(), batch.lines(), due));
         if (body.length() > PeerFrame.MAX_SIDE_CHANNEL_BYTES) {
@@ -230,7 +227,7 @@ final class PeerEventSync {
                     "skipped an event of {} bytes, too long for a frame to n{}", body.length(), id);
             body = json(new Batch(poll.after(), batch.reached(), List.of(), due));
         }
-        host.send(id, body);
+        network.accept(id, body);
     }
 
     private static ByteString json(Record message) {

@@ -5,6 +5,7 @@ import io.neurocache.neurod.events.archive.EventArchive;
 import io.neurocache.neurod.events.journal.Event;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBus;
+import io.neurocache.neurod.events.journal.EventLog;
 import io.neurocache.neurod.events.journal.TestOutbox;
 import io.neurocache.raft.ByteString;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.Queue;
  * A simulated node whose published events wait in a queue for the next tick, as in the real event
  * bus.
  */
-final class SimNode implements PeerEventSync.Host {
+final class SimNode implements EventLog {
     final int id;
     boolean isWatched;
 
@@ -56,7 +57,8 @@ final class SimNode implements PeerEventSync.Host {
             throw new UncheckedIOException(e);
         }
         this.peerEventSync =
-                new PeerEventSync(id, "v" + id, () -> this.members, archive.store(), this);
+                new PeerEventSync(
+                        id, "v" + id, () -> this.members, archive.store(), this, this::send);
     }
 
     void members(List<Reply.Member> now) {
@@ -108,8 +110,7 @@ final class SimNode implements PeerEventSync.Host {
 
     // ---- Used by PeerEventSync.
 
-    @Override
-    public void send(int to, ByteString body) {
+    private void send(int to, ByteString body) {
         network.send(id, to, body);
     }
 

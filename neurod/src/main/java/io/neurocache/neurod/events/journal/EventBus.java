@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * are safe from any thread, including event loops. {@link #start} and {@link #stop} belong to the
  * owner.
  */
-public final class EventBus {
+public final class EventBus implements EventLog {
     /** The size of the journal: minutes of a busy cluster, half an hour of an idle one. */
     public static final int JOURNAL_CHARS = 3 << 20;
 
@@ -92,6 +92,7 @@ public final class EventBus {
         thread = Thread.ofPlatform().daemon().name("wire").start(() -> run(ticker));
     }
 
+    @Override
     public void publish(EventBody body) {
         if (!queue.offer(new Event(clock.millis(), node, 0, body))) {
             dropped.increment();
@@ -99,6 +100,7 @@ public final class EventBus {
     }
 
     /** Writes an event to the journal. Call it only in a tick. */
+    @Override
     public void append(Event event) {
         Line line = journal.append(event, this::snapshot);
         // Each node merges the entries of its archive itself.
@@ -122,6 +124,7 @@ public final class EventBus {
      *
      * @param isWatched whether that node has readers, and so gets events about traffic, too
      */
+    @Override
     public EventBatch ownEventsAfter(long after, boolean isWatched) {
         return outbox.after(after, isWatched, journal.newest());
     }
