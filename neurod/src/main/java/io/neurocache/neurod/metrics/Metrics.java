@@ -274,7 +274,7 @@ final class Metrics {
                 "Extra requests that each origin may get, as a share.",
                 s -> s.prediction.budget());
         for (Warming each : WARMING) {
-            predict.counter(each.name(), each.help(), s -> each.read().apply(s.prediction.total()));
+            predict.counter(each.name(), each.help(), s -> each.read().apply(s.warming));
         }
         predict.json(
                 "origins",
@@ -283,26 +283,14 @@ final class Metrics {
         predict.counter(
                 "prefetches",
                 "Objects prefetched by prediction.",
-                s ->
-                        s.prediction.total().refreshes()
-                                + s.prediction.total().pageFetches()
-                                + s.prediction.total().purgeFetches());
+                s -> s.warming.refreshes() + s.warming.pageFetches() + s.warming.purgeFetches());
+        predict.counter("refreshes", "Of these, before they expired.", s -> s.warming.refreshes());
         predict.counter(
-                "refreshes",
-                "Of these, before they expired.",
-                s -> s.prediction.total().refreshes());
+                "page_prefetches", "Of these, with their page.", s -> s.warming.pageFetches());
         predict.counter(
-                "page_prefetches",
-                "Of these, with their page.",
-                s -> s.prediction.total().pageFetches());
+                "purge_prefetches", "Of these, after a purge.", s -> s.warming.purgeFetches());
         predict.counter(
-                "purge_prefetches",
-                "Of these, after a purge.",
-                s -> s.prediction.total().purgeFetches());
-        predict.counter(
-                "prefetch_hits",
-                "Of these, used by a request.",
-                s -> s.prediction.total().usedFetches());
+                "prefetch_hits", "Of these, used by a request.", s -> s.warming.usedFetches());
         predict.counter(
                 "events_dropped",
                 "Events dropped because prediction was too slow.",

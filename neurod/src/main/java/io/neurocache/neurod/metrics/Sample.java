@@ -54,6 +54,7 @@ final class Sample {
     final NodeStatus raft;
     final long leaseLostNanos;
     final PredictionStatus prediction;
+    final io.neurocache.predict.warm.OriginStats warming;
 
     final Map<String, RouteTraffic> routes;
     final RouteTraffic total;
@@ -78,6 +79,7 @@ final class Sample {
         raft = parts.raft().status();
         leaseLostNanos = parts.cluster().lostForNanos();
         prediction = parts.prediction().status();
+        warming = prediction.total();
 
         guard = parts.eviction().guardStats().orElse(null);
         routes = edge.traffic().routes();
