@@ -22,16 +22,11 @@ public record Listener(
         boolean http3) {
     public static final int MAX_PROXIES = 64;
 
-    private static final int HTTP_PORT = 80;
-    private static final int HTTPS_PORT = 443;
-
     /** The listeners of a node with sites that configures none. */
     public static final List<Listener> DEFAULTS =
             List.of(
-                    new Listener(
-                            new HostPort("0.0.0.0", HTTP_PORT), Scheme.HTTP, 0, List.of(), false),
-                    new Listener(
-                            new HostPort("0.0.0.0", HTTPS_PORT), Scheme.HTTPS, 0, List.of(), true));
+                    new Listener(new HostPort("0.0.0.0", 80), Scheme.HTTP, 0, List.of(), false),
+                    new Listener(new HostPort("0.0.0.0", 443), Scheme.HTTPS, 0, List.of(), true));
 
     public enum Scheme {
         /** Plain HTTP, which redirects to https. */

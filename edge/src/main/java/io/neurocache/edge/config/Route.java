@@ -98,13 +98,7 @@ public final class Route {
         originGroup =
                 origins.isEmpty()
                         ? null
-                        : new OriginGroup(
-                                origins,
-                                get(RouteKey.CONNECT_TIMEOUT),
-                                get(RouteKey.RESPONSE_TIMEOUT),
-                                get(RouteKey.HEALTH),
-                                newOriginRules(),
-                                newOriginSite(hosts.isEmpty() ? rules.hostOfOrigin() : hosts));
+                        : newOriginGroup(hosts.isEmpty() ? rules.hostOfOrigin() : hosts);
         access =
                 new AccessRules(
                         rules.all(RouteKey.ALLOW),
@@ -130,31 +124,32 @@ public final class Route {
     }
 
     private OriginRules newOriginRules() {
-        Duration head = find(RouteKey.HEAD_TIMEOUT);
+        Duration head = get(RouteKey.RESPONSE_TIMEOUT, OriginRules.DEFAULT_HEAD_TIMEOUT);
         OriginCost price = get(RouteKey.PRICE);
         return new OriginRules(
                 get(RouteKey.BALANCE),
                 get(RouteKey.WEIGHTS),
                 get(RouteKey.MAX_REQUESTS),
-                Objects.requireNonNullElse(
-                        head == null ? find(RouteKey.RESPONSE_TIMEOUT) : head,
-                        OriginRules.DEFAULT_HEAD_TIMEOUT),
+                get(RouteKey.HEAD_TIMEOUT, head),
                 find(RouteKey.S3),
                 get(RouteKey.HTTP2),
                 new OriginCost(price.perGb(), price.perMillionRequests(), find(RouteKey.BUSY)));
     }
 
-    private OriginSite newOriginSite(List<String> hosts) {
-        String first =
-                hosts.stream()
-                        .filter(host -> preserveHost() && !host.startsWith("*"))
-                        .findFirst()
-                        .orElse("");
-        return new OriginSite(
-                hosts,
-                Objects.requireNonNullElse(find(RouteKey.HEALTH_HOST), first),
-                requestFields.constants(),
-                get(RouteKey.ORIGIN_TLS));
+    private OriginGroup newOriginGroup(List<String> hosts) {
+        var named = hosts.stream().filter(host -> preserveHost() && !host.startsWith("*"));
+        String host = get(RouteKey.HEALTH_HOST, named.findFirst().orElse(""));
+        return new OriginGroup(
+                origins,
+                get(RouteKey.CONNECT_TIMEOUT),
+                get(RouteKey.RESPONSE_TIMEOUT),
+                get(RouteKey.HEALTH),
+                newOriginRules(),
+                new OriginSite(hosts, host, requestFields.constants(), get(RouteKey.ORIGIN_TLS)));
+    }
+
+    private <T> T get(RouteKey<T> key, T otherwise) {
+        return Objects.requireNonNullElse(find(key), otherwise);
     }
 
     private StorePolicy newStorePolicy(KeyFields keyFields, boolean hasSecret) {

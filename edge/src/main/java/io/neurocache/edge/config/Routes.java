@@ -88,17 +88,9 @@ public final class Routes {
         this.trustedProxies = List.copyOf(trustedProxies);
         this.general = new RuleList(List.copyOf(list), List.of(), series);
         List<Listed> listed = new ArrayList<>();
-        this.ofSites =
-                sites.map(site -> {
-                    RuleList rules = new RuleList(site.rules(), site.hosts(), series);
-                    String hosts = String.join(", ", site.hosts());
-                    site.rules()
-                            .forEach(rule ->
-                                    listed.add(new Listed(hosts, rule, rules.routeOf(rule))));
-                    return rules;
-                });
-        list.forEach(rule ->
-                listed.add(new Listed(rule.conditions().host(), rule, general.routeOf(rule))));
+        this.ofSites = sites.map(site -> new RuleList(site.rules(), site.hosts(), series));
+        ofSites.values().forEach(rules -> listed.addAll(rules.listed()));
+        listed.addAll(general.listed());
         this.all = List.copyOf(listed);
         this.former = Map.of();
     }

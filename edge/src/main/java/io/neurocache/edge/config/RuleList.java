@@ -223,13 +223,19 @@ final class RuleList {
         return values;
     }
 
-    /** Returns the route of requests that only match a rule and those that cover it. */
-    Route routeOf(Rule rule) {
+    List<Routes.Listed> listed() {
+        return rules.stream().map(this::listed).toList();
+    }
+
+    /** Returns a rule with the route of requests that only match it and those that cover it. */
+    private Routes.Listed listed(Rule rule) {
         List<Matched> matched =
                 rules.stream()
                         .filter(other -> other.covers(rule))
                         .map(other -> new Matched(other, Match.CERTAIN))
                         .toList();
-        return new Route(new Combination(matched, identityFields), rule, hosts, series);
+        Route route = new Route(new Combination(matched, identityFields), rule, hosts, series);
+        String names = hosts.isEmpty() ? rule.conditions().host() : String.join(", ", hosts);
+        return new Routes.Listed(names, rule, route);
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.neurocache.base.Sha256;
 import io.neurocache.base.x509.CertificateIssuer;
+import io.neurocache.base.x509.CertificateIssuer.Validity;
 import io.neurocache.base.x509.Der;
 import io.neurocache.base.x509.SubjectNames;
 import java.security.GeneralSecurityException;
@@ -40,15 +41,11 @@ public final class AcmeCertificates {
 
     /** Returns a certificate request for one host (PKCS#10, RFC 2986), signed with its key. */
     public static byte[] request(String host, KeyPair keys) throws GeneralSecurityException {
-        byte[] names =
-                CertificateIssuer.alternativeNames(new SubjectNames(List.of(host), List.of()));
-        byte[] attribute = Der.sequence(Der.oid(EXTENSION_REQUEST), Der.set(Der.sequence(names)));
+        byte[] attribute =
+                Der.sequence(Der.oid(EXTENSION_REQUEST), Der.set(Der.sequence(names(host))));
+        byte[] key = keys.getPublic().getEncoded();
         byte[] content =
-                Der.sequence(
-                        Der.integer(0),
-                        Der.sequence(),
-                        keys.getPublic().getEncoded(),
-                        Der.explicit(0, attribute));
+                Der.sequence(Der.integer(0), Der.sequence(), key, Der.explicit(0, attribute));
         return ISSUER.sign(content, keys.getPrivate());
     }
 
@@ -61,23 +58,19 @@ public final class AcmeCertificates {
             throws GeneralSecurityException {
         KeyPair keys = ISSUER.newKeys();
         byte[] digest = Sha256.of(keyAuthorization.getBytes(US_ASCII));
-        byte[] extensions =
-                Der.sequence(
-                        CertificateIssuer.alternativeNames(
-                                new SubjectNames(List.of(host), List.of())),
-                        CertificateIssuer.critical(ACME_IDENTIFIER, Der.octetString(digest)));
+        byte[] proof = CertificateIssuer.critical(ACME_IDENTIFIER, Der.octetString(digest));
+        byte[] extensions = Der.sequence(names(host), proof);
         Instant now = Instant.now();
         byte[] subject = CertificateIssuer.name("ACME challenge");
+        var valid = new Validity(now.minus(CHALLENGE_VALIDITY), now.plus(CHALLENGE_VALIDITY));
         X509Certificate certificate =
                 ISSUER.signed(
-                        subject,
-                        subject,
-                        keys.getPublic(),
-                        new CertificateIssuer.Validity(
-                                now.minus(CHALLENGE_VALIDITY), now.plus(CHALLENGE_VALIDITY)),
-                        extensions,
-                        keys.getPrivate());
+                        subject, subject, keys.getPublic(), valid, extensions, keys.getPrivate());
         return new ServerCertificate(keys.getPrivate(), List.of(certificate));
+    }
+
+    private static byte[] names(String host) {
+        return CertificateIssuer.alternativeNames(new SubjectNames(List.of(host), List.of()));
     }
 
     /**

@@ -56,8 +56,7 @@ final class CertificateFixtures {
                         keys.getPublic(),
                         SubjectNames.ofHost("edge.example"),
                         validity,
-                        authority,
-                        authorityKeys.getPrivate());
+                        new CertificateIssuer.Authority(authority, authorityKeys.getPrivate()));
         return new Pair(authorityKeys, authority, keys, leaf);
     }
 

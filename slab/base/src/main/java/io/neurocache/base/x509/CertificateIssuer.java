@@ -50,7 +50,7 @@ public record CertificateIssuer(SecureRandom random) {
     /** The validity period of a certificate, both ends inclusive. */
     public record Validity(Instant from, Instant to) {}
 
-    record Authority(X509Certificate certificate, PrivateKey key) {}
+    public record Authority(X509Certificate certificate, PrivateKey key) {}
 
     /** Creates a P-256 key pair. */
     public KeyPair newKeys() throws GeneralSecurityException {
@@ -75,19 +75,9 @@ public record CertificateIssuer(SecureRandom random) {
 
     /** Creates a server certificate signed by the authority. */
     public X509Certificate server(
-            PublicKey key,
-            SubjectNames names,
-            Validity validity,
-            X509Certificate authority,
-            PrivateKey authorityKey)
+            PublicKey key, SubjectNames names, Validity validity, Authority authority)
             throws GeneralSecurityException {
-        return leaf(
-                key,
-                names.commonName(),
-                validity,
-                new Authority(authority, authorityKey),
-                SERVER,
-                alternativeNames(names));
+        return leaf(key, names.commonName(), validity, authority, SERVER, alternativeNames(names));
     }
 
     /** Creates a certificate that cannot sign others, with some more extensions. */

@@ -111,8 +111,7 @@ public final class ClusterAuthority {
     /** Issues the development certificate of a site, which {@link ClusterTrust} never accepts. */
     public X509Certificate site(PublicKey key, SubjectNames names, Validity validity)
             throws GeneralSecurityException {
-        Authority current = authorities().getFirst();
-        return issuer.server(key, names, validity, current.certificate(), current.key());
+        return issuer.server(key, names, validity, authorities().getFirst());
     }
 
     private List<X509Certificate> chain(
