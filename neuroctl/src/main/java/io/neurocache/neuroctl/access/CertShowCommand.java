@@ -30,7 +30,7 @@ public final class CertShowCommand implements Action {
         io.list(
                 "values",
                 values,
-                List.of("NODE", "HOST", "SECONDS_LEFT"),
+                "NODE,HOST,SECONDS_LEFT",
                 each -> List.of("n" + each.node(), each.name(), each.value()));
     }
 }

@@ -135,7 +135,7 @@ public sealed interface TokenCommand extends Action {
             io.list(
                     "tokens",
                     all(io).stream().map(Token::of).toList(),
-                    List.of("ID", "SCOPE", "CA", "CREATED", "NAME"),
+                    "ID,SCOPE,CA,CREATED,NAME",
                     each -> List.of(each.id, each.scope, each.ca, each.created, each.name));
         }
     }

@@ -95,15 +95,7 @@ public final class TopCommand implements Action.OnEdge {
         if (io.format().isObject()) {
             io.object(new Report(traffic, findings));
         } else {
-            List<String> header =
-                    List.of(
-                            "SITE",
-                            "FROM CACHE",
-                            "BYTES SAVED",
-                            "TIME SAVED",
-                            "REQUESTS",
-                            "ERRORS",
-                            "CERTIFICATE");
+            String header = "SITE,FROM CACHE,BYTES SAVED,TIME SAVED,REQUESTS,ERRORS,CERTIFICATE";
             io.out().table(header, traffic.sites(), TopCommand::row);
             for (Finding finding : findings) {
                 io.out().lines(lines(finding));
@@ -145,8 +137,7 @@ public final class TopCommand implements Action.OnEdge {
     private static void list(String name, List<TopEntry> entries, Io io) throws IOException {
         if (!entries.isEmpty()) {
             io.out().line("");
-            List<String> header =
-                    List.of("REQUESTS", "CACHED", "ORIGIN", "ERRORS", "BYTES", "TIME", name);
+            String header = "REQUESTS,CACHED,ORIGIN,ERRORS,BYTES,TIME," + name;
             io.out().table(header, entries, TopCommand::row);
         }
     }

@@ -79,16 +79,8 @@ public sealed interface JoinCommand extends Action.OnEdge {
         @Override
         public void run(Io io) throws IOException {
             EdgeClient node = io.localEdge();
-            Map<String, ?> request =
-                    Map.of(
-                            "invitation",
-                            invitation,
-                            "address",
-                            address,
-                            "zone",
-                            zone,
-                            "force",
-                            isForced);
+            record Request(String invitation, String address, String zone, boolean force) {}
+            Request request = new Request(invitation, address, zone, isForced);
             int id = post(node, "/admin/join", request).path("node").asInt();
             awaitReady(node, io);
             io.result(Map.of("node", id), "this node is n" + id + " of the cluster, and ready");
@@ -114,8 +106,7 @@ public sealed interface JoinCommand extends Action.OnEdge {
         }
     }
 
-    private static JsonNode post(EdgeClient node, String path, Map<String, ?> request)
-            throws IOException {
+    private static JsonNode post(EdgeClient node, String path, Object request) throws IOException {
         EdgeClient.Response response = node.post(path, AdminJson.write(request)).require(200, 409);
         if (response.status() == 409) {
             throw CommandException.failed(response.text().strip(), "nothing was changed");

@@ -28,7 +28,7 @@ public sealed interface MemberCommand extends Action {
         @Override
         public void run(Io io) throws IOException {
             List<Member> members = io.client().members().stream().map(Ls::shown).toList();
-            io.list("members", members, List.of("ID", "RAFT", "EDGE", "ROLE"), Ls::row);
+            io.list("members", members, "ID,RAFT,EDGE,ROLE", Ls::row);
         }
 
         private static Member shown(Reply.Member of) {

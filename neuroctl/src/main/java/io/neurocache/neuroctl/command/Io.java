@@ -144,7 +144,7 @@ public record Io(
      *
      * @param name of the field
      */
-    public <T> void list(String name, List<T> items, List<String> header, Function<T, List<?>> row)
+    public <T> void list(String name, List<T> items, String header, Function<T, List<?>> row)
             throws IOException {
         switch (format()) {
             case JSON, YAML -> object(Map.of(name, items));

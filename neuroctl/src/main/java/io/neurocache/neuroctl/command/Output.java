@@ -82,9 +82,10 @@ public final class Output {
         return lines;
     }
 
-    public <T> void table(List<String> header, List<T> items, Function<T, List<?>> row)
+    /** Writes a table. Commas separate the names in its header. */
+    public <T> void table(String header, List<T> items, Function<T, List<?>> row)
             throws OutputException {
-        List<List<?>> rows = new ArrayList<>(List.of(header));
+        List<List<?>> rows = new ArrayList<>(List.of(List.of(header.split(","))));
         items.forEach(item -> rows.add(row.apply(item)));
         lines(aligned(rows));
     }

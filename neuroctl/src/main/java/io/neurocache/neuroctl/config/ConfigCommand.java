@@ -92,7 +92,7 @@ public sealed interface ConfigCommand extends Action.OnEdge {
             io.list(
                     "versions",
                     io.edge().json(path, AdminReply.ConfigHistory.class).versions(),
-                    List.of("VERSION", "APPLIED"),
+                    "VERSION,APPLIED",
                     each -> List.of(each.version(), each.applied()));
         }
     }

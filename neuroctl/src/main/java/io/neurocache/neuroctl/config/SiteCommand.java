@@ -60,7 +60,7 @@ public sealed interface SiteCommand extends Action.OnEdge {
             io.list(
                     "sites",
                     io.edge().sites(),
-                    List.of("HOST", "ORIGINS", "CERTIFICATE"),
+                    "HOST,ORIGINS,CERTIFICATE",
                     site ->
                             List.of(
                                     site.host(),

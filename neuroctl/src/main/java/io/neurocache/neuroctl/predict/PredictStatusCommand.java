@@ -23,10 +23,6 @@ import picocli.CommandLine.Command;
         header = "Show how much waiting prediction has saved, and for how many more requests.",
         footer = {"neuroctl predict status", "neuroctl predict status --json"})
 public final class PredictStatusCommand implements Action {
-    private static final List<String> ORIGIN_HEADER =
-            List.of("ORIGIN", "SAVED", "WAITS", "WITHOUT", "REQUESTS", "WITHOUT", "EXTRA%");
-    private static final List<String> NODE_HEADER =
-            List.of("NODE", "BUDGET%", "MODELS", "EVICTION", "HIT%", "LRU_HIT%");
 
     /** What has happened since the nodes started, and what would have without prefetching. */
     private static final class Warming {
@@ -134,12 +130,12 @@ public final class PredictStatusCommand implements Action {
         if (!status.origins().isEmpty()) {
             out.line("");
             out.table(
-                    ORIGIN_HEADER,
+                    "ORIGIN,SAVED,WAITS,WITHOUT,REQUESTS,WITHOUT,EXTRA%",
                     List.copyOf(status.origins().entrySet()),
                     each -> each.getValue().row(each.getKey()));
         }
         out.line("");
-        out.table(NODE_HEADER, status.nodes(), Node::row);
+        out.table("NODE,BUDGET%,MODELS,EVICTION,HIT%,LRU_HIT%", status.nodes(), Node::row);
         for (Node node : status.nodes()) {
             if (!node.modelProblem().isEmpty()) {
                 out.line(node.node() + ": " + node.modelProblem());

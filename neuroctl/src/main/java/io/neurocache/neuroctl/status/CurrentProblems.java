@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * Compares the problems that nodes report with the statuses of all members. A node keeps reporting
  * a problem for ten seconds after its end, and following its hint then could destroy data.
  */
-final class CurrentProblems {
+record CurrentProblems(Health health) {
     /** The problems that describe the reporting node without naming it. */
     private static final Set<String> OWN =
             Set.of(
@@ -29,15 +29,13 @@ final class CurrentProblems {
                     "disk-full",
                     "disk-read-only");
 
-    private CurrentProblems() {}
-
     /** Returns the problems that no status contradicts; once if several nodes report them. */
-    static List<Problem> of(Health health) {
+    List<Problem> all() {
         Map<String, Problem> distinct = new LinkedHashMap<>();
         for (Node node : health.nodes()) {
             for (Problem problem : node.edge().problems()) {
-                if (isCurrent(problem, node, health)) {
-                    Problem shown = reword(problem, node, health);
+                if (isCurrent(problem, node)) {
+                    Problem shown = reword(problem, node);
                     distinct.putIfAbsent(
                             OWN.contains(kind(shown)) ? shown.message() : shown.id(), shown);
                 }
@@ -46,8 +44,8 @@ final class CurrentProblems {
         return List.copyOf(distinct.values());
     }
 
-    private static boolean isCurrent(Problem problem, Node reporter, Health health) {
-        Optional<Node> subject = subject(problem, health);
+    private boolean isCurrent(Problem problem, Node reporter) {
+        Optional<Node> subject = subject(problem);
         boolean hasData = subject.filter(node -> !node.lacksData()).isPresent();
         if (health.isSplit()) {
             // The summary names the cause. Each side would blame the other.
@@ -76,18 +74,18 @@ final class CurrentProblems {
         };
     }
 
-    private static Problem reword(Problem problem, Node reporter, Health health) {
+    private Problem reword(Problem problem, Node reporter) {
         if (OWN.contains(kind(problem))) {
             String names =
                     health.nodes().stream()
                             .filter(node -> node.edge().problems().contains(problem))
-                            .filter(node -> isCurrent(problem, node, health))
+                            .filter(node -> isCurrent(problem, node))
                             .map(Node::name)
                             .collect(Collectors.joining(", "));
             String message = names + ": " + problem.message();
             return new Problem(problem.id(), problem.severity(), message, problem.hint());
         }
-        Optional<Node> running = subject(problem, health).filter(node -> node.status().isPresent());
+        Optional<Node> running = subject(problem).filter(node -> node.status().isPresent());
         if (kind(problem).equals("node-down") && running.isPresent()) {
             // Either it has just come back, or the network between the two is broken.
             return new Problem(
@@ -104,7 +102,7 @@ final class CurrentProblems {
         return problem.id().split(":", 2)[0];
     }
 
-    private static Optional<Node> subject(Problem problem, Health health) {
+    private Optional<Node> subject(Problem problem) {
         return health.nodes().stream()
                 .filter(node -> problem.id().endsWith(":" + node.name()))
                 .findFirst();

@@ -236,17 +236,16 @@ public final class EventsCommand implements Action.OnEdge {
             return note.isEmpty() ? text : text + " (" + note + ")";
         }
         long errors = entry.path("errors").asLong();
+        String got = " Visitors got " + errors + (errors == 1 ? " error." : " errors.");
+        String until = " Until " + time(entry.path("until").asLong()) + ".";
+        String end = entry.path("open").asBoolean() ? " Not over. " + note : until;
+        var nodes = entry.path("nodes").valueStream().map(id -> "n" + id).toList();
         return text
-                + (errors == 0
-                        ? ""
-                        : " Visitors got " + errors + (errors == 1 ? " error." : " errors."))
-                + (entry.path("open").asBoolean()
-                        ? " Not over. " + note
-                        : " Until " + time(entry.path("until").asLong()) + ".")
-                + entry.path("nodes")
-                        .valueStream()
-                        .map(id -> "n" + id)
-                        .collect(Collectors.joining(", ", " (seen by ", ")"));
+                + (errors == 0 ? "" : got)
+                + end
+                + " (seen by "
+                + String.join(", ", nodes)
+                + ")";
     }
 
     private static void print(JsonNode event, String timeField, String text, Io io)

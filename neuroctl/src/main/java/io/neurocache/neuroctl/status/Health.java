@@ -322,7 +322,7 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
 
     /** Returns what the nodes report as wrong, unless their statuses contradict it. */
     List<EdgeMetrics.Problem> problems() {
-        return CurrentProblems.of(this);
+        return new CurrentProblems(this).all();
     }
 
     String summary() {

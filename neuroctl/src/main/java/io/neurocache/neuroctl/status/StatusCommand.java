@@ -24,8 +24,7 @@ import picocli.CommandLine.Option;
             "neuroctl status -w"
         })
 public final class StatusCommand implements Action {
-    private static final List<String> HEADER =
-            List.of("NODE", "ADDR", "ROLE", "LAG", "HIT%", "RPS", "SLAB", "UPTIME", "VERSION");
+    private static final String HEADER = "ADDR,ROLE,LAG,HIT%,RPS,SLAB,UPTIME,VERSION";
 
     private static final int MAX_SITES = 5;
 
@@ -79,13 +78,12 @@ public final class StatusCommand implements Action {
             io.object(new Report(nodes, health.zones(), health.problems(), isHealthy, summary));
             return;
         }
-        List<String> header = new ArrayList<>(HEADER);
+        String header = (health.zones().isEmpty() ? "NODE," : "NODE,ZONE,") + HEADER;
         List<List<String>> rows = new ArrayList<>();
         for (Health.Node node : health.nodes()) {
             rows.add(new ArrayList<>(node.row(health.commit(), earlier.edgeOf(node.address()))));
         }
         if (!health.zones().isEmpty()) {
-            header.add(1, "ZONE");
             rows.forEach(row -> row.add(1, health.zones().getOrDefault(row.getFirst(), "-")));
             rows.sort(Comparator.comparing(row -> row.get(1)));
         }
