@@ -9,8 +9,8 @@ import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.edge.store.ResponseStore;
-import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.eviction.PolicyEviction;
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
@@ -61,7 +61,7 @@ public class ScalingBenchmark extends Measured {
                             words ->
                                     new PolicyEviction(
                                             words,
-                                            CacheObjective.HITS,
+                                            Objective.HITS,
                                             bytes,
                                             shards,
                                             PolicyKind.LEARNED::create,

@@ -9,6 +9,7 @@ import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.raft.auth.ClusterTls;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SecurityFiles;
@@ -54,7 +55,7 @@ public record Settings(
         Path dataDirectory,
         List<SlabConfig.Disk> disks,
         Eviction eviction,
-        CacheObjective objective,
+        Objective objective,
         PrefetchBudget prefetchBudget,
         HostPort raftListen,
         SecurityFiles raftSecurity,
@@ -105,7 +106,7 @@ public record Settings(
         List<Routes.Listed> routes = origins.routes().all();
         boolean hasPrice =
                 routes.stream().anyMatch(each -> !each.route().get(RouteKey.PRICE).isFree());
-        if (objective != CacheObjective.MONEY || hasPrice) {
+        if (objective != Objective.MONEY || hasPrice) {
             return "";
         }
         String problem = "--objective money needs to know what an origin charges; ";

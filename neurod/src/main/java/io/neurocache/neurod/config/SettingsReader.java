@@ -11,6 +11,7 @@ import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.config.Zones;
 import io.neurocache.edge.tls.CertificateSource;
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.raft.auth.SecurityFiles;
 import io.neurocache.raft.auth.TlsFiles;
 import io.neurocache.slab.SlabConfig;
@@ -175,11 +176,11 @@ final class SettingsReader {
                 name, (int) expect, value(Flag.ADVERTISE, JoinSettings::parseHost, ""), identity);
     }
 
-    private CacheObjective objective(Eviction eviction) {
+    private Objective objective(Eviction eviction) {
         if (options.has(Flag.OBJECTIVE) && eviction != Eviction.PPO) {
             reject(Flag.OBJECTIVE, "only --eviction ppo has an objective");
         }
-        return choice(Flag.OBJECTIVE, CacheObjective.HITS);
+        return choice(Flag.OBJECTIVE, Objective.HITS);
     }
 
     private int id(Nodes nodes, @Nullable Path nodesFile) {

@@ -2,10 +2,10 @@ package io.neurocache.neurod.eviction;
 
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
-import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.eviction.GuardStats;
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.ValueTables;
@@ -33,7 +33,7 @@ public final class EvictionManager {
     private static final Duration SAVE_PERIOD = Duration.ofMinutes(5);
 
     private final Eviction eviction;
-    private final CacheObjective objective;
+    private final Objective objective;
     private final long slabBytes;
     private final Path file;
 
@@ -45,7 +45,7 @@ public final class EvictionManager {
      *
      * @param file the file with the learned state, 36 KB, created on the first save
      */
-    public EvictionManager(Eviction eviction, CacheObjective objective, long slabBytes, Path file) {
+    public EvictionManager(Eviction eviction, Objective objective, long slabBytes, Path file) {
         this.eviction = eviction;
         this.objective = objective;
         this.slabBytes = slabBytes;

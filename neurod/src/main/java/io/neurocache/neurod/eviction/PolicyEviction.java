@@ -4,10 +4,10 @@ import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.edge.insight.ReadBuffer;
-import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.eviction.GroupWeights;
 import io.neurocache.predict.eviction.GuardStats;
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.SlabPolicy;
@@ -57,7 +57,7 @@ public final class PolicyEviction implements EvictionPolicy {
     private static final int WHOLE_SIZE_PART = 16;
 
     private final ObjectWords words;
-    private final CacheObjective objective;
+    private final Objective objective;
     private final Shard[] shards;
     private final long maxWholeBytes;
 
@@ -72,7 +72,7 @@ public final class PolicyEviction implements EvictionPolicy {
      */
     public PolicyEviction(
             ObjectWords words,
-            CacheObjective objective,
+            Objective objective,
             long slabBytes,
             int shardCount,
             Function<PolicyConfig, Policy> policies,
@@ -114,7 +114,7 @@ public final class PolicyEviction implements EvictionPolicy {
 
     @Override
     public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
-        float missCost = objective.missCost(fetchNanos, cost.priceOfMillionFetches(bytes));
+        float missCost = objective.missCost(fetchNanos / 1e6, cost.priceOfMillionFetches(bytes));
         Shard shard = shardOfKey(keyHash);
         return shard.locked(() -> {
             int group = shard.originWeights.group(cost.busyHours());
@@ -210,7 +210,7 @@ public final class PolicyEviction implements EvictionPolicy {
 
         Shard(int index, long bytes, Function<PolicyConfig, Policy> policies, Clock clock) {
             GroupWeights weights = new GroupWeights();
-            policy = policies.apply(new PolicyConfig(bytes, objective.objective(), 1, weights));
+            policy = policies.apply(new PolicyConfig(bytes, objective, 1, weights));
             inSlab = new SlabPolicy(policy, bytes);
             originWeights = new OriginWeights(weights, clock);
             firstPlace = (long) index << Integer.SIZE;

@@ -8,6 +8,7 @@ import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.tls.CertificateSource;
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.raft.auth.TestAuthority;
 import io.neurocache.raft.auth.TlsFiles;
 import io.neurocache.slab.SlabConfig;
@@ -52,7 +53,7 @@ final class SettingsTest {
     @Test
     void onlyTheLearnedPolicyHasAnObjective() throws Exception {
         flag("--objective", "time");
-        assertEquals(CacheObjective.TIME, read().objective());
+        assertEquals(Objective.TIME, read().objective());
         flag("--eviction", "lru");
         assertEquals(List.of("--objective: only --eviction ppo has an objective"), errors());
     }
@@ -105,7 +106,7 @@ final class SettingsTest {
                                 + "add \"price: 0.09\" (per GB) to the one in line 2"),
                 errors());
         file("origins.yaml", sites + "    price: 0.09\n");
-        assertEquals(CacheObjective.MONEY, read().objective());
+        assertEquals(Objective.MONEY, read().objective());
         file("origins.yaml", sites + "    price: 9 cents\n");
         assertEquals(
                 List.of(

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.testing.EndedResponse;
-import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.neurod.eviction.EvictionManager;
+import io.neurocache.predict.eviction.Objective;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,7 +31,7 @@ class CacheEventsTest {
         EvictionManager eviction =
                 new EvictionManager(
                         Eviction.PPO,
-                        CacheObjective.HITS,
+                        Objective.HITS,
                         TestEdge.SLAB_BYTES,
                         folder.resolve("values"));
         edge = TestEdge.open(folder, eviction);

@@ -14,7 +14,6 @@ import io.neurocache.edge.Edge;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.testing.EndedResponse;
 import io.neurocache.neurod.cluster.FakeClusterAccess;
-import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.neurod.events.archive.EventArchive;
 import io.neurocache.neurod.events.journal.Event;
@@ -26,6 +25,7 @@ import io.neurocache.neurod.http.FakeExchange;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.json.JsonReader;
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.RaftServerConfig;
@@ -90,7 +90,7 @@ class NodeEventsTest {
         EvictionManager eviction =
                 new EvictionManager(
                         Eviction.PPO,
-                        CacheObjective.HITS,
+                        Objective.HITS,
                         TestEdge.SLAB_BYTES,
                         folder.resolve("values"));
         Path journal = folder.resolve("events");

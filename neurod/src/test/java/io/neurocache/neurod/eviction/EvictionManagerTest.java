@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.config.BusyHours;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.insight.EvictionPolicy;
-import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.predict.eviction.ValueTables;
 import io.neurocache.predict.model.ValueTablesFile;
@@ -31,8 +31,7 @@ class EvictionManagerTest {
     @TempDir Path folder = Path.of("");
 
     private EvictionManager manager(Eviction eviction) {
-        return new EvictionManager(
-                eviction, CacheObjective.HITS, SLAB_BYTES, folder.resolve("values"));
+        return new EvictionManager(eviction, Objective.HITS, SLAB_BYTES, folder.resolve("values"));
     }
 
     private static void load(EvictionPolicy policy, int requests) {
@@ -80,10 +79,10 @@ class EvictionManagerTest {
      */
     @Test
     void keepsWhatTheObjectiveSaves() {
-        assertTrue(slowObjectsKept(CacheObjective.TIME) > 90);
-        int withoutCosts = slowObjectsKept(CacheObjective.HITS);
+        assertTrue(slowObjectsKept(Objective.TIME) > 90);
+        int withoutCosts = slowObjectsKept(Objective.HITS);
         assertTrue(withoutCosts > 30 && withoutCosts < 70, withoutCosts + " slow objects");
-        assertTrue(slowObjectsKept(CacheObjective.MONEY) < 10);
+        assertTrue(slowObjectsKept(Objective.MONEY) < 10);
     }
 
     /** The odd objects are from an origin that is busy from three to five. */
@@ -103,7 +102,7 @@ class EvictionManagerTest {
         PolicyEviction policy =
                 new PolicyEviction(
                         new MapWords(),
-                        CacheObjective.HITS,
+                        Objective.HITS,
                         SLAB_BYTES,
                         1,
                         PolicyKind.LEARNED::create,
@@ -112,7 +111,7 @@ class EvictionManagerTest {
         return oddObjectsKept(policy, busy, OriginCost.NONE);
     }
 
-    private int slowObjectsKept(CacheObjective objective) {
+    private int slowObjectsKept(Objective objective) {
         EvictionPolicy policy =
                 new EvictionManager(Eviction.PPO, objective, SLAB_BYTES, folder.resolve("none"))
                         .open(new MapWords());
@@ -166,10 +165,7 @@ class EvictionManagerTest {
     void keepsWorkingIfTheStateCannotBeSaved() {
         EvictionManager manager =
                 new EvictionManager(
-                        Eviction.PPO,
-                        CacheObjective.HITS,
-                        SLAB_BYTES,
-                        folder.resolve("none/values"));
+                        Eviction.PPO, Objective.HITS, SLAB_BYTES, folder.resolve("none/values"));
         EvictionPolicy policy = manager.open(new MapWords());
         manager.save();
         load(policy, 100);

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
-import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.slab.OffHeapTable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -38,7 +38,7 @@ final class FullCache {
         EvictionManager manager =
                 new EvictionManager(
                         eviction,
-                        CacheObjective.HITS,
+                        Objective.HITS,
                         (long) objects * SLAB_BYTES_PER_OBJECT,
                         Path.of("no such file"));
         policy = manager.open(new SlabWords(objects));

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
-import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
+import io.neurocache.predict.eviction.Objective;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,7 +34,7 @@ class LostObjectsTest implements ObjectWords {
         EvictionPolicy policy =
                 new PolicyEviction(
                         this,
-                        CacheObjective.HITS,
+                        Objective.HITS,
                         8 << 20,
                         shards,
                         eviction.kind()::create,

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.insight.EvictionPolicy;
-import io.neurocache.neurod.config.CacheObjective;
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.PolicyKind;
 import java.time.Clock;
 import java.util.HashMap;
@@ -23,12 +23,7 @@ import org.junit.jupiter.api.Test;
 class PolicyEvictionProperties {
     private static PolicyEviction eviction(PolicyKind kind, long bytes, int shards) {
         return new PolicyEviction(
-                new MapWords(),
-                CacheObjective.HITS,
-                bytes,
-                shards,
-                kind::create,
-                Clock.systemUTC());
+                new MapWords(), Objective.HITS, bytes, shards, kind::create, Clock.systemUTC());
     }
 
     @Property(tries = 200)

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.base.Hashes;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.insight.EvictionPolicy;
-import io.neurocache.neurod.config.CacheObjective;
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyKind;
 import java.lang.reflect.Proxy;
@@ -43,7 +43,7 @@ class ShardsTest {
         EvictionPolicy policy =
                 new PolicyEviction(
                         new MapWords(),
-                        CacheObjective.HITS,
+                        Objective.HITS,
                         1 << 20,
                         2,
                         config -> {
@@ -103,7 +103,7 @@ class ShardsTest {
         EvictionPolicy policy =
                 new PolicyEviction(
                         new MapWords(),
-                        CacheObjective.HITS,
+                        Objective.HITS,
                         slabBytes,
                         16,
                         kind::create,
@@ -122,7 +122,7 @@ class ShardsTest {
         EvictionPolicy policy =
                 new PolicyEviction(
                         new MapWords(),
-                        CacheObjective.HITS,
+                        Objective.HITS,
                         5_000L * OBJECT_BYTES,
                         shards,
                         kind::create,

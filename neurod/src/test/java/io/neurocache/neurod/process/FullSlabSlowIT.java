@@ -12,9 +12,9 @@ import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Unobserved;
-import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.neurod.eviction.EvictionManager;
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.SlabWriter;
@@ -95,7 +95,7 @@ class FullSlabSlowIT {
         EdgeCounters counters = new EdgeCounters();
         EvictionManager eviction =
                 new EvictionManager(
-                        Eviction.PPO, CacheObjective.HITS, SLAB_BYTES, data.resolve("values"));
+                        Eviction.PPO, Objective.HITS, SLAB_BYTES, data.resolve("values"));
         SlabConfig config = SlabConfig.of(data.resolve("slab/slab.dat"), SLAB_BYTES);
         try (ResponseStore store =
                 ResponseStore.open(config, eviction::open, Unobserved.EVICTIONS, counters)) {

@@ -156,7 +156,7 @@ final class GuardedPolicy implements Policy {
                 switch (config.objective()) {
                     case HITS -> 1;
                     case BYTES -> bytes;
-                    case COST -> cost;
+                    case TIME, MONEY -> cost;
                 };
         double weight = miss * config.weights().of(group);
         guard.request(weight, hit);

@@ -29,9 +29,9 @@ public interface Policy {
      *
      * @param hash a well-mixed hash of its key
      * @param bytes its size in the cache, at most the capacity
-     * @param cost of the miss, for {@link Objective#COST}, such as the time that a visitor waited.
-     *     In any unit, as long as it is always the same; from 2^-16 to 2^15, others count as the
-     *     nearest of these
+     * @param cost of the miss, see {@link Objective#missCost}, such as the time that a visitor
+     *     waited. In any unit, as long as it is always the same; from 2^-16 to 2^15, others count
+     *     as the nearest of these
      * @param group whose weight applies from now on, see {@link GroupWeights}
      */
     default boolean admit(long hash, long bytes, float cost, int group) {

@@ -57,7 +57,7 @@ final class ValueModelTrainer {
         this.random = random;
         evictionAge = new EvictionAge(config.capacity());
         weighsSizes = config.objective() != Objective.BYTES;
-        weighsCosts = config.objective() == Objective.COST;
+        weighsCosts = config.objective().hasCosts();
         weights = config.weights();
     }
 

@@ -37,7 +37,7 @@ class LearnedPolicyTest {
     /** Requests are equally likely, and the cache has space for half of the objects. */
     @Test
     void expensiveObjectsStayIfTheObjectiveIsCost() {
-        Cache cache = new Cache(policy(Objective.COST));
+        Cache cache = new Cache(policy(Objective.TIME));
         for (int i = 0; i < 40_000; i++) {
             int key = random.nextInt(2 * CAPACITY);
             cache.request(key, 1, key < CAPACITY / 2 ? 1000 : 10);

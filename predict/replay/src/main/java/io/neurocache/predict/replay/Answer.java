@@ -1,5 +1,6 @@
 package io.neurocache.predict.replay;
 
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.trace.Trace;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -92,11 +93,25 @@ final class Answer {
     private String result() {
         List<String> shares = new ArrayList<>();
         for (ReplayRow row : ofBestSize) {
-            String of = shares.isEmpty() ? ' ' + options.goal.unit : "";
-            String would = shares.isEmpty() ? " would have " + options.goal.verb : "";
+            String of = shares.isEmpty() ? ' ' + unit(options.goal) : "";
+            String would = shares.isEmpty() ? " would have " + verb(options.goal) : "";
             shares.add(format("%s%s %.1f %%%s", row.policy().label(), would, percent(row), of));
         }
         return "With a cache of " + size(best.capacity()) + ", " + String.join(", ", shares) + '.';
+    }
+
+    /** Returns what a cache does with a share of the {@link #unit}. */
+    static String verb(Objective goal) {
+        return goal.hasCosts() ? "saved" : "served";
+    }
+
+    static String unit(Objective goal) {
+        return switch (goal) {
+            case HITS -> "of the requests";
+            case BYTES -> "of the traffic";
+            case TIME -> "of the time that visitors waited";
+            case MONEY -> "of what origins charge";
+        };
     }
 
     private String reason() {
@@ -176,7 +191,7 @@ final class Answer {
                             + " (nginx), %b (Apache,\n"
                             + "Varnish) or sc-bytes (IIS) to it, and you get sizes and costs.");
         }
-        if (options.goal != Goal.MONEY && !Double.isNaN(best.monthlyCost())) {
+        if (options.goal != Objective.MONEY && !Double.isNaN(best.monthlyCost())) {
             notes.add(
                     "No policy considers prices here. If you pay for traffic, try --objective"
                             + " money.");

@@ -1,5 +1,6 @@
 package io.neurocache.predict.replay;
 
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.trace.Trace;
 import io.neurocache.predict.trace.TraceReader;
 import java.io.IOException;
@@ -55,7 +56,7 @@ public final class ReplayMain {
     }
 
     private List<ReplayRow> rows(Trace trace) throws IOException {
-        if (options.goal == Goal.TIME && !trace.timed()) {
+        if (options.goal == Objective.TIME && !trace.timed()) {
             throw new IOException(
                     trace.name()
                             + " has no response times of an origin: log $upstream_response_time"

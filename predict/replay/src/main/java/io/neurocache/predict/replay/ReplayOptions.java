@@ -2,6 +2,7 @@ package io.neurocache.predict.replay;
 
 import io.neurocache.base.Check;
 import io.neurocache.predict.accesslog.LogFormat;
+import io.neurocache.predict.eviction.Objective;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -90,7 +91,7 @@ final class ReplayOptions {
             description =
                     "What to save: hits (requests), bytes (traffic), time (that visitors wait), or"
                             + " money (that origins charge). Default: hits.")
-    Goal goal = Goal.HITS;
+    Objective goal = Objective.HITS;
 
     @Option(
             names = "--price",

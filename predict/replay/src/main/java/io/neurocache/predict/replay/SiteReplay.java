@@ -141,7 +141,7 @@ final class SiteReplay implements WarmedCache {
     }
 
     private Simulation simulation(boolean isBySize) throws IOException {
-        PolicyConfig config = new PolicyConfig(sampled(), options.goal.objective, options.seed);
+        PolicyConfig config = new PolicyConfig(sampled(), options.goal, options.seed);
         return switch (policy) {
             case LRU, S3FIFO, GDSF, LEARNED, UNGUARDED ->
                     cache(PolicyKind.valueOf(policy.name()).create(config));
@@ -160,7 +160,10 @@ final class SiteReplay implements WarmedCache {
     }
 
     private Simulation cache(Policy eviction) throws IOException {
-        IntToDoubleFunction cost = key -> options.goal.missCost(trace, key, prices);
+        IntToDoubleFunction cost =
+                key ->
+                        options.goal.missCost(
+                                trace.millis(key), prices.fetches(1e6, 1e6 * trace.size(key)));
         if (!isNode) {
             return new PolicySimulation(trace, eviction, sampled(), cost);
         }

@@ -1,5 +1,6 @@
 package io.neurocache.predict.replay;
 
+import io.neurocache.predict.eviction.Objective;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Formatter;
@@ -44,16 +45,16 @@ final class SizePlot {
     private final ToDoubleFunction<ReplayRow> value;
     private final String unit;
 
-    private SizePlot(Goal goal, boolean isPriced) {
-        boolean showsCost = goal == Goal.MONEY && isPriced;
+    private SizePlot(Objective goal, boolean isPriced) {
+        boolean showsCost = goal == Objective.MONEY && isPriced;
         value = showsCost ? ReplayRow::monthlyCost : row -> 100 * row.saved();
         unit =
                 showsCost
                         ? "cost of cache and origins in a month"
-                        : "% " + goal.unit + ' ' + goal.verb;
+                        : "% " + Answer.unit(goal) + ' ' + Answer.verb(goal);
     }
 
-    static String svg(List<ReplayRow> rows, Goal goal) {
+    static String svg(List<ReplayRow> rows, Objective goal) {
         Map<String, List<ReplayRow>> panels = new LinkedHashMap<>();
         rows.forEach(row -> panels.computeIfAbsent(row.trace(), _ -> new ArrayList<>()).add(row));
         boolean isPriced = rows.stream().noneMatch(row -> Double.isNaN(row.monthlyCost()));

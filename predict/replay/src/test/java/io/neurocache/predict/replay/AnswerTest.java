@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.predict.eviction.Objective;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -36,7 +37,8 @@ class AnswerTest {
     private static final String COMBINED =
             "192.0.2.1 - - [%02d/Oct/2025:%02d:%02d:00 +0000] \"GET /%d HTTP/1.1\" 200 %d\n";
 
-    private String answer(Path log, Goal goal, String sizes, String prices, Optional<Path> plot) {
+    private String answer(
+            Path log, Objective goal, String sizes, String prices, Optional<Path> plot) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         List<String> options =
@@ -56,7 +58,7 @@ class AnswerTest {
     @Test
     void theSmallestCacheForAllObjectsIsTheBest() throws IOException {
         Path plot = folder.resolve("sizes.svg");
-        String answer = answer(loop(COMBINED), Goal.HITS, "", "", Optional.of(plot));
+        String answer = answer(loop(COMBINED), Objective.HITS, "", "", Optional.of(plot));
         assertTrue(
                 answer.startsWith("access: 4,000 requests in 9 days for 40 objects of 40 MiB"),
                 answer);
@@ -79,7 +81,8 @@ class AnswerTest {
     @Test
     void pricesDecide() throws IOException {
         Path log = loop(COMBINED);
-        String answer = answer(log, Goal.MONEY, "", "gb=100,million-requests=0", Optional.empty());
+        String answer =
+                answer(log, Objective.MONEY, "", "gb=100,million-requests=0", Optional.empty());
         assertTrue(answer.contains("lru would have saved 99.0 % of what origins charge"), answer);
         assertTrue(
                 answer.contains(
@@ -90,7 +93,7 @@ class AnswerTest {
 
     @Test
     void oneSizeIsNotCalledTheBest() throws IOException {
-        String answer = answer(loop(COMBINED), Goal.BYTES, "16MiB", "", Optional.empty());
+        String answer = answer(loop(COMBINED), Objective.BYTES, "16MiB", "", Optional.empty());
         assertTrue(
                 answer.contains(
                         "With a cache of 16 MiB, lru would have served 0.0 % of the traffic"),
@@ -102,7 +105,7 @@ class AnswerTest {
     @Test
     void aLogWithoutSizesSaysWhatToAdd() throws IOException {
         Path log = loop(COMBINED.replace("%d\n", "-\n"));
-        String answer = answer(log, Goal.HITS, "", "", Optional.empty());
+        String answer = answer(log, Objective.HITS, "", "", Optional.empty());
         assertTrue(
                 answer.contains("With a cache of 64 objects, lru would have served 99.0 %"),
                 answer);
