@@ -27,7 +27,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * The {@code neurod} program. Parses the command line and runs a {@link Daemon}. Reports failures
  * as an {@code error:} line, a {@code hint:} line and an exit code.
  */
-public final class Neurod {
+public record Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
     // The exit codes. Scripts rely on them.
     private static final int OK = 0;
     private static final int FAILED = 1;
@@ -35,16 +35,6 @@ public final class Neurod {
 
     private static final String CHECK_HINT =
             "neurod --check-config with the same options checks the configuration without starting";
-
-    private final PrintStream out;
-    private final PrintStream err;
-    private final Daemon.Starter starter;
-
-    Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
-        this.out = out;
-        this.err = err;
-        this.starter = starter;
-    }
 
     @SuppressWarnings("SystemExitOutsideMain") // This is the main class; lambdas end here too.
     public static void main(String[] args) {

@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only one thread and process may use a directory at a time.
  */
-public final class DevelopmentCertificates {
+public record DevelopmentCertificates(Path directory, ClusterAuthority authority, Clock clock) {
     private static final Logger LOG = LoggerFactory.getLogger(DevelopmentCertificates.class);
 
     /** How long before its expiry a certificate is replaced. */
@@ -62,23 +62,13 @@ public final class DevelopmentCertificates {
     /** Certificates are backdated for clients whose clocks are slow. */
     private static final Duration BACKDATED = Duration.ofHours(1);
 
-    private final Path directory;
-    private final Path authorityFile;
-    private final ClusterAuthority authority;
-    private final Clock clock;
+    private static final String AUTHORITY_FILE = "ca.pem";
 
-    private record Location(Path certificateFile, Path keyFile, Path checkedFile) {}
+    private record Location(Path certificate, Path key, Path checked) {}
 
     private interface Issuer {
         List<X509Certificate> issue(PublicKey key, Validity validity)
                 throws GeneralSecurityException;
-    }
-
-    public DevelopmentCertificates(Path directory, ClusterAuthority authority, Clock clock) {
-        this.directory = directory;
-        this.authorityFile = directory.resolve("ca.pem");
-        this.authority = authority;
-        this.clock = clock;
     }
 
     /**
@@ -116,20 +106,20 @@ public final class DevelopmentCertificates {
 
     private ServerCertificate ensure(Location files, SubjectNames names, Issuer issuer)
             throws IOException {
-        Path checked = files.checkedFile();
+        Path checked = files.checked();
         Files.createDirectories(
                 checked.toAbsolutePath().getParent(), AtomicFiles.mode("rwx------"));
         try {
             if (Arrays.equals(digest(files), readIfThere(checked))) {
-                List<X509Certificate> chain = Certificates.read(files.certificateFile());
+                List<X509Certificate> chain = Certificates.read(files.certificate());
                 X509Certificate leaf = chain.getFirst();
                 if (isFresh(leaf) && names.areThoseOf(leaf)) {
                     return new ServerCertificate(
-                            PrivateKeys.read(files.keyFile(), leaf.getPublicKey()), chain);
+                            PrivateKeys.read(files.key(), leaf.getPublicKey()), chain);
                 }
             }
             ServerCertificate issued = issue(files, issuer);
-            boolean isRenewal = Files.exists(files.certificateFile());
+            boolean isRenewal = Files.exists(files.certificate());
             try {
                 store(files, issued);
                 AtomicFiles.writeSecret(checked, digest(files));
@@ -139,8 +129,7 @@ public final class DevelopmentCertificates {
                 }
                 // A node has to start on a full disk. The key is the stored one, so pins still
                 // hold.
-                LOG.warn(
-                        "cannot store the renewed {}: {}", files.certificateFile(), e.getMessage());
+                LOG.warn("cannot store the renewed {}: {}", files.certificate(), e.getMessage());
             }
             LOG.info(
                     "created a development certificate for {}, valid until {}",
@@ -156,7 +145,8 @@ public final class DevelopmentCertificates {
     private byte[] digest(Location files) throws IOException {
         MessageDigest digest = Sha256.newDigest();
         digest.update(authority.digest());
-        for (Path file : List.of(authorityFile, files.certificateFile(), files.keyFile())) {
+        for (Path file :
+                List.of(directory.resolve(AUTHORITY_FILE), files.certificate(), files.key())) {
             digest.update(Sha256.of(readIfThere(file)));
         }
         return digest.digest();
@@ -184,16 +174,16 @@ public final class DevelopmentCertificates {
     private void store(Location files, ServerCertificate issued) throws IOException {
         // Not at every renewal: a new signature would change the digests of all other certificates.
         if (!isAuthorityWritten()) {
-            write(authorityFile, authority.certificates());
+            write(directory.resolve(AUTHORITY_FILE), authority.certificates());
         }
         String keyText = Pem.encode("PRIVATE KEY", issued.key().getEncoded());
-        AtomicFiles.writeSecret(files.keyFile(), keyText.getBytes(US_ASCII));
-        write(files.certificateFile(), issued.chain());
+        AtomicFiles.writeSecret(files.key(), keyText.getBytes(US_ASCII));
+        write(files.certificate(), issued.chain());
     }
 
     private boolean isAuthorityWritten() throws IOException {
         try {
-            List<X509Certificate> written = Certificates.read(authorityFile);
+            List<X509Certificate> written = Certificates.read(directory.resolve(AUTHORITY_FILE));
             return written.stream()
                     .map(ClusterAuthority::hashOf)
                     .toList()
@@ -205,12 +195,11 @@ public final class DevelopmentCertificates {
 
     /** Returns the stored keys, or new ones if they are missing, invalid or do not match. */
     private static KeyPair keys(Location files) throws IOException, GeneralSecurityException {
-        Path certificate = files.certificateFile();
-        if (Files.exists(certificate) && Files.exists(files.keyFile())) {
+        Path certificate = files.certificate();
+        if (Files.exists(certificate) && Files.exists(files.key())) {
             try {
                 PublicKey key = Certificates.read(certificate).getFirst().getPublicKey();
-                return new KeyPair(
-                        key, PrivateKeys.readMatching(files.keyFile(), key, certificate));
+                return new KeyPair(key, PrivateKeys.readMatching(files.key(), key, certificate));
             } catch (InvalidCertificateException e) {
                 LOG.warn("replacing a development certificate: {}", e.getMessage());
             }

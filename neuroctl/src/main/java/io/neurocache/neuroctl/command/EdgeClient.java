@@ -269,7 +269,7 @@ public final class EdgeClient {
             if (connection.getResponseCode() < 0) {
                 throw notHttp();
             }
-            return new Response(connection, connection.getResponseCode());
+            return new Response(edge, connection, connection.getResponseCode());
         } catch (SocketTimeoutException e) {
             throw noResponse(e);
         } catch (SocketException e) {
@@ -353,18 +353,7 @@ public final class EdgeClient {
     }
 
     /** A response. Its connection ends when its body is read or closed. */
-    public final class Response {
-        private final HttpURLConnection connection;
-        private final int status;
-
-        private Response(HttpURLConnection connection, int status) {
-            this.connection = connection;
-            this.status = status;
-        }
-
-        public int status() {
-            return status;
-        }
+    public record Response(Endpoint edge, HttpURLConnection connection, int status) {
 
         public String field(String name, String defaultValue) {
             return Objects.requireNonNullElse(connection.getHeaderField(name), defaultValue);

@@ -6,7 +6,6 @@ import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.admin.AdminReply.SiteTraffic;
 import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.edge.Edge;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
@@ -20,7 +19,6 @@ import io.neurocache.neurod.traffic.SampledRequest;
 import io.neurocache.neurod.traffic.SampledRequest.Kind;
 import io.neurocache.neurod.traffic.Traffic;
 import io.neurocache.neurod.traffic.Traffic.Part;
-import io.neurocache.neurod.traffic.TrafficSampler;
 import io.neurocache.neurod.traffic.TrafficSampler.Window;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -42,7 +40,7 @@ import java.util.stream.Collectors;
  * Serves the traffic of the sites, from the samples of all nodes. Called on event loops, after the
  * client's scope was checked. Other threads do the work.
  */
-final class TrafficApi {
+record TrafficApi(NodeMetrics.Parts node, RelayApi relay, Supplier<Origins> origins) {
     /** The sampled requests from all nodes together, and the fewest from one. */
     private static final int MAX_SAMPLE = 4_096;
 
@@ -71,20 +69,6 @@ final class TrafficApi {
                     "agent", SampledRequest::agent,
                     "status", TrafficApi::status,
                     "reason", SampledRequest::reason);
-
-    private final Edge edge;
-    private final int self;
-    private final TrafficSampler sampler;
-    private final RelayApi relay;
-    private final Supplier<Origins> origins;
-
-    TrafficApi(NodeMetrics.Parts parts, RelayApi relay, Supplier<Origins> origins) {
-        this.edge = parts.edge();
-        this.self = parts.raft().status().node();
-        this.sampler = parts.traffic();
-        this.relay = relay;
-        this.origins = origins;
-    }
 
     AdminReply.Traffic lists(Query query)
             throws RequestException, IOException, InterruptedException {
@@ -147,7 +131,9 @@ final class TrafficApi {
                 parts.stream().mapToLong(Part::bytes).sum(),
                 hits.mapToLong(Part::bytes).sum(),
                 traffic.savedMillis(name, requests(parts, Kind.CACHE)),
-                hosts.stream().map(host -> OriginsJson.site(origins.get(), edge, host)).toList());
+                hosts.stream()
+                        .map(host -> OriginsJson.site(origins.get(), node.edge(), host))
+                        .toList());
     }
 
     private static long requests(List<Part> parts, Kind kind) {
@@ -163,11 +149,11 @@ final class TrafficApi {
 
     private Causes causes() {
         RequestHead none = new RequestHead("GET", "https", "", "/", Fields.EMPTY);
-        return new Causes(url -> edge.explain(url, none), System.currentTimeMillis());
+        return new Causes(url -> node.edge().explain(url, none), System.currentTimeMillis());
     }
 
     private Traffic read(String site, Window window, int size, boolean hasCauses) {
-        Traffic traffic = sampler.read(site, window, size);
+        Traffic traffic = node.traffic().read(site, window, size);
         return hasCauses ? traffic.withReasons(causes()::of) : traffic;
     }
 
@@ -183,7 +169,7 @@ final class TrafficApi {
                         .formatted(URLEncoder.encode(site, UTF_8), window.text, size, hasCauses);
         SortedMap<Integer, Callable<Traffic>> nodes = new TreeMap<>();
         members.forEach(each -> nodes.put(each.id(), () -> relay.get(each, path, Traffic.class)));
-        nodes.put(self, () -> read(site, window, size, hasCauses));
+        nodes.put(node.raft().status().node(), () -> read(site, window, size, hasCauses));
         return NodeReplies.of(nodes, Duration.ofMillis(millis));
     }
 

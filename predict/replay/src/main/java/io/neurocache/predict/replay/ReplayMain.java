@@ -15,18 +15,8 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** The program {@code neurod replay}: replays traces with each policy and size. */
-public final class ReplayMain {
-
-    private final ReplayOptions options = new ReplayOptions();
-    private final PrintStream out;
-    private final PrintStream err;
-    private final ProgressLine progress;
-
-    private ReplayMain(PrintStream out, PrintStream err) {
-        this.out = out;
-        this.err = err;
-        this.progress = new ProgressLine(err);
-    }
+public record ReplayMain(
+        ReplayOptions options, PrintStream out, PrintStream err, ProgressLine progress) {
 
     public static void main(String[] args) {
         System.exit(run(List.of(args), System.out, System.err));
@@ -34,7 +24,7 @@ public final class ReplayMain {
 
     /** Prints the report to one stream, progress and errors to the other. Returns the exit code. */
     static int run(List<String> args, PrintStream out, PrintStream err) {
-        ReplayMain replay = new ReplayMain(out, err);
+        ReplayMain replay = new ReplayMain(new ReplayOptions(), out, err, new ProgressLine(err));
         return new Program(out, err, replay.progress).run(replay.options, args, replay::replay);
     }
 
