@@ -30,27 +30,19 @@ import java.util.Map;
  * the process as usual.
  */
 final class AotTrainingRun {
+    private static final List<String> COMMANDS =
+            List.of("help", "put a 1", "scan", "status", "cluster members", "del a --json");
+
     private AotTrainingRun() {}
 
     public static void main(String[] args) throws IOException {
         ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Thread.ofPlatform().daemon().start(() -> accept(server));
         String endpoint = "--endpoints=127.0.0.1:" + server.getLocalPort();
-        for (List<String> command :
-                List.of(
-                        List.of("help"),
-                        List.of("put", "a", "1", endpoint),
-                        List.of("scan", endpoint),
-                        List.of("status", endpoint),
-                        List.of("cluster", "members", endpoint),
-                        List.of("del", "a", endpoint, "--json"))) {
-            new Neuroctl(
-                            InputStream.nullInputStream(),
-                            OutputStream.nullOutputStream(),
-                            new PrintStream(OutputStream.nullOutputStream()),
-                            Io.Terminals.NONE,
-                            Map.of())
-                    .run(command);
+        PrintStream none = new PrintStream(OutputStream.nullOutputStream());
+        for (String command : COMMANDS) {
+            new Neuroctl(InputStream.nullInputStream(), none, none, Io.Terminals.NONE, Map.of())
+                    .run(List.of((command + " " + endpoint).split(" ")));
         }
         Neuroctl.main(new String[] {"get", "a", endpoint});
     }

@@ -1,5 +1,7 @@
 package io.neurocache.neuroctl.cache;
 
+import static java.util.stream.Gatherers.windowFixed;
+
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.neuroctl.command.Action;
@@ -136,9 +138,7 @@ public sealed interface PrefetchCommand extends Action {
                 io.out().lines(pages);
                 return;
             }
-            for (int i = 0; i < pages.size(); i += Limits.MAX_PURGE_NAMES) {
-                List<String> some =
-                        pages.subList(i, Math.min(pages.size(), i + Limits.MAX_PURGE_NAMES));
+            for (var some : pages.stream().gather(windowFixed(Limits.MAX_PURGE_NAMES)).toList()) {
                 io.client().prefetch(names(some), List.of());
             }
             io.info("requested " + pages.size() + " pages: edges fetch those they do not have");

@@ -101,13 +101,7 @@ public record Identity(
     /** Returns this node as a new member, which keeps its zone unless another is given. */
     public Identity joined(
             int newId, String newHost, List<String> newPeers, Reset data, String newZone) {
-        return new Identity(
-                State.JOINED,
-                newId,
-                newHost,
-                newPeers,
-                "",
-                data,
-                newZone.isEmpty() ? zone : newZone);
+        String inZone = newZone.isEmpty() ? zone : newZone;
+        return new Identity(State.JOINED, newId, newHost, newPeers, "", data, inZone);
     }
 }

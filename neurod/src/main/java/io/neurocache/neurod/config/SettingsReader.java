@@ -71,13 +71,12 @@ final class SettingsReader {
         // Only a running node can receive a corrected version of the cluster's file.
         ConfigErrors originsErrors = isShared && !options.isCheck() ? new ConfigErrors() : errors;
         int before = originsErrors.count();
-        Origins parsed =
-                activeOrigins != null
-                        ? OriginsFile.read(activeOrigins, originsErrors)
-                        : arguments.isEmpty()
-                                ? Origins.NONE
-                                : OriginsFile.parse(
-                                        CommandLineSites.FILE, arguments, originsErrors);
+        Origins parsed = Origins.NONE;
+        if (activeOrigins != null) {
+            parsed = OriginsFile.read(activeOrigins, originsErrors);
+        } else if (!arguments.isEmpty()) {
+            parsed = OriginsFile.parse(CommandLineSites.FILE, arguments, originsErrors);
+        }
         boolean hasOrigins = originsErrors.count() == before;
         Origins origins = hasOrigins || !isShared ? parsed : Origins.NONE;
         List<Disk> disks = disks(dataDirectory);
@@ -185,16 +184,13 @@ final class SettingsReader {
 
     private int id(Nodes nodes, @Nullable Path nodesFile) {
         Integer id = value(Flag.ID, Nodes::parseId);
-        if (nodes.list().isEmpty()) {
-            return id == null ? DEFAULT_ID : id;
-        }
         String ids = nodes.list().stream().map(m -> "" + m.id()).collect(joining(", "));
         if (!options.has(Flag.ID) && nodes.list().size() == 1) {
             return nodes.list().getFirst().id();
         }
-        if (!options.has(Flag.ID)) {
+        if (!options.has(Flag.ID) && !ids.isEmpty()) {
             reject(Flag.ID, "required; " + nodesFile + " has nodes " + ids);
-        } else if (id != null && nodes.find(id) == null) {
+        } else if (id != null && !ids.isEmpty() && nodes.find(id) == null) {
             reject(Flag.ID, "no node " + id + " in " + nodesFile + ", which has nodes " + ids);
         }
         return id == null ? DEFAULT_ID : id;

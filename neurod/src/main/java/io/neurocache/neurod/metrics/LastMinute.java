@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -37,11 +38,7 @@ final class LastMinute {
     }
 
     synchronized Histogram of(Object name, Histogram all) {
-        return starts.stream()
-                .filter(start -> start.containsKey(name))
-                .findFirst()
-                .map(start -> start.get(name))
-                .map(all::since)
-                .orElse(all);
+        var earlier = starts.stream().map(start -> start.get(name)).filter(Objects::nonNull);
+        return earlier.findFirst().map(all::since).orElse(all);
     }
 }

@@ -11,11 +11,11 @@ import io.neurocache.neurod.http.RequestException;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -333,11 +333,11 @@ public final class MetricsHistory {
     }
 
     private void load() {
-        try {
+        try (InputStream packed = Files.newInputStream(file)) {
             if (Files.size(file) > MAX_FILE_BYTES) {
                 throw new IOException("it is too large");
             }
-            read(Files.readAllBytes(file));
+            read(new GZIPInputStream(packed));
         } catch (IOException e) {
             LOG.warn("starting without the metrics history, {} is damaged: {}", file, e.toString());
             Collections.fill(origins, "");
@@ -345,8 +345,7 @@ public final class MetricsHistory {
         }
     }
 
-    private void read(byte[] content) throws IOException {
-        var unpacked = new GZIPInputStream(new ByteArrayInputStream(content));
+    private void read(InputStream unpacked) throws IOException {
         try (var in = new DataInputStream(new BufferedInputStream(unpacked))) {
             int version = in.readInt();
             if (version != VERSION) {

@@ -28,7 +28,8 @@ final class Network {
         this.manager = manager;
         this.parameters = parameters;
         for (Parameter parameter : parameters) {
-            NDArray array = manager.create(parameter.slice(weights), new Shape(parameter.shape()));
+            NDArray array =
+                    manager.create(parameter.slice(weights), new Shape(parameter.dimensions()));
             array.setRequiresGradient(true);
             arrays.put(parameter.name(), array);
         }
@@ -51,14 +52,14 @@ final class Network {
             // Cosine waves, so that adjacent bins start out alike.
             int bin = index / Weights.WIDTH;
             int frequency = index % Weights.WIDTH + 1;
-            double angle = Math.PI * bin * frequency / parameter.shape().getFirst();
+            double angle = Math.PI * bin * frequency / parameter.dimensions()[0];
             return .3 * Math.cos(angle) / Math.sqrt(frequency);
         }
         if (name.equals("hazards.bias")) {
             return -3;
         }
         if (name.endsWith(".weight") && !name.endsWith(".output.weight")) {
-            return random.nextDouble(-1, 1) / Math.sqrt(parameter.shape().getLast());
+            return random.nextDouble(-1, 1) / Math.sqrt((double) parameter.dimensions()[1]);
         }
         return name.endsWith(".scale") ? 1 : 0;
     }

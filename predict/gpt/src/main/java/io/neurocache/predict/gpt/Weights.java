@@ -34,10 +34,8 @@ public final class Weights {
      *
      * @param offset its position among the weights of its network
      */
-    public record Parameter(String name, List<Long> shape, int offset) {
-        public long[] dimensions() {
-            return shape.stream().mapToLong(Long::longValue).toArray();
-        }
+    @SuppressWarnings("ArrayRecordComponent") // Neither modified nor compared.
+    public record Parameter(String name, long[] dimensions, int offset) {
 
         public int size() {
             return (int) Arrays.stream(dimensions()).reduce(1, Math::multiplyExact);
@@ -138,6 +136,6 @@ public final class Weights {
     }
 
     private static void add(List<Parameter> all, String name, long... shape) {
-        all.add(new Parameter(name, Arrays.stream(shape).boxed().toList(), size(all)));
+        all.add(new Parameter(name, shape, size(all)));
     }
 }

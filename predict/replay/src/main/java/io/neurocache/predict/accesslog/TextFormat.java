@@ -1,5 +1,6 @@
 package io.neurocache.predict.accesslog;
 
+import io.neurocache.base.Check;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -51,12 +52,12 @@ final class TextFormat implements LogFormat {
         }
         ends.add(format.substring(end));
         start = ends.removeFirst();
-        if (!LogField.REQUEST.isAmong(names) && !LogField.URL.isAmong(names)) {
-            throw missing("URL", "$request (nginx) or \"%r\" (Apache, Varnish)");
-        }
-        if (!LogField.STATUS.isAmong(names)) {
-            throw missing("status", "$status (nginx) or %s (Apache, Varnish)");
-        }
+        Check.argument(
+                LogField.REQUEST.isAmong(names) || LogField.URL.isAmong(names),
+                "the log format has no URL: add $request (nginx) or \"%r\" (Apache, Varnish)");
+        Check.argument(
+                LogField.STATUS.isAmong(names),
+                "the log format has no status: add $status (nginx) or %s (Apache, Varnish)");
     }
 
     private static String name(Matcher value) {
@@ -66,10 +67,6 @@ final class TextFormat implements LogFormat {
         String name = value.group(2) == null ? "" : value.group(2).toLowerCase(Locale.ROOT);
         String letter = value.group(3);
         return '%' + (letter.equals("t") ? "" : name) + letter;
-    }
-
-    private static IllegalArgumentException missing(String what, String remedy) {
-        return new IllegalArgumentException("the log format has no " + what + ": add " + remedy);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.neurocache.predict.accesslog;
 
+import io.neurocache.base.Check;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,13 +22,9 @@ final class W3cFormat implements LogFormat {
             return;
         }
         names = List.of(line.substring(FIELDS.length()).strip().split("\\s+", -1));
-        boolean hasUrl = LogField.URL.isAmong(names);
-        if (!hasUrl || !LogField.STATUS.isAmong(names)) {
-            throw new IllegalArgumentException(
-                    "the log has no "
-                            + (hasUrl ? "status: add sc-status" : "URLs: add cs-uri-stem")
-                            + " to the fields that the server logs");
-        }
+        String missing = "the log has no %s to the fields that the server logs";
+        Check.argument(LogField.URL.isAmong(names), missing.formatted("URLs: add cs-uri-stem"));
+        Check.argument(LogField.STATUS.isAmong(names), missing.formatted("status: add sc-status"));
     }
 
     @Override

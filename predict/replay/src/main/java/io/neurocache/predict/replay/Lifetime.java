@@ -1,6 +1,7 @@
 package io.neurocache.predict.replay;
 
-import java.util.regex.Matcher;
+import io.neurocache.base.Check;
+import java.time.Duration;
 import java.util.regex.Pattern;
 
 /**
@@ -12,9 +13,7 @@ import java.util.regex.Pattern;
 record Lifetime(double seconds, double budget) {
     static final Lifetime FOREVER = new Lifetime(Double.POSITIVE_INFINITY, 0);
 
-    private static final Pattern DURATION = Pattern.compile("([1-9][0-9]{0,8})([smhd])");
     private static final Pattern PERCENT = Pattern.compile("0|[0-9]{1,4}(\\.[0-9]+)?%");
-    private static final int[] UNIT_SECONDS = {1, 60, 3_600, 86_400};
 
     /**
      * Parses a time like {@code 10m}, which is empty for forever, and a budget like {@code 25%}.
@@ -22,21 +21,17 @@ record Lifetime(double seconds, double budget) {
      * @throws IllegalArgumentException if either has another form
      */
     static Lifetime parse(String ttl, String budget) {
-        if (!PERCENT.matcher(budget).matches()) {
-            throw new IllegalArgumentException(
-                    "--prefetch-budget must be like 25% or 0, not \"" + budget + '"');
-        }
+        Check.argument(
+                PERCENT.matcher(budget).matches(),
+                "--prefetch-budget must be like 25% or 0, not \"" + budget + '"');
         if (ttl.isEmpty()) {
             return FOREVER;
         }
-        Matcher time = DURATION.matcher(ttl);
-        if (!time.matches()) {
-            throw new IllegalArgumentException(
-                    "--ttl must be like 30s, 10m, 1h or 7d, not \"" + ttl + '"');
-        }
-        return new Lifetime(
-                Double.parseDouble(time.group(1)) * UNIT_SECONDS["smhd".indexOf(time.group(2))],
-                Double.parseDouble(budget.replace("%", "")) / 100);
+        Check.argument(
+                ttl.matches("[1-9][0-9]{0,8}[smhd]"),
+                "--ttl must be like 30s, 10m, 1h or 7d, not \"" + ttl + '"');
+        long seconds = Duration.parse((ttl.endsWith("d") ? "P" : "PT") + ttl).toSeconds();
+        return new Lifetime((double) seconds, Double.parseDouble(budget.replace("%", "")) / 100);
     }
 
     boolean expires() {

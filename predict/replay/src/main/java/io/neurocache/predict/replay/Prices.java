@@ -1,5 +1,6 @@
 package io.neurocache.predict.replay;
 
+import io.neurocache.base.Check;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,12 +31,10 @@ record Prices(double cache, double gb, double millionRequests) {
         double[] prices = {DEFAULT.cache, DEFAULT.gb, DEFAULT.millionRequests};
         for (String part : text.isEmpty() ? new String[0] : text.split(",", -1)) {
             Matcher price = PRICE.matcher(part);
-            if (!price.matches() || !NAMES.contains(price.group(1))) {
-                throw new IllegalArgumentException(
-                        "--price must be like cache=3,gb=0.09,million-requests=0.40, not \""
-                                + part
-                                + '"');
-            }
+            Check.argument(
+                    price.matches() && NAMES.contains(price.group(1)),
+                    "--price must be like cache=3,gb=0.09,million-requests=0.40, not \"%s\""
+                            .formatted(part));
             prices[NAMES.indexOf(price.group(1))] = Double.parseDouble(price.group(2));
         }
         return new Prices(prices[0], prices[1], prices[2]);
