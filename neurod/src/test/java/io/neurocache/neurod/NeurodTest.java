@@ -81,6 +81,13 @@ final class NeurodTest {
     }
 
     @Test
+    void helpSaysThatTrainTakesItsLogsAsArguments() {
+        run("-h");
+
+        assertTrue(out().contains("neurod train ACCESS_LOG... [OPTION...]"), out());
+    }
+
+    @Test
     void printsTheVersion() {
         assertEquals(0, run("--version"));
         assertTrue(out().startsWith("neurod "), out());

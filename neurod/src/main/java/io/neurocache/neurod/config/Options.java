@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         customSynopsis = {
             "neurod [[HOST=]ORIGIN...] [OPTION...]",
             "neurod replay FILE... [OPTION...]",
-            "neurod train --trace FILE... --out FILE [OPTION...]"
+            "neurod train ACCESS_LOG... [OPTION...]"
         },
         description = {
             "Runs a NeuroCache node, an HTTP cache for your own servers.",
