@@ -19,9 +19,11 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import jdk.jfr.FlightRecorder;
 import jdk.jfr.Recording;
@@ -35,6 +37,10 @@ import org.slf4j.LoggerFactory;
 final class DiagnosticsApi {
     /** The appender in {@code logback.xml} that keeps the last events. */
     private static final String RECENT = "recent";
+
+    /** Always has milliseconds, because clients sort the lines as text. */
+    private static final DateTimeFormatter TIME =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
     private static final int DEFAULT_PROFILE_SECONDS = 10;
     private static final int MAX_PROFILE_SECONDS = 60;
@@ -117,13 +123,10 @@ final class DiagnosticsApi {
         if (event.getThrowableProxy() != null) {
             message += " " + ThrowableProxyUtil.asString(event.getThrowableProxy());
         }
-        return "%s %-5s n%d %s %s"
-                .formatted(
-                        Instant.ofEpochMilli(event.getTimeStamp()),
-                        event.getLevel(),
-                        node,
-                        logger.substring(logger.lastIndexOf('.') + 1),
-                        message.strip().replaceAll("\\p{Cntrl}+", " "));
+        String time = TIME.format(event.getInstant());
+        String text = logger.substring(logger.lastIndexOf('.') + 1) + " " + message.strip();
+        return "%s %-5s n%d %s"
+                .formatted(time, event.getLevel(), node, text.replaceAll("\\p{Cntrl}+", " "));
     }
 
     static byte[] threads() {

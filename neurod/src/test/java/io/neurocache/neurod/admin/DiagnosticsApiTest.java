@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.read.CyclicBufferAppender;
 import ch.qos.logback.core.spi.BasicSequenceNumberGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,6 +15,7 @@ import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,24 @@ class DiagnosticsApiTest {
 
     private static String text(AdminReply reply) {
         return AdminJson.write(reply);
+    }
+
+    @Test
+    void linesSortByTimeAlsoAtAWholeSecond() {
+        for (long millis : List.of(1_000L, 1_001L)) {
+            var event =
+                    new LoggingEvent("", context.getLogger("a"), Level.INFO, "tick", null, null);
+            event.setTimeStamp(millis);
+            recent.doAppend(event);
+        }
+
+        List<String> lines = new DiagnosticsApi(folder).logs(7, 0, Level.INFO).lines();
+
+        assertEquals(
+                List.of(
+                        "1970-01-01T00:00:01.000Z INFO  n7 a tick",
+                        "1970-01-01T00:00:01.001Z INFO  n7 a tick"),
+                lines.stream().filter(line -> line.endsWith(" tick")).sorted().toList());
     }
 
     @Test
