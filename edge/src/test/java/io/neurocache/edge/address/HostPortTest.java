@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,5 +76,20 @@ final class HostPortTest {
     @ValueSource(strings = {"0.0.0.0", "::", "10.0.0.1", "example.com", "localhost.example.com"})
     void otherHostsAreNotLoopback(String host) {
         assertFalse(new HostPort(host, 1).isLoopback());
+    }
+
+    /** Each request asks this. The stack trace of an exception would take kilobytes here. */
+    @Test
+    void aNameWithAPortIsToldFromAnAddressWithoutAnException() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        assertFalse(HostPort.isLiteralAddress("example.com:8443"));
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int i = 0; i < 100; i++) {
+            assertFalse(HostPort.isLiteralAddress("example.com:8443"));
+        }
+        long each = (threads.getCurrentThreadAllocatedBytes() - before) / 100;
+
+        assertTrue(each < 1_000, each + " bytes");
     }
 }
