@@ -114,12 +114,13 @@ public final class LearnedPolicy implements Policy {
 
     /** Returns a copy of what it has learned, 36 KB; empty if its weights are out of bounds. */
     public Optional<ValueTables> tables() {
-        return trainer.tables();
+        return trainer.model.tables(trainer.requestsBefore + trainer.now());
     }
 
     /** Continues to learn from saved tables. The histories of its objects stay. */
     public void restore(ValueTables tables) {
-        trainer.restore(tables);
+        trainer.model.restore(tables);
+        trainer.requestsBefore = tables.requests();
     }
 
     private int uncache(int node) {

@@ -25,8 +25,7 @@ final class OpenSamples {
     private final long[] hashes;
     private final long[] features;
     private final float[] priors;
-    private final int[] deadline0;
-    private final int[] deadline1;
+    private final int[][] deadlines;
     private final long[] older;
     private final byte[] passed;
 
@@ -46,8 +45,7 @@ final class OpenSamples {
         Arrays.fill(newest, NONE);
         features = new long[capacity];
         priors = new float[capacity];
-        deadline0 = new int[capacity];
-        deadline1 = new int[capacity];
+        deadlines = new int[HEADS][capacity];
         older = new long[capacity];
         passed = new byte[capacity];
     }
@@ -60,8 +58,8 @@ final class OpenSamples {
         hashes[at] = hash;
         features[at] = objectFeatures;
         priors[at] = prior;
-        deadline0[at] = now + Math.max(2, (int) (SurvivalModel.horizon(0) * evictionAge));
-        deadline1[at] = now + Math.max(4, (int) (SurvivalModel.horizon(1) * evictionAge));
+        deadlines[0][at] = now + Math.max(2, (int) (SurvivalModel.horizon(0) * evictionAge));
+        deadlines[1][at] = now + Math.max(4, (int) (SurvivalModel.horizon(1) * evictionAge));
         passed[at] = 0;
         older[at] = newest[(int) hash & mask];
         newest[(int) hash & mask] = next;
@@ -90,32 +88,25 @@ final class OpenSamples {
 
     private void trainExpired(int at, int now) {
         int head = passed[at];
-        if (head == 0 && deadline0[at] - now < 0) {
+        if (head == 0 && deadlines[0][at] - now < 0) {
             model.train(0, features[at], priors[at], false);
             head = 1;
         }
-        model.train(head, features[at], priors[at], head == 0 || deadline1[at] - now >= 0);
+        model.train(head, features[at], priors[at], head == 0 || deadlines[1][at] - now >= 0);
         passed[at] = CLOSED;
     }
 
     /** Learns from the intervals that ended without a request. */
     void expire(int now) {
-        long at0 = cursors[0];
-        for (; at0 < next && deadline0[(int) at0 & mask] - now < 0; at0++) {
-            int at = (int) at0 & mask;
-            if (passed[at] == 0) {
-                model.train(0, features[at], priors[at], false);
-                passed[at] = 1;
+        for (int head = 0; head < HEADS; head++) {
+            long end = head == 0 ? next : cursors[head - 1];
+            while (cursors[head] < end && deadlines[head][(int) cursors[head] & mask] - now < 0) {
+                int at = (int) cursors[head]++ & mask;
+                if (passed[at] == head) {
+                    model.train(head, features[at], priors[at], false);
+                    passed[at]++;
+                }
             }
         }
-        cursors[0] = at0;
-        long at1 = cursors[1];
-        for (; at1 < at0 && deadline1[(int) at1 & mask] - now < 0; at1++) {
-            int at = (int) at1 & mask;
-            if (passed[at] != CLOSED) {
-                model.train(1, features[at], priors[at], false);
-            }
-        }
-        cursors[1] = at1;
     }
 }

@@ -1,6 +1,5 @@
 package io.neurocache.predict.eviction;
 
-import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
@@ -36,15 +35,14 @@ final class ValueModelTrainer {
     final SurvivalModel model = new SurvivalModel();
     private final OpenSamples samples = new OpenSamples(model, MAX_SAMPLES);
     private final EvictionAge evictionAge;
-    private final boolean weighsSizes;
-    private final boolean weighsCosts;
+    private final Objective objective;
     private final GroupWeights weights;
 
     /** The number of the last request. */
     private long now;
 
     /** Number of requests from which the restored tables were learned. */
-    private long requestsBefore;
+    long requestsBefore;
 
     private float evictionAgeLog;
 
@@ -56,23 +54,13 @@ final class ValueModelTrainer {
         histories = objects.histories;
         this.random = random;
         evictionAge = new EvictionAge(config.capacity());
-        weighsSizes = config.objective() != Objective.BYTES;
-        weighsCosts = config.objective().hasCosts();
+        objective = config.objective();
         weights = config.weights();
     }
 
     /** Returns the shadow LRU, which also knows whether the last request was a hit there. */
     EvictionAge shadow() {
         return evictionAge;
-    }
-
-    Optional<ValueTables> tables() {
-        return model.tables(requestsBefore + now);
-    }
-
-    void restore(ValueTables tables) {
-        model.restore(tables);
-        requestsBefore = tables.requests();
     }
 
     long now() {
@@ -97,7 +85,7 @@ final class ValueModelTrainer {
     /** Records an object's group, and what its miss cost if that is part of the objective. */
     void missed(int node, float cost, int group) {
         histories.setGroup(node, group);
-        if (weighsCosts) {
+        if (objective.hasCosts()) {
             histories.setCost(node, cost);
         }
     }
@@ -151,9 +139,9 @@ final class ValueModelTrainer {
      * cost of a miss add.
      */
     private float cost(int node) {
-        float size = weighsSizes ? FastLog.log2((float) objects.bytes(node)) : 0;
+        float size = objective != Objective.BYTES ? FastLog.log2((float) objects.bytes(node)) : 0;
         float weighted = size - weights.log(histories.group(node));
-        return weighsCosts ? weighted - histories.costLog(node) : weighted;
+        return objective.hasCosts() ? weighted - histories.costLog(node) : weighted;
     }
 
     /**

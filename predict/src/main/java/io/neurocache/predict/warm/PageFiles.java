@@ -22,7 +22,7 @@ final class PageFiles {
     /** Files with a lower share are dropped. */
     private static final float MIN_SHARE = .02f;
 
-    private final List<File> files = new ArrayList<>(4);
+    final List<File> all = new ArrayList<>(4);
     private float newViews;
     private float returningViews;
     private long lastClient;
@@ -65,8 +65,8 @@ final class PageFiles {
             return false;
         }
         count(view);
-        for (int i = files.size() - 1; i >= 0; i--) {
-            File file = files.get(i);
+        for (int i = all.size() - 1; i >= 0; i--) {
+            File file = all.get(i);
             if (view.isReturning) {
                 file.inReturningViews *= DECAY;
             } else {
@@ -74,7 +74,7 @@ final class PageFiles {
             }
             if (file.inNewViews <= MIN_SHARE * newViews
                     && file.inReturningViews <= MIN_SHARE * returningViews) {
-                bytes -= files.remove(i).bytes();
+                bytes -= all.remove(i).bytes();
             }
         }
         return true;
@@ -92,8 +92,8 @@ final class PageFiles {
     /** Records that a file followed a view that counts. Returns whether that confirmed it. */
     boolean follow(View view, String key) {
         File spare = null;
-        for (int i = 0; i < files.size(); i++) {
-            File file = files.get(i);
+        for (int i = 0; i < all.size(); i++) {
+            File file = all.get(i);
             if (file.key.equals(key)) {
                 return follow(view, file);
             }
@@ -101,15 +101,15 @@ final class PageFiles {
                 spare = file;
             }
         }
-        if (files.size() == MAX_FILES && spare != null) {
-            files.remove(spare);
+        if (all.size() == MAX_FILES && spare != null) {
+            all.remove(spare);
             bytes -= spare.bytes();
         }
-        if (files.size() == MAX_FILES) {
+        if (all.size() == MAX_FILES) {
             return false;
         }
         File added = new File(key, view.client);
-        files.add(added);
+        all.add(added);
         bytes += added.bytes();
         return follow(view, added);
     }
@@ -129,11 +129,6 @@ final class PageFiles {
         return file.isConfirmed && !wasConfirmed;
     }
 
-    /** Returns the files; the list must not be changed. */
-    List<File> all() {
-        return files;
-    }
-
     /** Returns the probability that a file follows a view, below 1. */
     double chance(File file, View view) {
         return view.isReturning
@@ -143,7 +138,7 @@ final class PageFiles {
 
     /** Returns the keys of the files that follow some kind of view with at least a probability. */
     List<String> likely(double min) {
-        return files.stream().filter(file -> maxChance(file) >= min).map(file -> file.key).toList();
+        return all.stream().filter(file -> maxChance(file) >= min).map(file -> file.key).toList();
     }
 
     private double maxChance(File file) {

@@ -203,7 +203,7 @@ public final class Warmer {
     }
 
     private void fetchFiles(PageFiles files, View view) {
-        for (PageFiles.File file : files.all()) {
+        for (PageFiles.File file : files.all) {
             double chance = files.chance(file, view);
             KnownObject object = chance < MIN_FILE_CHANCE ? null : objects.get(file.key);
             if (object != null && object.expires <= now && object.fetch == null) {
