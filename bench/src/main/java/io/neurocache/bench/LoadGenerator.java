@@ -5,9 +5,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -28,7 +27,7 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -89,9 +88,10 @@ public final class LoadGenerator {
     private void run() throws IOException, InterruptedException {
         try {
             long unconnectedKib = anonymousKib();
-            connect(plan.silent, _ -> new IdleConnection());
+            ChannelFutureListener closed = _ -> fail("an idle connection was closed");
+            connect(plan.silent, channel -> channel.closeFuture().addListener(closed));
             double silentKib = (double) (anonymousKib() - unconnectedKib) / plan.silent;
-            connect(plan.connections, Session::new);
+            connect(plan.connections, channel -> channel.pipeline().addLast(new Session(channel)));
             loop.execute(this::begin);
             TimeUnit.SECONDS.sleep(plan.warmupSeconds);
             for (int i = 0; i < MAX_WARMUP_SECONDS && times.count() < plan.warmupOps; i++) {
@@ -108,7 +108,7 @@ public final class LoadGenerator {
         }
     }
 
-    private void connect(int count, Function<Channel, ChannelHandler> handlers) {
+    private void connect(int count, Consumer<Channel> setup) {
         URI server = URI.create("//" + plan.server);
         Bootstrap bootstrap =
                 new Bootstrap()
@@ -120,7 +120,7 @@ public final class LoadGenerator {
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
-                                        channel.pipeline().addLast(handlers.apply(channel));
+                                        setup.accept(channel);
                                     }
                                 });
         for (int i = 0; i < count; i++) {
@@ -197,14 +197,6 @@ public final class LoadGenerator {
     private void fail(String reason) {
         if (!isFinished && failure == null) {
             failure = reason;
-        }
-    }
-
-    /** An idle connection, which must stay open. */
-    private final class IdleConnection extends ChannelInboundHandlerAdapter {
-        @Override
-        public void channelInactive(ChannelHandlerContext ctx) {
-            fail("an idle connection was closed");
         }
     }
 

@@ -168,12 +168,9 @@ public final class DataDirectory implements AutoCloseable {
                             + file
                             + "; if others may have read it, delete it to get a new token");
         }
-        String text;
         try (InputStream in = Files.newInputStream(file)) {
-            text = new String(in.readNBytes(AccessToken.MAX_CHARS + 2), US_ASCII).strip();
-        }
-        try {
-            return AccessToken.of(text);
+            byte[] text = in.readNBytes(AccessToken.MAX_CHARS + 2);
+            return AccessToken.of(new String(text, US_ASCII).strip());
         } catch (IllegalArgumentException e) {
             throw new StartException(
                     "the token file " + file + " does not contain a valid token: " + e.getMessage(),

@@ -15,7 +15,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -156,11 +155,9 @@ public final class PemFiles {
     }
 
     private static void warnOfReaders(Path keyFile) throws IOException {
-        if (!Files.getFileStore(keyFile).supportsFileAttributeView("posix")) {
-            return;
-        }
-        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(keyFile);
-        if (permissions.contains(PosixFilePermission.OTHERS_READ)) {
+        if (Files.getFileStore(keyFile).supportsFileAttributeView("posix")
+                && Files.getPosixFilePermissions(keyFile)
+                        .contains(PosixFilePermission.OTHERS_READ)) {
             LOG.warn("{}: the key is readable by all users; run chmod 600 on it", keyFile);
         }
     }

@@ -237,10 +237,8 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
                     ExecutionException,
                     TimeoutException {
         try (AcmeAuthority authority = new AcmeAuthority(acme, accountKeys())) {
-            FutureTask<ServerCertificate> task =
-                    new FutureTask<>(() ->
-                            authority.order(
-                                    host, attempt, replaced, answer -> publish(host, answer)));
+            AcmeAuthority.Publisher publisher = answer -> store.publish(CHALLENGE + host, answer);
+            var task = new FutureTask<>(() -> authority.order(host, attempt, replaced, publisher));
             Thread.ofVirtual().name("acme-order").start(task);
             try {
                 return task.get(MAX_ORDER_TIME.plus(acme.dnsDelay()).toSeconds(), TimeUnit.SECONDS);
@@ -248,11 +246,6 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
                 task.cancel(true);
             }
         }
-    }
-
-    private void publish(String host, String answer) throws IOException, InterruptedException {
-        store.write(CHALLENGE + host, answer);
-        store.awaitEdges();
     }
 
     private void reportFailure(String host, RenewalPlan retry, Exception e)

@@ -120,7 +120,9 @@ final class SealedStore {
         store.delete(PREFIX + name);
     }
 
-    void awaitEdges() throws IOException, InterruptedException {
+    /** Writes a value, and returns when all edges have it. */
+    void publish(String name, String text) throws IOException, InterruptedException {
+        write(name, text);
         store.awaitEdges();
     }
 }

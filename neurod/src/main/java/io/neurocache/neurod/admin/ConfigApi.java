@@ -32,7 +32,11 @@ import java.util.stream.Stream;
  * Serves {@code /admin/config}: the origins.yaml that all nodes use. The caller has checked that
  * the client may read or write. Called on event loops; the work is done by other threads.
  */
-final class ConfigApi {
+record ConfigApi(
+        ClusterConfig config,
+        EdgeMembership members,
+        Settings settings,
+        BlockingRequests requests) {
     /** More than a node needs, unless it is down. */
     private static final Duration NODES_TIMEOUT = Duration.ofSeconds(4);
 
@@ -40,18 +44,6 @@ final class ConfigApi {
     private static final String NO_OWN_FILE =
             "This node has no sites of its own, so version 0 would remove all sites. Use the node"
                     + " that has the file, or neuroctl site remove.";
-
-    private final ClusterConfig config;
-    private final EdgeMembership members;
-    private final Settings settings;
-
-    private final BlockingRequests requests = new BlockingRequests("config-api", 16);
-
-    ConfigApi(ClusterConfig config, EdgeMembership members, Settings settings) {
-        this.config = config;
-        this.members = members;
-        this.settings = settings;
-    }
 
     void handle(Exchange exchange, Query query) throws RequestException {
         RequestHead request = exchange.request();
@@ -117,11 +109,7 @@ final class ConfigApi {
         return (email.isEmpty() ? file : file.withAcme(email)).text();
     }
 
-    void history(Exchange exchange, Query query) {
-        requests.json(exchange, query, _ -> history());
-    }
-
-    private AdminReply.ConfigHistory history() throws IOException, InterruptedException {
+    AdminReply.ConfigHistory history() throws IOException, InterruptedException {
         return new AdminReply.ConfigHistory(
                 config.history().stream()
                         .map(each -> new ConfigVersion(each.number(), each.applied().toString()))

@@ -90,6 +90,7 @@ public final class OperatorHandler implements ExchangeHandler {
     private final BlockingRequests searches = new BlockingRequests("traffic", 8);
     private final BlockingRequests samples = new BlockingRequests("traffic-sample", 16);
     private final BlockingRequests pages = new BlockingRequests("object-page", 32);
+    private final BlockingRequests configs = new BlockingRequests("config-api", 16);
     private final Dashboard dashboard = new Dashboard();
     private volatile Origins origins = Origins.NONE;
     private volatile boolean isDraining;
@@ -117,7 +118,7 @@ public final class OperatorHandler implements ExchangeHandler {
         this.members = members;
         this.events = parts.events();
         this.joinApi = joinApi;
-        this.configApi = new ConfigApi(config, members, settings);
+        this.configApi = new ConfigApi(config, members, settings, configs);
         this.relayApi = new RelayApi(cluster, members);
         this.catalogApi = new CatalogApi(edge, cluster, relayApi, this::checkedScope);
         this.trafficApi = new TrafficApi(parts, relayApi, () -> origins);
@@ -224,7 +225,8 @@ public final class OperatorHandler implements ExchangeHandler {
                 require(Scope.ADMIN, exchange);
                 configApi.handle(exchange, Query.of(exchange.request().target()));
             }
-            case "/admin/config/history" -> configApi.history(exchange, read(exchange));
+            case "/admin/config/history" ->
+                    configs.json(exchange, read(exchange), _ -> configApi.history());
             default -> Responses.text(exchange, 404, "Page not found.");
         }
     }
@@ -317,13 +319,11 @@ public final class OperatorHandler implements ExchangeHandler {
         List<Problem> problems = metrics.health().problems();
         if (!hasLeader()) {
             return report(DEGRADED, "no leader is known", exchange);
+        } else if (problems.isEmpty()) {
+            return HEALTHY;
         }
-        return problems.isEmpty()
-                ? HEALTHY
-                : report(
-                        DEGRADED,
-                        isReader(exchange) ? problems.getFirst().message() : "see problems",
-                        exchange);
+        String reason = isReader(exchange) ? problems.getFirst().message() : "see problems";
+        return report(DEGRADED, reason, exchange);
     }
 
     private boolean hasLeader() {

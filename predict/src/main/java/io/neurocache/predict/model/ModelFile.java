@@ -50,7 +50,8 @@ public record ModelFile(String metadata, float[] weights) {
         ByteBuffer bytes = ByteBuffer.allocate((int) size);
         bytes.put(MAGIC).putInt(VERSION).putInt(text.length).putInt(weights.length).put(text);
         bytes.asFloatBuffer().put(weights);
-        return bytes.put((int) size - DIGEST_BYTES, digest(bytes.array())).array();
+        int end = (int) size - DIGEST_BYTES;
+        return bytes.put(end, Sha256.of(Arrays.copyOf(bytes.array(), end))).array();
     }
 
     /** Writes the file atomically. */
@@ -91,10 +92,6 @@ public record ModelFile(String metadata, float[] weights) {
 
     private static long size(int textBytes, int weightCount) {
         return (long) HEADER_BYTES + textBytes + (long) weightCount * Float.BYTES + DIGEST_BYTES;
-    }
-
-    private static byte[] digest(byte[] file) {
-        return Sha256.of(Arrays.copyOf(file, file.length - DIGEST_BYTES));
     }
 
     private static String text(ByteBuffer bytes) throws ModelException {

@@ -19,14 +19,7 @@ import java.util.Map;
  *
  * <p>Confined to one thread: closing a session while another thread uses it crashes the process.
  */
-public final class OrtModel implements AutoCloseable {
-    private final OrtEnvironment environment;
-    private final OrtSession session;
-
-    private OrtModel(OrtEnvironment environment, OrtSession session) {
-        this.environment = environment;
-        this.session = session;
-    }
+public record OrtModel(OrtEnvironment environment, OrtSession session) implements AutoCloseable {
 
     /**
      * Loads a network. The first call in a process also loads the native library, which takes a few
