@@ -48,7 +48,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
-import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +89,7 @@ final class CatalogApi {
     private final Map<Scope, BlockingRequests> lookups = new ConcurrentHashMap<>();
 
     private final Map<Scope, BlockingRequests> scans = new ConcurrentHashMap<>();
+    private final BlockingRequests pages = new BlockingRequests("object-page", 32);
 
     /** One object, and in {@code here} the copy on this edge, or null. */
     private record Found(
@@ -176,9 +176,11 @@ final class CatalogApi {
     }
 
     private Listing withRequests(Listing listing) throws IOException, InterruptedException {
-        Stream<ByteString> keys = listing.objects().stream().map(it -> ByteString.utf8(it.key()));
+        List<ByteString> keys =
+                listing.objects().stream().map(each -> ByteString.utf8(each.key())).toList();
         Map<String, Long> requests = new HashMap<>();
-        for (List<ByteString> some : keys.gather(Gatherers.windowFixed(MAX_TOP)).toList()) {
+        for (int i = 0; i < keys.size(); i += MAX_TOP) {
+            List<ByteString> some = keys.subList(i, Math.min(keys.size(), i + MAX_TOP));
             List<CacheEntry> entries = await(done -> cluster.findCacheEntries(some, done));
             entries.forEach(entry -> requests.put(entry.key().text(), entry.accessCount()));
         }
@@ -284,13 +286,14 @@ final class CatalogApi {
         return relay.get(member, path + "&from=" + from + "&before_key=" + bound, Page.class);
     }
 
-    /** Returns a page of this node's objects, for the search of another one. */
-    Page stored(Exchange exchange, Query query)
-            throws RequestException, IOException, InterruptedException {
+    /** Sends a page of this node's objects to the search of another one. */
+    void stored(Exchange exchange, Query query) throws RequestException {
         String exact = query.text("exact_key");
         Selection selection = exact.isEmpty() ? select(exchange, query) : exactly(exact);
         int from = query.count("from", 1, Integer.MAX_VALUE);
-        return page(selection, query.text("after_key"), from, query.text("before_key"));
+        String after = query.text("after_key");
+        String before = query.text("before_key");
+        pages.start(exchange, () -> Responses.json(exchange, page(selection, after, from, before)));
     }
 
     private Page page(Selection selection, String after, int from, String before)

@@ -89,7 +89,6 @@ public final class OperatorHandler implements ExchangeHandler {
 
     private final BlockingRequests searches = new BlockingRequests("traffic", 8);
     private final BlockingRequests samples = new BlockingRequests("traffic-sample", 16);
-    private final BlockingRequests pages = new BlockingRequests("object-page", 32);
     private final BlockingRequests configs = new BlockingRequests("config-api", 16);
     private final Dashboard dashboard = new Dashboard();
     private volatile Origins origins = Origins.NONE;
@@ -203,9 +202,7 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/admin/purge" -> catalogApi.count(exchange, read(exchange));
             case "/admin/host" -> json(exchange, _ -> diagnosticsApi.host());
             case "/admin/objects" -> catalogApi.list(exchange, readSecrets(exchange));
-            case "/admin/stored" ->
-                    pages.json(
-                            exchange, readSecrets(exchange), it -> catalogApi.stored(exchange, it));
+            case "/admin/stored" -> catalogApi.stored(exchange, readSecrets(exchange));
             case "/admin/logs" -> json(exchange, this::logs);
             case "/admin/threads" -> send(exchange, Responses.TEXT, DiagnosticsApi::threads);
             case "/admin/profile" -> diagnosticsApi.profile(exchange, read(exchange));

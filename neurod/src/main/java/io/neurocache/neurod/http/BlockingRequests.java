@@ -1,7 +1,6 @@
 package io.neurocache.neurod.http;
 
 import io.neurocache.edge.exchange.Exchange;
-import io.neurocache.predict.warm.Response.Source;
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
