@@ -82,7 +82,7 @@ class ClusterProjectionTest {
     void includesTheLocalNodeEvenIfItIsNotAMember() throws IOException {
         ClusterProjection alone = new ClusterProjection(4, "0.1.0", () -> 3);
         assertEquals(true, view(alone, 4).get("up"));
-        alone.members(List.of(member(1, Reply.MemberKind.VOTER)));
+        alone.members = List.of(member(1, Reply.MemberKind.VOTER));
         assertEquals(2, JsonReader.objects(snapshot(alone), "nodes").size());
     }
 
