@@ -442,7 +442,7 @@ public final class OperatorHandler implements ExchangeHandler {
                         require(RelayApi.neededScope(request), exchange);
                         relayApi.toRaftPort(exchange, query, scope, request);
                     } catch (WireException e) {
-                        Responses.text(exchange, 400, e.getMessage());
+                        Responses.text(exchange, 400, String.valueOf(e.getMessage()));
                     } catch (RequestException e) {
                         e.send(exchange);
                     }
