@@ -7,12 +7,13 @@ public final class MappedCopy {
     private MappedCopy() {}
 
     /**
-     * Copies the bytes and releases them. If a page is lost, also releases the target, which still
-     * has some of its earlier content, and returns false.
+     * Copies the bytes, which must fit, and releases them. If a page is lost, also releases the
+     * target, which still has some of its earlier content, and returns false.
      */
     public static boolean move(ByteBuf bytes, ByteBuf target) {
         try {
-            target.writeBytes(bytes);
+            // Not writeBytes, which first joins the parts of a composite buffer on the heap.
+            bytes.readBytes(target, bytes.readableBytes());
             throwIfLost();
             return true;
         } catch (InternalError _) {

@@ -41,7 +41,7 @@ final class TlsRecordsTest {
         }
 
         @Override
-        public ByteBuf readerIndex(int index) {
+        public ByteBuf getBytes(int index, ByteBuf target, int targetIndex, int length) {
             throw new InternalError("as after a SIGBUS");
         }
     }
