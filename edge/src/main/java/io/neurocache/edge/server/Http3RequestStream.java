@@ -40,7 +40,6 @@ final class Http3RequestStream extends RequestStream {
     private static final int BUCKETS = 2;
 
     private final QuicStreamChannel channel;
-    private final FlushConsolidator flush;
     private final QuicBuffers buffers;
     private boolean hadEmptyFrame;
 
@@ -59,7 +58,6 @@ final class Http3RequestStream extends RequestStream {
         super(client, waste);
         this.channel = channel;
         this.buffers = buffers;
-        this.flush = new FlushConsolidator(channel, client.share());
     }
 
     @Override
@@ -94,8 +92,7 @@ final class Http3RequestStream extends RequestStream {
             return channel.write(frame);
         }
         last = channel.newPromise();
-        return channel.writeAndFlush(frame, last)
-                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        return channel.write(frame, last).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
     /**
@@ -111,11 +108,6 @@ final class Http3RequestStream extends RequestStream {
     @Override
     ChannelFuture trailers(AsciiString[] section) {
         return write(frame(new DefaultHttp3Headers(false, BUCKETS), section), true);
-    }
-
-    @Override
-    void flushLater() {
-        flush.schedule();
     }
 
     @Override

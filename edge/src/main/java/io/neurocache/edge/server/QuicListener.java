@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.DatagramPacket;
@@ -37,9 +38,17 @@ import org.slf4j.LoggerFactory;
  */
 final class QuicListener {
     private static final Logger LOG = LoggerFactory.getLogger(QuicListener.class);
-    private static final int SEGMENTS = 10;
+
     private static final int RECEIVE_BUFFER_BYTES = 2 << 20;
     private static final int MAX_PACKET_BYTES = 1350;
+
+    /** The kernel takes as many packets at once as fit into the largest datagram. */
+    private static final int SEGMENTS = 65_507 / MAX_PACKET_BYTES;
+
+    /** Above what one flush has: Netty visits all connections when a socket is writable again. */
+    private static final WriteBufferWaterMark WATER_MARK =
+            new WriteBufferWaterMark(64 << 10, 128 << 10);
+
     private static final int CONNECTION_WINDOW_BYTES = 1 << 20;
     private static final int STREAM_WINDOW_BYTES = 256 << 10;
     private static final int CONTROL_STREAM_WINDOW_BYTES = 16 << 10;
@@ -84,6 +93,7 @@ final class QuicListener {
                 .group(loop)
                 .channel(threads.datagramChannel())
                 .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
+                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .handler(Handlers.onInit(channel -> addHandlers(channel, socket)));
     }
 

@@ -105,8 +105,8 @@ abstract class RequestStream extends DeadlineCheck {
     /** Returns whether the stream is closed, even if its channel still has unread frames. */
     abstract boolean isClosed();
 
-    /** Flushes pending writes at the end of this event loop iteration. */
-    abstract void flushLater();
+    /** Flushes at the end of this event loop iteration. A QUIC stream needs no flush. */
+    void flushLater() {}
 
     /** Stops or resumes reading the request body. HTTP/2 has its window for back-pressure. */
     void readBody(boolean isWanted) {}
