@@ -74,10 +74,9 @@ public final class UrlPath {
     private final String literal;
 
     /** Computed at their first use: most rules only need the literal reading. */
-    private @Nullable Readings readings;
+    private @Nullable List<String> readings;
 
-    /** Both lists are empty if the path is ambiguous. */
-    private record Readings(List<String> all, List<String> withPathInfo) {}
+    private List<String> withPathInfo = List.of();
 
     private UrlPath(String target) {
         int query = target.indexOf('?');
@@ -103,12 +102,16 @@ public final class UrlPath {
 
     /** Returns all readings in the form of the literal one, which is among them. */
     public List<String> readings() {
-        return read().all;
+        if (readings == null) {
+            withPathInfo = List.of(literal);
+            readings = isPlain() ? withPathInfo : readAll();
+        }
+        return readings;
     }
 
     /** Returns the readings that do not stop at a PHP script. */
     public List<String> readingsWithPathInfo() {
-        return read().withPathInfo;
+        return isAmbiguous() ? List.of() : withPathInfo;
     }
 
     /**
@@ -116,15 +119,7 @@ public final class UrlPath {
      * has a dot segment. Then none are listed.
      */
     public boolean isAmbiguous() {
-        return read().all.isEmpty();
-    }
-
-    private Readings read() {
-        if (readings == null) {
-            List<String> one = List.of(literal);
-            readings = isPlain() ? new Readings(one, one) : readAll();
-        }
-        return readings;
+        return readings().isEmpty();
     }
 
     private boolean isPlain() {
@@ -143,16 +138,15 @@ public final class UrlPath {
         return !path.endsWith(".");
     }
 
-    private Readings readAll() {
+    private List<String> readAll() {
         Set<String> encoded = vary(Set.of(path), BEFORE_DECODING);
         Set<String> whole = vary(encoded.stream().map(UrlPath::decoded).toList(), AFTER_DECODING);
         Set<String> all = vary(whole, List.of(UrlPath::withoutFrontController, UrlPath::script));
         if (all.stream().anyMatch(each -> DOT_SEGMENT.matcher(each).find()) || all.isEmpty()) {
-            return new Readings(List.of(), List.of());
+            return List.of();
         }
-        return new Readings(
-                all.stream().map(UrlPath::relative).toList(),
-                whole.stream().map(UrlPath::relative).toList());
+        withPathInfo = whole.stream().map(UrlPath::relative).toList();
+        return all.stream().map(UrlPath::relative).toList();
     }
 
     /** Returns paths with and without each step; none if that takes too much. */

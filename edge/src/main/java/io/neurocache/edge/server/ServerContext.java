@@ -83,8 +83,7 @@ final class ServerContext {
      * is bound, and for hosts whose clients need a certificate, which are not served over it.
      */
     @Nullable String altSvc(Channel connection) {
-        String value = altSvc;
-        return value == null || !connection.hasAttr(ServerNameHandler.CERTIFIED) ? value : null;
+        return connection.hasAttr(ServerNameHandler.CERTIFIED) ? null : altSvc;
     }
 
     void advertiseHttp3(int port) {

@@ -139,8 +139,8 @@ final class TcpGuard extends ChannelDuplexHandler {
     /** Returns the memory of the outbound buffer, where views of the slab take none. */
     private long queuedBytes() {
         ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
-        if (buffer == null || buffer.totalPendingWriteBytes() == 0) {
-            return 0;
+        if (buffer == null || buffer.isEmpty()) {
+            return buffer == null ? 0 : buffer.totalPendingWriteBytes();
         }
         var mapped = new MappedBytesCounter();
         forEachQueued(buffer, mapped);

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -64,12 +66,14 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
      */
     private static final class Lines {
         private final AtomicReference<@Nullable LineBuffer> filled = new AtomicReference<>();
-        private final AtomicReference<@Nullable LineBuffer> spare = new AtomicReference<>();
+
+        /** At most two: a loop needs a second buffer only while the first is being written. */
+        private final Queue<LineBuffer> spare = new ConcurrentLinkedQueue<>();
 
         LineBuffer takeOrCreate() {
             LineBuffer buffer = filled.getAndSet(null);
             if (buffer == null) {
-                buffer = spare.getAndSet(null);
+                buffer = spare.poll();
             }
             return buffer == null ? new LineBuffer() : buffer;
         }
@@ -168,7 +172,7 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
             if (buffer != null) {
                 file.write(buffer.toBytes());
                 buffer.clear();
-                lines.spare.set(buffer);
+                lines.spare.add(buffer);
             }
         }
     }
