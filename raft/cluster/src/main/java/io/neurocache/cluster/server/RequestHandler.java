@@ -366,7 +366,10 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
             // Complete only when every edge has applied it.
             case EdgeRequest.Purge purge -> purged(entry, purge, result, own);
             case EdgeRequest.Supersede upload -> purged(entry, upload.purge(), result, own);
-            case LeaseRequest _ -> caches.holdersChanged(kv(), driver.nanoTime());
+            case LeaseRequest _ -> {
+                caches.holdersChanged(kv(), driver.nanoTime());
+                status.refresh(); // A lease may let the node start before the next tick.
+            }
             case EdgeRequest.Prefetch prefetch -> caches.prefetch(prefetch);
             case null, default -> {}
         }

@@ -27,6 +27,26 @@ class HeldLeaseTest {
     }
 
     @Test
+    void aSingleNodeGetsItsLeaseWithoutWaitingForATick(@TempDir Path directory) {
+        try (ServerLife life =
+                new ServerLife(ServerPlan.calm(1, 1, 0, 0), directory, LeaseHolders::new, null)) {
+            LeaseHolders edges = (LeaseHolders) life.edges();
+            edges.stopClients();
+            life.host(1).start();
+            for (int restarts = 0; restarts < 20; restarts++) {
+                life.await("no leader", 5, () -> life.leader() == 1);
+                long electedNanos = life.world().nowNanos();
+                life.await("no lease", 5, () -> edges.isLeasedBefore(1, Long.MAX_VALUE));
+
+                long waitedNanos = life.world().nowNanos() - electedNanos;
+                assertTrue(waitedNanos < World.SECOND / 5, waitedNanos + " ns");
+                life.host(1).kill();
+                life.host(1).start();
+            }
+        }
+    }
+
+    @Test
     void aCopyOfADirectoryDoesNotResumeItsLease(@TempDir Path directory) {
         try (ServerLife life =
                 new ServerLife(ServerPlan.calm(1), directory, LeaseHolders::new, null)) {

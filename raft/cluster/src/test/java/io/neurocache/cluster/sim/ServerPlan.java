@@ -172,9 +172,13 @@ record ServerPlan(
     }
 
     static ServerPlan calm(long seed, int spares, int skewPermille) {
+        return calm(seed, 3, spares, skewPermille);
+    }
+
+    static ServerPlan calm(long seed, int voters, int spares, int skewPermille) {
         return new ServerPlan(
                 seed,
-                3,
+                voters,
                 false,
                 spares,
                 true,

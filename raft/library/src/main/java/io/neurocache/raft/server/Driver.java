@@ -605,6 +605,8 @@ public final class Driver implements PeerLink.Listener {
         submitWrites();
         if (reads.hasBatch()) {
             step(reads.submit(++lastId));
+            // A single voter has just confirmed them, and its next iteration may be far away.
+            listener.iterationEnding(nanoClock.getAsLong());
         }
         peers.flush();
         isFlushScheduled = false;

@@ -13,7 +13,7 @@ public interface RaftListener {
     /** Called after each tick. */
     void ticked(long nowNanos);
 
-    /** Called at the end of each event loop iteration, before its proposals are submitted. */
+    /** Called at the end of each event loop iteration: before its proposals, after its reads. */
     void iterationEnding(long nowNanos);
 
     /** Called after entries have been applied to the state machine, and after each tick. */
