@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * all of it is charged to the budget of {@link LoopBuffers}.
  */
 public final class ConnectionMemory {
+    /** With less than this part of the memory left, clients wait for their replies. */
+    private static final int RESERVE_DIVISOR = 8;
+
     private final LoopBuffers buffers;
 
     /** Null for a member, and while a handshake limits the size of frames. */
@@ -48,7 +51,7 @@ public final class ConnectionMemory {
 
     /** Charges a request until {@link #releaseRequest}; false if it must be rejected. */
     public boolean holdRequest(long bytes) {
-        boolean isHeld = buffers.fitsRequest(bytes) && hold(bytes);
+        boolean isHeld = buffers.requestBytes + bytes <= buffers.clientBytes && hold(bytes);
         buffers.requestBytes += isHeld ? bytes : 0;
         return isHeld;
     }
@@ -61,7 +64,9 @@ public final class ConnectionMemory {
 
     /** Returns whether all clients together have used so much memory that they should wait. */
     public boolean isShort() {
-        return buffers.isShort();
+        // Requests in flight leave as much as they take, for the frames that wait after them.
+        long reserveBytes = buffers.requestBytes + buffers.clientBytes / RESERVE_DIVISOR;
+        return buffers.budget.available() < reserveBytes;
     }
 
     /** Replaces the charge for incomplete frames; false if the new one does not fit. */

@@ -22,22 +22,17 @@ public final class LoopBuffers {
 
     private static final int HANDSHAKES_DIVISOR = 4;
 
-    /** With less than this part of the memory left, clients wait for their replies. */
-    private static final int RESERVE_DIVISOR = 8;
-
     final long handshakeBytes;
+    final long clientBytes;
     final long minConnectionBytes;
     final Budget budget;
 
     /** For the frame that is being written. */
     final ByteSink sink = new ByteSink();
 
-    /**
-     * Requests outlive a connection that is closed, and its account, so they have their own sum.
-     */
+    /** Requests outlive a closed connection and its account, so they have their own sum. */
     long requestBytes;
 
-    private final long clientBytes;
     private byte[] array = new byte[READ_BYTES];
 
     /** Creates empty buffers, with the given limit for all that clients make a server hold. */
@@ -60,14 +55,5 @@ public final class LoopBuffers {
             array = new byte[length];
         }
         return array;
-    }
-
-    /** Requests in flight leave as much as they take, for the frames that wait after them. */
-    boolean isShort() {
-        return budget.available() < requestBytes + clientBytes / RESERVE_DIVISOR;
-    }
-
-    boolean fitsRequest(long bytes) {
-        return requestBytes + bytes <= clientBytes;
     }
 }
