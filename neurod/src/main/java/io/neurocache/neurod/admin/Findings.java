@@ -207,13 +207,14 @@ final class Findings {
         String folder = folder(some.getFirst());
         List<String> paths = top(some, each -> path(each.url()), MAX_PATHS);
         List<Fix> fixes = new ArrayList<>();
-        if (remedy != Remedy.DROP || site.rules().stream().noneMatch(Findings::passesCookies)) {
-            var listed = where(some, each -> paths.contains(path(each.url())));
-            fixes.add(fix(remedy, listed, paths.stream().sorted().toList(), ""));
-            if (paths.size() > 1 && !folder.equals("/")) {
-                String warning = " That includes pages that were not examined.";
-                fixes.add(fix(remedy, some, List.of(folder + "**"), warning));
-            }
+        var listed = where(some, each -> paths.contains(path(each.url())));
+        fixes.add(fix(remedy, listed, paths.stream().sorted().toList(), ""));
+        if (paths.size() > 1 && !folder.equals("/")) {
+            String warning = " That includes pages that were not examined.";
+            fixes.add(fix(remedy, some, List.of(folder + "**"), warning));
+        }
+        for (Rule rule : site.rules()) {
+            fixes.removeIf(fix -> remedy == Remedy.DROP && passesCookies(rule, fix));
         }
         String place = name() + (paths.size() == 1 ? paths.getFirst() : folder + "*");
         String title =
@@ -224,10 +225,12 @@ final class Findings {
     }
 
     /** Returns whether a rule would let cookies reach the origin despite pass-cookies: none. */
-    private static boolean passesCookies(Rule rule) {
+    private static boolean passesCookies(Rule rule, Fix fix) {
         RouteKey<?> key = RouteKey.PASS_COOKIES;
         return rule.lifts(key)
                 || rule.has(RouteKey.KEY_COOKIES)
+                // The fix would join this route, whose pass-cookies is only for its own origin.
+                || (rule.has(RouteKey.ORIGIN) && fix.paths().contains(rule.pattern().pattern()))
                 || (rule.has(key) && !rule.show(key).equals("none"));
     }
 

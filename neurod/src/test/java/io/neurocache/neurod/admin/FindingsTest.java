@@ -296,6 +296,24 @@ class FindingsTest {
     }
 
     @Test
+    void droppingACookieSharesNoPageOfAnotherOriginInTheFolder() throws Exception {
+        fields = _ -> SETS_COOKIE;
+        start(
+                "routes:",
+                "  - { path: /app/account/**, origin: '" + origin.address() + "/accounts' }",
+                "  - { path: /app/**, origin: '" + origin.address() + "' }");
+        repeat(15, SCRAPER, "/app/a");
+        repeat(15, SCRAPER, "/app/b");
+
+        apply(only().fixes().getLast());
+        get(VISITOR, "/app/account/me", "Cookie: session=alice");
+        String ofGuest = get(SCRAPER, "/app/account/me");
+        assertTrue(ofGuest.endsWith("for null"), ofGuest);
+        get(VISITOR, "/app/a");
+        assertHit(get(VISITOR, "/app/a"));
+    }
+
+    @Test
     void staticFilesDoNotNeedTheCookiesOfVisitors() throws Exception {
         Map<String, String> types =
                 Map.of("css", "text/css", "png", "image/png", "htm", "text/html");
