@@ -220,7 +220,7 @@ record Explanation(
             lines.add("");
             lines.add(requests(outcomes));
         }
-        return String.join("\n", lines) + "\n";
+        return String.join("\n", lines).replaceAll("[\\p{Cc}&&[^\n]]", "?") + "\n";
     }
 
     private String route() {

@@ -254,18 +254,18 @@ final class NotStored {
 
     /** Returns how curl reaches a target at the origin that failed. */
     private static String curlArguments(OriginError error, @Nullable Route route, String target) {
-        for (OriginAddress origin : route == null ? List.<OriginAddress>of() : route.origins()) {
-            if (origin.hostAndPort().equals(error.upstream())) {
-                String local = quoted("http://localhost" + target);
-                return origin.isSocket()
-                        ? "--unix-socket " + quoted(origin.socket()) + " " + local
-                        : quoted(
-                                (origin.tls() ? "https://" : "http://")
-                                        + error.upstream()
-                                        + target);
-            }
+        OriginAddress failed =
+                (route == null ? List.<OriginAddress>of() : route.origins())
+                        .stream()
+                                .filter(origin -> origin.hostAndPort().equals(error.upstream()))
+                                .findFirst()
+                                .orElse(null);
+        if (failed != null && failed.isSocket()) {
+            String url = quoted("http://localhost" + target);
+            return "--unix-socket " + quoted(failed.socket()) + " " + url;
         }
-        return quoted("http://" + error.upstream() + target);
+        String scheme = failed != null && failed.tls() ? "https://" : "http://";
+        return quoted(scheme + error.upstream() + target);
     }
 
     private static Diagnosis neverRequested(UrlReport report) {
@@ -300,8 +300,9 @@ final class NotStored {
                                         + " trusted-proxies."));
     }
 
+    /** Without -g, curl would expand a visitor's {@code /[1-9999999]} to as many requests. */
     private static String quoted(String url) {
-        return "'" + url.replace("'", "%27") + "'";
+        return (url.matches("http.*[\\[\\]{}].*") ? "-g '" : "'") + url.replace("'", "%27") + "'";
     }
 
     private static String plan(@Nullable Route route) {

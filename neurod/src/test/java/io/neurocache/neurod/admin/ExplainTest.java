@@ -409,6 +409,33 @@ class ExplainTest {
     }
 
     @Test
+    void aUrlIsNoPatternForCurl() throws Exception {
+        Origins origins = origins("origins: [{ pattern: '**', origin: 'http://127.0.0.1:1' }]");
+        try (VirtualEdge rig = start(origins)) {
+            String command = line(explain(rig, origins, "/{a,b}/[1-9999999]"));
+            assertTrue(command.startsWith("curl -so /dev/null -g 'http"), command);
+        }
+    }
+
+    @Test
+    void theTextHasNoControlCharacterOfAResponse() throws Exception {
+        String response =
+                "HTTP/1.1 200 OK\r\nSet-Cookie: a\u009b2J=1\r\n"
+                        + FRESH
+                        + "\r\nContent-Length: 0\r\n\r\n";
+        try (FakeOrigin origin =
+                        FakeOrigin.inMemory(FakeOrigin.each((_, with) -> with.send(response)));
+                VirtualEdge rig = start(origins(origin))) {
+            rig.ask("GET", "shop.example", "/a");
+            var question = new RequestHead("GET", "http", "", "/", Fields.EMPTY);
+            var report = rig.edge().explain("http://shop.example/a", question);
+            long now = rig.now().toEpochMilli();
+            String text = new Explanation(report, "", 1, Set.of(1), Set.of(), now, null).text();
+            assertTrue(text.contains("Set-Cookie: a?2J="), text);
+        }
+    }
+
+    @Test
     void explainsAFailingOrigin() throws Exception {
         Origins origins =
                 origins("origins: [{ pattern: \"shop/**\", origin: \"http://127.0.0.1:1\" }]");
