@@ -210,8 +210,6 @@ final class EdgeHandler implements ExchangeHandler {
         return false;
     }
 
-    // ---- Objects by key.
-
     private void handleObject(Exchange exchange, String name) {
         RequestHead request = exchange.request();
         if (hasRawBytes(exchange)) {
@@ -277,8 +275,6 @@ final class EdgeHandler implements ExchangeHandler {
         }
         return denial != null;
     }
-
-    // ---- Sites behind the edge.
 
     /**
      * Returns whether the cache may serve a request. The body of a GET may select a response, but

@@ -146,8 +146,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         return next;
     }
 
-    // ---- A response is stored.
-
     /**
      * Checks a stored response against the purges, the rules of HTTP and the lease.
      *
@@ -367,8 +365,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         }
     }
 
-    // ---- No response is stored.
-
     /**
      * Records the reason for a miss. Only a request's first lookup counts, not those after a fill.
      */
@@ -459,8 +455,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                 && ((fields.contains("Authorization") && UpstreamFields.hasUnsharedField(fields))
                         || cache.fills.privateKeys().contains(key(), fields, waitingSinceNanos));
     }
-
-    // ---- Uploads.
 
     /** Schedules another attempt after a pause. Returns false if there have been too many. */
     private boolean pause(int earlier, Runnable attempt) {
@@ -557,8 +551,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         }
     }
 
-    // ---- While it waits for a fill.
-
     @Override
     public String key() {
         return request.key();
@@ -637,8 +629,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             whenGone.run();
         }
     }
-
-    // ---- The outcomes of a fill.
 
     /** Continues there without the stale response, which is no longer needed. */
     private void finish(Runnable work) {

@@ -440,8 +440,6 @@ public final class Refresher implements CacheRefresher {
         return stored == null ? new Result(source, 0, 0, 0, 0) : stored;
     }
 
-    // ---- Prefetches of operators.
-
     /** Queues objects to be refreshed, a few at a time and with their slices. Does not block. */
     public synchronized void prefetch(List<String> names) {
         for (String name : names) {

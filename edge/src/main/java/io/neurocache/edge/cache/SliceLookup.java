@@ -154,8 +154,6 @@ final class SliceLookup implements WaitingRequest {
         }
     }
 
-    // ---- While it waits for a fill.
-
     @Override
     public String key() {
         return request.key();
@@ -224,8 +222,6 @@ final class SliceLookup implements WaitingRequest {
     public boolean isGone() {
         return isClosed;
     }
-
-    // ---- The outcomes of a fill.
 
     @Override
     public void serve(FillResult result) {

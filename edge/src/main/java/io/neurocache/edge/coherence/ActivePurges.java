@@ -261,8 +261,6 @@ public final class ActivePurges {
         sinceSwept = old.latest() <= sweptIndex ? unswept + 1 : unswept;
     }
 
-    // ---- Sweeps.
-
     /** Returns whether half of the table has been filled since the last sweep began. */
     public synchronized boolean isSweepDue() {
         return sinceBegun >= maxNames / 2;

@@ -116,8 +116,6 @@ public final class ActiveFills {
         this.clock = context.clock();
     }
 
-    // ---- Requests that need a fill.
-
     /** Joins a running fill or starts one. Called on the request's event loop. */
     public void fetch(WaitingRequest request) {
         fetch(request, variants.vary(request.key()));
@@ -270,8 +268,6 @@ public final class ActiveFills {
         return new Joined(fill, isNew[0]);
     }
 
-    // ---- For the fills.
-
     /** Removes a fill that no other request can join anymore. */
     void remove(String key, Fill fill) {
         joinable.remove(key, fill);
@@ -385,8 +381,6 @@ public final class ActiveFills {
                             OriginError.Stage.BODY));
         }
     }
-
-    // ---- What is known of fills.
 
     /** Returns the number of the latest fill. Fills that start after this call have higher ones. */
     public long lastNumber() {

@@ -61,8 +61,6 @@ public interface WaitingRequest {
     /** Returns whether its client has left. Safe from any thread. */
     boolean isGone();
 
-    // ---- Outcomes.
-
     void serve(FillResult result);
 
     /**

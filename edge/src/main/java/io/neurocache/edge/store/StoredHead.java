@@ -382,8 +382,6 @@ public final class StoredHead {
         return length;
     }
 
-    // ---- Compressed copies.
-
     private static int copyAt(MemorySegment meta, int i) {
         return TAGS_AT + tagCount(meta) * Long.BYTES + i * COPY_BYTES;
     }

@@ -311,8 +311,6 @@ public final class Variants {
         });
     }
 
-    // ---- PUT.
-
     /**
      * Replaces everything under a key with an upload, unless something later has replaced that.
      *
@@ -370,8 +368,6 @@ public final class Variants {
             }
         }
     }
-
-    // ---- Purge.
 
     /** Removes everything stored under a key. Returns whether there was anything. */
     public boolean remove(String cacheKey) {
@@ -457,7 +453,7 @@ public final class Variants {
         change(CacheKey.text(key), () -> removeCovered(key, List.of()));
     }
 
-    // ---- Lists. Changes require the lock of the key.
+    // Lists. Changes require the lock of the key.
 
     private static boolean isList(MemorySegment meta) {
         return meta.byteSize() > 0 && meta.get(ValueLayout.JAVA_BYTE, 0) == LIST;

@@ -172,8 +172,6 @@ public final class DoctorCommand implements Action {
         add("cluster", Topic.FORMATS, isFinal, "cluster version " + version);
     }
 
-    // ---- One node.
-
     private void node(Reply.Member member, Health health, Io io) throws IOException {
         String name = "n" + member.id();
         Optional<Health.Node> raft =

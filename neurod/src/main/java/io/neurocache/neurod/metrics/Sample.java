@@ -135,8 +135,6 @@ final class Sample {
                 each -> Duration.between(from, each.getNotAfter().toInstant()).toSeconds());
     }
 
-    // ---- The tables of /metrics.json.
-
     record RouteRow(String route, Map<String, Long> outcomes, Map<String, Long> status) {}
 
     record OriginRow(
@@ -213,7 +211,7 @@ final class Sample {
                 problem == null ? "" : outage == null ? "responds with errors" : outage.reason());
     }
 
-    // ---- The series of /metrics. Errors start at 0, so that their first one is an increase.
+    // The series of /metrics. Errors start at 0, so that their first one is an increase.
 
     Map<List<String>, Long> requestSeries() {
         Map<List<String>, Long> series = new LinkedHashMap<>();
@@ -273,8 +271,6 @@ final class Sample {
         absent.forEach(severity -> series.put(List.of(lower(severity)), 0L));
         return series;
     }
-
-    // ---- Forms of values.
 
     /**
      * Returns p50, p95 and p99; null without durations.

@@ -259,8 +259,6 @@ final class EdgeWarmer implements WarmedCache {
         return Optional.ofNullable(warmer.forecast(key, requests.nanos() / NANOS));
     }
 
-    // ---- The cache, for the warmer.
-
     @Override
     public long hash(String key) {
         return refresher.keyHash(key);

@@ -301,7 +301,7 @@ public final class RingObserver implements CacheObserver {
         return wakeUps.get() > 0 && watches.compare(event.key, event.nanos) < 0;
     }
 
-    // ---- For the prediction thread.
+    // For the prediction thread.
 
     /** Lets requests for a page wake the consumer after some nanoseconds. */
     void watch(String page, long inNanos) {

@@ -132,8 +132,6 @@ public final class EventBus implements EventLog {
     /** Events for another node, which are complete up to the id {@code reached}. */
     public record EventBatch(long reached, List<String> lines) {}
 
-    // ---- Readers.
-
     /**
      * Responds to {@code GET /wire}; called on the exchange's event loop.
      *
@@ -193,7 +191,7 @@ public final class EventBus implements EventLog {
         isStopping = true;
     }
 
-    // ---- The event bus thread.
+    // The event bus thread.
 
     // Top of the thread: an error here must not stop the node, which can serve without events.
     @SuppressWarnings("CatchingUnchecked")
