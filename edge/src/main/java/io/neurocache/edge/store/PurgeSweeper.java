@@ -51,7 +51,7 @@ final class PurgeSweeper implements AutoCloseable {
     private final EdgeClock clock;
     private final Worker worker;
 
-    /** Set under the monitor of this. From then on it no longer changes the table. */
+    /** Set under the monitor of this. From then on it begins and finishes no sweep. */
     private volatile boolean isReplaced;
 
     /** The last purge that was applied. */

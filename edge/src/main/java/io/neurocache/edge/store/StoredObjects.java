@@ -149,7 +149,7 @@ public final class StoredObjects implements AutoCloseable {
 
     @Override
     public void close() {
-        sweepers.forEach(PurgeSweeper::close);
+        sweepers.reversed().forEach(PurgeSweeper::close);
         scrubber.close();
     }
 }
