@@ -61,7 +61,7 @@ final class PeerCall extends PooledCall {
     /** Returns whether many responses are not read, or if no stream is free, will not end soon. */
     private boolean isBlocked(SharedConnection connection) {
         long nanos = pool.options.pooling().waitTimeout().toNanos();
-        return connection.count(PooledCall::isPaused) >= MAX_PAUSED_STREAMS
+        return connection.count(call -> call.isHeldUp(nanos)) >= MAX_PAUSED_STREAMS
                 || (!connection.mayOpenStream()
                         && connection.count(call -> call.waitsForClient() && call.hasLasted(nanos))
                                 > connection.streams.size() / 2);

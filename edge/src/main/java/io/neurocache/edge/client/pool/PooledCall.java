@@ -99,6 +99,7 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
     private boolean waitsForClient;
 
     private boolean paused;
+    private long pausedAtNanos;
     private boolean over;
 
     /** Of the current response; 0 before its head. */
@@ -209,6 +210,11 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
     /** Returns whether only one client waits for the response. */
     boolean waitsForClient() {
         return waitsForClient;
+    }
+
+    /** Returns whether a client has paused it, or anything else for this long, such as a disk. */
+    boolean isHeldUp(long nanos) {
+        return paused && (waitsForClient || hasLasted(pausedAtNanos + nanos));
     }
 
     boolean hasSentBody() {
@@ -463,6 +469,7 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
     private void setPaused(boolean now) {
         if (!over && listener != null && paused != now) {
             paused = now;
+            pausedAtNanos = exchange == null ? 0 : connectedForNanos();
             if (exchange != null) {
                 exchange.setReading(!now);
             }

@@ -171,6 +171,10 @@ class PeerFailuresSlowIT {
                 PeerRig.await("bytes", () -> fetch.received() > 0);
                 paused.add(fetch.with(OriginCall::pause));
             }
+            // Fills pause briefly for their disk, which must not send others to the origin.
+            assertEquals(200, rig.fetch(peer.address()).get("/bytes/1").await().status());
+
+            paused.forEach(fetch -> fetch.with(OriginCall::waitForClient));
             assertEquals(
                     Kind.OVERLOADED,
                     rig.fetch(peer.address()).get("/bytes/1").await().failure().kind());
