@@ -185,8 +185,7 @@ public final class RequestCheck {
 
     /** Requires one valid Host in HTTP/1.1, and at most one in other versions (RFC 9112 §3.2). */
     private @Nullable Rejected host() {
-        int hosts = received.fields().count("Host");
-        if (hosts > 1) {
+        if (received.fields().count("Host") > 1) {
             return bad("more than one Host");
         }
         String host = received.fields().first("Host");

@@ -158,12 +158,8 @@ public final class UpstreamFields {
 
     /** Returns the accepted codings among those that are stored separately, in a fixed order. */
     private static @Nullable String acceptedCodings(Fields request) {
-        List<String> accepted = new ArrayList<>(CODINGS.size());
-        for (String coding : CODINGS) {
-            if (AcceptEncoding.weight(request, coding) > 0) {
-                accepted.add(coding);
-            }
-        }
+        List<String> accepted = new ArrayList<>(CODINGS);
+        accepted.removeIf(coding -> AcceptEncoding.weight(request, coding) <= 0);
         return accepted.isEmpty() ? null : String.join(", ", accepted);
     }
 }

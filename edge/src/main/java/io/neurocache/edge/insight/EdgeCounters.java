@@ -68,17 +68,14 @@ public final class EdgeCounters extends Counters {
     public final LongAdder catalogReports =
             cache("catalog_reports", "Objects and evictions reported to the catalog.");
 
-    public final LongAdder evictions = storage("evictions", "Objects evicted to free space.");
+    public final LongAdder evictions =
+            counter("storage", "evictions", "Objects evicted to free space.");
     public final LongAdder corrupted =
-            storage("corrupted", "Objects dropped because their checksum was wrong.");
+            counter("storage", "corrupted", "Objects dropped because their checksum was wrong.");
 
     public EdgeCounters() {}
 
     private LongAdder cache(String name, String help) {
         return counter("cache", name, help);
-    }
-
-    private LongAdder storage(String name, String help) {
-        return counter("storage", name, help);
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.insight;
 
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.IntConsumer;
@@ -23,9 +24,7 @@ public final class ReadBuffer {
     private final Ring[] rings = new Ring[STRIPES];
 
     public ReadBuffer() {
-        for (int i = 0; i < STRIPES; i++) {
-            rings[i] = new Ring();
-        }
+        Arrays.setAll(rings, _ -> new Ring());
     }
 
     /** Records a hit, or drops it. Returns true if it is time to {@linkplain #drainOwn drain}. */

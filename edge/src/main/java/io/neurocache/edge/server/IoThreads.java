@@ -47,7 +47,10 @@ public final class IoThreads implements AutoCloseable {
                         : NioIoHandler.newFactory();
         IoHandlerFactory used =
                 epoll ? loop -> new RegisteredEpoll(factory.newHandler(loop)) : factory;
-        this.group = new MultiThreadIoEventLoopGroup(count, threadFactory(), used);
+        AtomicInteger next = new AtomicInteger();
+        ThreadFactory threads =
+                task -> new FastThreadLocalThread(task, "edge-io-" + next.getAndIncrement());
+        this.group = new MultiThreadIoEventLoopGroup(count, threads, used);
     }
 
     /** The I/O mechanism of the event loops. */
@@ -61,11 +64,6 @@ public final class IoThreads implements AutoCloseable {
     public static IoThreads start(Transport transport, int count) {
         Check.argument(count >= 1, "the number of event loops must be at least 1");
         return new IoThreads(transport == Transport.BEST && Epoll.isAvailable(), count);
-    }
-
-    private static ThreadFactory threadFactory() {
-        AtomicInteger next = new AtomicInteger();
-        return task -> new FastThreadLocalThread(task, "edge-io-" + next.getAndIncrement());
     }
 
     public EventLoopGroup group() {

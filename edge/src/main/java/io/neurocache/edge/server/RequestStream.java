@@ -197,8 +197,7 @@ abstract class RequestStream extends DeadlineCheck {
             malformed();
             return;
         }
-        long length = bodyless ? 0 : valid.contentLength();
-        var started = new StreamExchange(this, valid.head(), length);
+        var started = new StreamExchange(this, valid.head(), bodyless ? 0 : valid.contentLength());
         exchange = started;
         if (!started.visitor().address().equals(client.address().getAddress())) {
             // The connections of a proxy or peer serve many visitors, and do not add up.

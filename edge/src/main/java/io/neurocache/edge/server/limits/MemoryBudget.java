@@ -159,8 +159,7 @@ public final class MemoryBudget {
      * @param evict closes the connection at once
      */
     public Share openTcp(EventLoop eventLoop, InetAddress address, Runnable evict) {
-        Loop loop = loop(eventLoop);
-        Share share = new Share(loop, Budget.clientOf(address), evict);
+        Share share = new Share(loop(eventLoop), Budget.clientOf(address), evict);
         share.takeConnection();
         return share;
     }
