@@ -538,10 +538,8 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         }
 
         private void releaseStaged() {
-            if (staged != Slab.NONE) {
-                release(staged);
-                staged = Slab.NONE;
-            }
+            cache.store.slab().releaseIfAny(staged);
+            staged = Slab.NONE;
         }
 
         @Override

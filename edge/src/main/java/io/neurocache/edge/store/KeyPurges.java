@@ -3,6 +3,7 @@ package io.neurocache.edge.store;
 import io.neurocache.edge.rules.VariantName;
 import io.neurocache.edge.rules.VariantSet;
 import io.neurocache.edge.rules.VaryKey;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,7 +60,7 @@ final class KeyPurges {
     }
 
     List<String> keys() {
-        return List.copyOf(byKey.keySet());
+        return new ArrayList<>(byKey.keySet());
     }
 
     /** Returns whether the next purge has to wait for the disk. */

@@ -6,11 +6,13 @@ import org.jspecify.annotations.Nullable;
 /** A call that passes what its listener wants to another one, which may start later or change. */
 abstract class ForwardingCall implements OriginCall {
     private @Nullable OriginCall target;
+    private String lastUpstream = "";
     private boolean isPaused;
     private boolean waitsForClient;
 
     /** Replaces the other call; null while there is none. */
     final void forwardTo(@Nullable OriginCall next) {
+        lastUpstream = upstream();
         target = next;
         if (next != null && isPaused) {
             next.pause();
@@ -46,7 +48,7 @@ abstract class ForwardingCall implements OriginCall {
 
     @Override
     public final String upstream() {
-        return target == null ? "" : target.upstream();
+        return target == null ? lastUpstream : target.upstream();
     }
 
     @Override

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -108,6 +111,19 @@ class StalledDiskTest {
         rig.close();
         start();
         assertNotEquals(old, rig.get("/cache/a").body());
+    }
+
+    @Test
+    void aResponseThatEndsBeforeItsFirstWriteKnowsItsOrigin() throws IOException {
+        stall();
+        Call call = rig.begin("/cache/a");
+        resume();
+        assertEquals(200, call.get().statusCode());
+        var question = new RequestHead("GET", "http", "localhost", "/", Fields.EMPTY);
+        var response = rig.edge().explain("a", question).history().response();
+        assertEquals(
+                origin.origin().address().hostAndPort(),
+                Objects.requireNonNull(response).upstream());
     }
 
     @Test

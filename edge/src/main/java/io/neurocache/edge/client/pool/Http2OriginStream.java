@@ -37,7 +37,7 @@ final class Http2OriginStream extends SharedStream {
 
     private int windowBytes = Http2OriginConnection.MIN_WINDOW_BYTES;
 
-    /** How much was read since the window last changed, or the call was paused. */
+    /** How much was read since the window last changed, or a client paused the call. */
     private int readBytes;
 
     /** Whether the origin has closed the stream, so that it must not be reset. */
@@ -66,7 +66,10 @@ final class Http2OriginStream extends SharedStream {
 
     @Override
     void setReading(boolean reading) {
-        readBytes = 0;
+        // A fill pauses for each write to its disk, however fast that is.
+        if (call == null || call.waitsForClient()) {
+            readBytes = 0;
+        }
         super.setReading(reading);
     }
 

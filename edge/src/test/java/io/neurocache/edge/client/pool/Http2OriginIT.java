@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.util.internal.ThreadExecutorMap;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure.Kind;
@@ -26,9 +27,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -228,6 +231,23 @@ class Http2OriginIT {
 
         assertEquals(200, rig.send(group, OriginRig.get("/x")).await().status());
         paused.forEach(call -> call.with(OriginCall::cancel));
+    }
+
+    @Test
+    void theWindowOfAFillGrowsAlthoughItPausesForItsDisk() {
+        Semaphore readAhead = rig.pool().readAhead;
+        int before = readAhead.availablePermits();
+        AtomicInteger least = new AtomicInteger(before);
+        RecordedCall call = rig.call(group(true, Http2.AUTO));
+        call.onData(data -> {
+            data.release();
+            least.accumulateAndGet(readAhead.availablePermits(), Math::min);
+            call.call().pause();
+            Objects.requireNonNull(ThreadExecutorMap.currentExecutor())
+                    .execute(call.call()::resume);
+        });
+        call.send(OriginRig.get("/bytes/" + MANY), 0).await();
+        assertTrue(least.get() < before);
     }
 
     /** An upload that the origin does not read is held back, too. */
