@@ -162,6 +162,12 @@ public final class Storability {
         if (reason != null) {
             return new DoNotStore(reason);
         }
+        // pass-cookies makes a guest only of a visitor who signs in with a cookie.
+        if (policy.setCookie() == StorePolicy.SetCookie.STRIP
+                && response.fields().contains("Set-Cookie")
+                && Credentials.find(unkeyed.toBuilder().remove("Cookie").build()) != null) {
+            return new DoNotStore(Reason.SET_COOKIE);
+        }
         Fields toStore = fieldsToStore(response, responseTimes, policy);
         boolean mayStoreCookie =
                 policy.setCookie() == StorePolicy.SetCookie.STORE

@@ -174,8 +174,13 @@ final class Findings {
         List<Fix> fixes = new ArrayList<>();
         // Otherwise it is most likely a proxy, and either fix would lock out the visitors.
         if (!isLocal || !isShared) {
-            // Without a route, the fix might replace a stricter limit.
-            if (route != null && !isLimited && isPlain(path(url)) && percent(ofPage, own) >= 50) {
+            // Without a route, or beside an exception, the fix might replace a stricter limit.
+            if (route != null
+                    && route.applied().stream()
+                            .noneMatch(each -> each.rule().lifts(RouteKey.RATE_LIMIT))
+                    && !isLimited
+                    && isPlain(path(url))
+                    && percent(ofPage, own) >= 50) {
                 fixes.add(fix(Remedy.LIMIT, ofPage, List.of(path(url)), warning));
             }
             fixes.add(fix(Remedy.BLOCK, own, List.of(client), warning));

@@ -314,6 +314,27 @@ class FindingsTest {
     }
 
     @Test
+    void droppingACookieSharesNoPageOfAVisitorWhoSignsInWithAField() throws Exception {
+        fields = request -> SETS_COOKIE + "\r\nX-For: " + request.field("X-Api-Key");
+        start();
+        repeat(15, SCRAPER, "/api/a");
+        repeat(15, SCRAPER, "/api/b");
+        apply(only().fixes().getLast());
+        assertTrue(get(VISITOR, "/api/me", "X-Api-Key: alice").contains("alice"));
+        assertFalse(get(SCRAPER, "/api/me").contains("alice"));
+    }
+
+    @Test
+    void noLimitIsOfferedWhereAnExceptionHidesAStricterOne() throws Exception {
+        start(
+                "routes:",
+                "  - { path: /login, method: GET, lift: rate-limit }",
+                "  - { path: /login, rate-limit: 5/1h }");
+        repeat(200, SCRAPER, "/login?n=#");
+        assertEquals(List.of("deny+=203.0.113.7"), commands(only()));
+    }
+
+    @Test
     void staticFilesDoNotNeedTheCookiesOfVisitors() throws Exception {
         Map<String, String> types =
                 Map.of("css", "text/css", "png", "image/png", "htm", "text/html");
