@@ -344,7 +344,9 @@ public final class ActiveFills {
     /** Stops requests for the key from collapsing. What a prefetch got says nothing about them. */
     void markUncacheable(FillRequest request, int status) {
         if (!request.isPrefetch()) {
-            uncacheable.add(request.key(), status, clock.nanoTime());
+            // A stalled disk is remembered as briefly as an error.
+            boolean isStalled = !store.isWritable(CacheKey.bytes(request.key()));
+            uncacheable.add(request.key(), isStalled ? 503 : status, clock.nanoTime());
         }
     }
 

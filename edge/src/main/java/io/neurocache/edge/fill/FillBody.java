@@ -78,12 +78,12 @@ final class FillBody {
         return tail != null;
     }
 
-    /** Returns whether the upstream may send more. */
+    /** Returns whether the upstream may send more, or its end, for which the last byte waits. */
     boolean wantsMore() {
         OverflowTail current = tail;
         return current == null
                 ? !writer.isFull()
-                : current.heldBytes() <= OverflowTail.HIGH_BYTES / 2;
+                : current.end() == length || current.heldBytes() <= OverflowTail.HIGH_BYTES / 2;
     }
 
     boolean hasReaders() {

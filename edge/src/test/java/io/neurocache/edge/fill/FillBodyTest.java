@@ -1,6 +1,7 @@
 package io.neurocache.edge.fill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
@@ -64,6 +65,21 @@ class FillBodyTest {
             channel.runPendingTasks();
 
             assertEquals(List.of("4 bytes", "5 bytes", "flush"), events);
+            reader.release();
+            writer.close();
+        }
+    }
+
+    @Test
+    void anOverflowThatHoldsTheLastByteStillWantsTheEnd() throws IOException {
+        try (ResponseStore store = openStore()) {
+            BodyWriter writer = written(store, 200_001, 1);
+            FillBody body = new FillBody(store, writer, 200_001, loop, () -> {});
+            BodyReader reader = body.open(loop);
+            assertTrue(body.append(Unpooled.wrappedBuffer(new byte[200_000])));
+            writer.stop();
+            body.overflow();
+            assertTrue(body.wantsMore());
             reader.release();
             writer.close();
         }

@@ -16,6 +16,7 @@ import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -124,6 +125,17 @@ class StalledDiskTest {
         assertEquals(
                 origin.origin().address().hostAndPort(),
                 Objects.requireNonNull(response).upstream());
+    }
+
+    @Test
+    void rangesAreStoredAgainSoonAfterAStall() throws IOException {
+        stall();
+        rig.get("/cache/a");
+        rig.get("/cache/b");
+        resume();
+        rig.pass(Duration.ofSeconds(30));
+        rig.get("/cache/b", "Range", "bytes=0-0");
+        assertEquals(1, rig.edge().counters().stored.sum());
     }
 
     @Test
