@@ -39,7 +39,13 @@ import java.nio.ByteBuffer;
  * many. Safe from any thread. Only the writer writes line 1, before LIVE; then it is immutable
  * until FREE, except for the commit word and the last access.
  */
-final class Descriptors {
+record Descriptors(
+        MappedMemory mappedMemory,
+        MappedMemory tables,
+        Geometry geometry,
+        PageAllocator pages,
+        SipHash commitHash,
+        int volume) {
     static final int BYTES = 128;
     static final int LINE2_BYTES = 48;
 
@@ -72,28 +78,6 @@ final class Descriptors {
     private static final long REFERENCES_MASK = 0xffff_ffffL;
     private static final long MAX_REFERENCES = 1L << 31;
 
-    private final MappedMemory mappedMemory;
-    private final MappedMemory tables;
-    private final Geometry geometry;
-    private final PageAllocator pages;
-    private final SipHash commitHash;
-    private final long volumeBits;
-
-    Descriptors(
-            MappedMemory mappedMemory,
-            MappedMemory tables,
-            Geometry geometry,
-            PageAllocator pages,
-            SipHash commitHash,
-            int volume) {
-        this.volumeBits = (long) volume << Slab.VOLUME_SHIFT;
-        this.mappedMemory = mappedMemory;
-        this.tables = tables;
-        this.geometry = geometry;
-        this.pages = pages;
-        this.commitHash = commitHash;
-    }
-
     static int id(long handle) {
         return (int) handle;
     }
@@ -103,7 +87,7 @@ final class Descriptors {
     }
 
     private long handle(long state, int id) {
-        return volumeBits | state >>> GENERATION_SHIFT << 32 | id;
+        return (long) volume << Slab.VOLUME_SHIFT | state >>> GENERATION_SHIFT << 32 | id;
     }
 
     static long offset(int id) {

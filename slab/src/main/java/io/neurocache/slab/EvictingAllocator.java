@@ -11,7 +11,7 @@ package io.neurocache.slab;
  *
  * <p>Both may wait for the disk. Safe from any thread; holds no lock.
  */
-final class EvictingAllocator {
+record EvictingAllocator(Slab slab, ObjectStore store, Reclaimer reclaimer, PageDrain drain) {
     private static final int MAX_EVICTIONS = 64;
 
     /** A drain removes objects whatever they are worth, so the policy gets many tries first. */
@@ -20,18 +20,6 @@ final class EvictingAllocator {
     private static final int MAX_DRAINS = 8;
     private static final int PLENTY_DIVISOR = 16;
     private static final int PLENTY_SAMPLES = 4096;
-
-    private final Slab slab;
-    private final ObjectStore store;
-    private final Reclaimer reclaimer;
-    private final PageDrain drain;
-
-    EvictingAllocator(Slab slab, ObjectStore store, Reclaimer reclaimer, PageDrain drain) {
-        this.slab = slab;
-        this.store = store;
-        this.reclaimer = reclaimer;
-        this.drain = drain;
-    }
 
     /** Like {@link #allocate(int)}, for a head that may be too large for any slot. */
     long allocateHead(long bytes) {
@@ -64,13 +52,10 @@ final class EvictingAllocator {
 
     private long allocateNow(int largest, int smallest) {
         long offset = tryAllocate(largest, smallest);
-        if (offset != PageAllocator.NONE) {
-            return offset;
-        }
         long needed = store.geometry.classes.slotBytes(smallest);
         // Only evictions free descriptors in the pages that can have them.
         boolean mayDrain = smallest != SizeClasses.DESCRIPTOR;
-        for (int i = 0; i < MAX_EVICTIONS; i++) {
+        for (int i = 0; offset == PageAllocator.NONE && i < MAX_EVICTIONS; i++) {
             if (mayDrain && i >= MIN_EVICTIONS && hasPlenty(needed)) {
                 break;
             }
@@ -79,17 +64,12 @@ final class EvictingAllocator {
                 return PageAllocator.NONE;
             }
             offset = tryAllocate(largest, smallest);
-            if (offset != PageAllocator.NONE) {
-                return offset;
-            }
         }
-        for (int i = 0; mayDrain && i < MAX_DRAINS && drain.drainOne(); i++) {
+        int drains = mayDrain ? MAX_DRAINS : 0;
+        for (int i = 0; offset == PageAllocator.NONE && i < drains && drain.drainOne(); i++) {
             offset = tryAllocate(largest, smallest);
-            if (offset != PageAllocator.NONE) {
-                return offset;
-            }
         }
-        return PageAllocator.NONE;
+        return offset;
     }
 
     /** A victim may be on any disk, so each lost page must reach only the guard of its own. */
@@ -142,10 +122,7 @@ final class EvictingAllocator {
         store.notifyAdded(
                 id, store.descriptors.hashLow(descriptor), store.headSlots.slotBytes(descriptor));
         boolean published = store.publish(handle, key);
-        for (int i = 0; !published && i < MAX_EVICTIONS; i++) {
-            if (!reclaim(Descriptors.BYTES)) {
-                break;
-            }
+        for (int i = 0; !published && i < MAX_EVICTIONS && reclaim(Descriptors.BYTES); i++) {
             published = store.publish(handle, key);
         }
         if (!published) {

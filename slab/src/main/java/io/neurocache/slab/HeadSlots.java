@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
  *
  * <p>Stateless. The caller must be the writer of the object or keep it alive.
  */
-final class HeadSlots {
+record HeadSlots(MappedMemory mappedMemory, Descriptors descriptors, SizeClasses classes) {
     static final int EXTENT_BYTES = 12;
 
     private static final int HEADER = SizeClasses.SLOT_HEADER_BYTES;
@@ -32,16 +32,6 @@ final class HeadSlots {
             ThreadLocal.withInitial(() -> new byte[4096]);
     private static final int LENGTH_BITS = 24;
     private static final int LENGTH_MASK = (1 << LENGTH_BITS) - 1;
-
-    private final MappedMemory mappedMemory;
-    private final Descriptors descriptors;
-    private final SizeClasses classes;
-
-    HeadSlots(MappedMemory mappedMemory, Descriptors descriptors, SizeClasses classes) {
-        this.mappedMemory = mappedMemory;
-        this.descriptors = descriptors;
-        this.classes = classes;
-    }
 
     static int tableBytes(int extents) {
         return (extents * EXTENT_BYTES + 7) & -8;

@@ -447,15 +447,11 @@ final class ObjectStore {
     }
 
     void notifyAdded(int id, long keyHash, long bytes) {
-        for (ObjectListener listener : listeners) {
-            listener.added(idBits | id, keyHash, bytes);
-        }
+        listeners.forEach(listener -> listener.added(idBits | id, keyHash, bytes));
     }
 
     void notifyRemoved(int id) {
-        for (ObjectListener listener : listeners) {
-            listener.removed(idBits | id);
-        }
+        listeners.forEach(listener -> listener.removed(idBits | id));
     }
 
     private Object stripe(long hashLow) {

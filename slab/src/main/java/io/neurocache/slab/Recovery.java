@@ -26,7 +26,6 @@ final class Recovery {
     private long torn;
     private long superseded;
     private long overlapping;
-    private long highestSequence;
 
     Recovery(ObjectStore store) {
         this.store = store;
@@ -36,6 +35,7 @@ final class Recovery {
         this.classes = store.geometry.classes;
     }
 
+    /** Also raises the store's sequence number to the highest one of a complete object. */
     RecoveryReport run(RecoveryReport.Outcome outcome, String detail) {
         long start = System.nanoTime();
         pages.readMarks();
@@ -50,11 +50,6 @@ final class Recovery {
                 superseded,
                 overlapping,
                 Duration.ofNanos(System.nanoTime() - start));
-    }
-
-    /** Returns the highest sequence number of a complete object. */
-    long highestSequence() {
-        return highestSequence;
     }
 
     private void forEachDescriptor(LongConsumer visitor) {
@@ -80,7 +75,7 @@ final class Recovery {
             return;
         }
         long sequence = descriptors.sequence(descriptor);
-        highestSequence = Math.max(highestSequence, sequence);
+        store.sequence.accumulateAndGet(sequence, Math::max);
         long low = descriptors.hashLow(descriptor);
         int other = store.index.findByHash(low, descriptors.hashHigh(descriptor));
         if (other != 0) {
@@ -112,14 +107,12 @@ final class Recovery {
         if (!pages.tryClaim(head, headClass)) {
             overlapping++;
             drop(descriptor);
-            return;
-        }
-        if (descriptors.extents(descriptor) > 0 && !claimExtents(descriptor)) {
+        } else if (descriptors.extents(descriptor) > 0 && !claimExtents(descriptor)) {
             pages.free(head, headClass);
             drop(descriptor);
-            return;
+        } else {
+            store.count(descriptor, 1);
         }
-        store.count(descriptor, 1);
     }
 
     private boolean claimExtents(long descriptor) {

@@ -15,15 +15,7 @@ import org.jspecify.annotations.Nullable;
  * looks at slots. With two keys and a body in extents, it keeps the one whose slots it claims
  * first. Safe from any thread.
  */
-final class Replacement {
-
-    private final ObjectStore store;
-    private final EvictingAllocator space;
-
-    Replacement(ObjectStore store, EvictingAllocator space) {
-        this.store = store;
-        this.space = space;
-    }
+record Replacement(ObjectStore store, EvictingAllocator space) {
 
     /** See {@link Slab#replaceMeta}, or {@link Slab#rename} if there is a new key. */
     long replace(long old, byte @Nullable [] newKey, byte[] meta, long millis) {

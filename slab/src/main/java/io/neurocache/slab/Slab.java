@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,9 +170,9 @@ public final class Slab implements AutoCloseable {
     public static void checkFormat(Path file) throws IOException {
         if (Files.isRegularFile(file) && Files.isReadable(file)) {
             try (FileChannel channel = FileChannel.open(file)) {
-                ByteBuffer start = ByteBuffer.allocate(2 * Long.BYTES);
+                ByteBuffer start = MappedMemory.fields(2 * Long.BYTES);
                 channel.read(start, 0);
-                Superblock.checkVersion(file, start.order(ByteOrder.LITTLE_ENDIAN));
+                Superblock.checkVersion(file, start);
             }
         }
     }

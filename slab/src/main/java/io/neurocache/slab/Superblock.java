@@ -4,7 +4,6 @@ import io.neurocache.base.Check;
 import io.neurocache.base.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -53,7 +52,7 @@ record Superblock(Geometry geometry, long seed0, long seed1) {
 
     /** Reads and validates the start of a file. Returns its superblock for a wanted size. */
     static Superblock read(SlabFile file, long wantedBytes) throws IOException, UnusableException {
-        ByteBuffer bytes = ByteBuffer.allocate(CRC_OFFSET + 4).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer bytes = MappedMemory.fields(CRC_OFFSET + 4);
         FileChannel channel = file.channel();
         while (bytes.hasRemaining() && channel.read(bytes, bytes.position()) > 0) {}
         if (bytes.getLong(0) == 0 && isZeroAfterMagic(channel)) {
@@ -84,12 +83,9 @@ record Superblock(Geometry geometry, long seed0, long seed1) {
     static void checkVersion(Path path, ByteBuffer bytes) throws SlabException {
         if (bytes.getLong(0) == MAGIC && bytes.getInt(8) != FORMAT_VERSION) {
             throw new SlabException(
-                    path
-                            + " has slab format version "
-                            + bytes.getInt(8)
-                            + ", but only format "
-                            + FORMAT_VERSION
-                            + " is supported; delete the file to start with an empty cache");
+                    "%s has slab format version %s, but only format %s is supported;"
+                                    .formatted(path, bytes.getInt(8), FORMAT_VERSION)
+                            + " delete the file to start with an empty cache");
         }
     }
 
@@ -112,7 +108,7 @@ record Superblock(Geometry geometry, long seed0, long seed1) {
 
     /** Writes the fields that describe the file. The magic is written last. */
     void write(MappedMemory mappedMemory) {
-        ByteBuffer bytes = ByteBuffer.allocate(CRC_OFFSET + 4).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer bytes = MappedMemory.fields(CRC_OFFSET + 4);
         bytes.putLong(MAGIC).putInt(FORMAT_VERSION).putInt(geometry.pageBytes);
         bytes.putLong(geometry.sizeBytes).putLong(seed0).putLong(seed1).putInt(geometry.layoutMib);
         bytes.putInt(CRC_OFFSET, Crc32c.of(bytes.slice(0, CRC_OFFSET)));

@@ -46,9 +46,8 @@ public final class Volume {
         this.replacement = new Replacement(store, space);
         this.isLoaded = id -> test(id, Slab.SMALL_BODY_BYTES, disk::isLoaded);
 
-        Recovery found = new Recovery(store);
-        this.recovery = found.run(open.outcome(), open.detail());
-        long epochOfObjects = found.highestSequence() >>> EPOCH_SHIFT;
+        this.recovery = new Recovery(store).run(open.outcome(), open.detail());
+        long epochOfObjects = store.sequence.get() >>> EPOCH_SHIFT;
         store.sequence.set(
                 Superblock.startEpoch(store.mappedMemory, epochOfObjects) << EPOCH_SHIFT);
         for (int i = 0; i < MARKS; i++) {
