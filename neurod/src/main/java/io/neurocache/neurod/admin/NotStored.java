@@ -3,12 +3,14 @@ package io.neurocache.neurod.admin;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.AccessRules;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.insight.OriginError;
 import io.neurocache.edge.insight.OriginResponse;
 import io.neurocache.edge.insight.UrlReport;
 import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.Storability;
+import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.neurod.admin.Diagnosis.Change;
 import io.neurocache.neurod.admin.Diagnosis.Code;
 import io.neurocache.neurod.admin.Diagnosis.Decider;
@@ -195,6 +197,9 @@ final class NotStored {
                 "Leave it if the page is personal, such as a cart. If all visitors get the same,"
                         + " stop setting the cookie there, or let the edge drop it:";
         Route route = report.route();
+        if (route != null && route.find(RouteKey.SET_COOKIE) == StorePolicy.SetCookie.STRIP) {
+            return Change.of("strip does not apply to a request that may have credentials.");
+        }
         String path = UrlPath.of(report.request().target()).literal();
         if (route == null
                 || !route.pattern().pattern().equals("**")

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Describes purges and changes of the cluster for the archive. */
 final class ArchiveWriter {
-    /** Of each target. Further ones share an entry, so that the archive covers days of a flood. */
+    /** Of each target. Further ones share an entry, so that the archive outlasts a flood. */
     static final int PURGES_PER_MINUTE = 5;
 
     private static final int MAX_NAMES = 4;

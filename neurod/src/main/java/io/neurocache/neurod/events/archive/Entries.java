@@ -98,6 +98,7 @@ final class Entries {
     private static boolean isCause(Archived origin, Archived other) {
         return other.id().equals("visitor-errors")
                 && other.since() >= origin.since() - BEFORE_MILLIS
+                && other.since() <= origin.since() + AFTER_MILLIS
                 && reaches(origin, other.since())
                 && reaches(origin, other.until() - AFTER_MILLIS);
     }

@@ -105,6 +105,15 @@ class EventArchiveTest {
     }
 
     @Test
+    void errorsThatBeginLongAfterAnOriginFailedAreAnIncidentOfTheirOwn() throws Exception {
+        nodes.begin(ORIGIN, 1, 1);
+        nodes.run(600);
+        nodes.begin("visitor-errors", 5, 1);
+        nodes.run(20);
+        assertEquals(2, nodes.find(1, "").size());
+    }
+
+    @Test
     void aProblemThatReturnsLaterIsAnotherIncident() throws Exception {
         outage(5);
         nodes.run(5);
