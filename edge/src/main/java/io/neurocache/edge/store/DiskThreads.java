@@ -37,7 +37,7 @@ final class DiskThreads implements AutoCloseable {
      * A volume fails if none of its tasks ends during this many checks. A clock would also count a
      * pause of the process.
      */
-    static final int STALL_CHECKS = 6;
+    static final int STALL_CHECKS = 7;
 
     private static final ScopedValue<Lane> CURRENT = ScopedValue.newInstance();
 

@@ -347,7 +347,8 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     private void noSpace() {
         abandon();
         api.counters.notStored.increment();
-        api.responses.text(exchange, 507, "The cache has no space for this object.");
+        api.responses.text(
+                exchange, 507, "The cache has no space for this object, or its disk stalls.");
     }
 
     private void abandon() {
