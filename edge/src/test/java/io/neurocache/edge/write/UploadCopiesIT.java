@@ -137,7 +137,7 @@ class UploadCopiesIT {
 
         assertEquals(507, edge(1).send("PUT", PATH, LONG).statusCode());
         assertEquals("old", edge(1).get(PATH).body());
-        assertEquals(1, edge(1).edge().storage().objects());
+        Await.until(() -> edge(1).edge().storage().objects() == 1, () -> "still staged");
     }
 
     @Test
@@ -151,7 +151,7 @@ class UploadCopiesIT {
 
         assertEquals(503, put.statusCode());
         assertTrue(put.body().contains("second copy"), put.body());
-        assertEquals(0, edge(1).edge().storage().objects());
+        Await.until(() -> edge(1).edge().storage().objects() == 0, () -> "still staged");
     }
 
     @Test
