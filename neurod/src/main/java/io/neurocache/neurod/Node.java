@@ -69,8 +69,7 @@ import org.slf4j.LoggerFactory;
  * when it is created. {@link #close} closes the parts in reverse.
  *
  * <p>The slab is mapped memory: after the edge is closed, every access to it throws. So whatever
- * reads the slab is started after the edge: Raft, which applies purges, prediction, and the
- * periodic events.
+ * reads the slab is started after the edge: eviction, Raft, prediction, and the periodic events.
  */
 final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -87,6 +86,7 @@ final class Node implements AutoCloseable {
     final CertificateManager certificateManager;
     final ClusterConfig clusterConfig;
     final Joiner joiner;
+    final EdgeMembership membership;
     final ClusterTokens tokens;
 
     final OperatorHandler operators;
@@ -106,7 +106,6 @@ final class Node implements AutoCloseable {
     private final Models models = new Models();
     private final EvictionManager eviction;
     private final PredictionService prediction;
-    private final EdgeMembership membership;
     private final Shields shields;
     private final RingObserver requests;
     private final TrafficSampler traffic = new TrafficSampler(System.nanoTime());
@@ -164,7 +163,8 @@ final class Node implements AutoCloseable {
                             requests::responseStarted,
                             this::logResponse);
             edge = openEdge(config, catalog, observers);
-            open.add("edge", this::closeEdge);
+            open.add("edge", edge::close);
+            open.add("eviction model", eviction::save);
             isCold = edge.recovery().objects() == 0;
 
             shields = new Shields(raft, settings.id(), Shields::connectMicros);
@@ -285,11 +285,6 @@ final class Node implements AutoCloseable {
                             found.superseded(),
                             found.overlapping());
         }
-    }
-
-    private void closeEdge() throws IOException {
-        edge.close();
-        eviction.save();
     }
 
     /**

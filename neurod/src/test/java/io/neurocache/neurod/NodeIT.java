@@ -43,6 +43,7 @@ class NodeIT {
                     "event archive",
                     "access log",
                     "edge",
+                    "eviction model",
                     "shields",
                     "raft",
                     "cluster version",
@@ -141,10 +142,10 @@ class NodeIT {
         DAMAGED_EVENT_ARCHIVE(0, "cannot open the event archive: "),
         UNUSABLE_ACCESS_LOG(1, "cannot open the access log: "),
         DAMAGED_SLAB(2, "cannot open the slab: "),
-        DAMAGED_RAFT_DATA(4, "cannot open the Raft data: "),
-        RAFT_PORT_IN_USE(4, "cannot listen on 127.0.0.1:"),
+        DAMAGED_RAFT_DATA(5, "cannot open the Raft data: "),
+        RAFT_PORT_IN_USE(5, "cannot listen on 127.0.0.1:"),
 
-        EDGE_PORT_IN_USE(11, "cannot listen on 127.0.0.1:");
+        EDGE_PORT_IN_USE(12, "cannot listen on 127.0.0.1:");
 
         private final int opened;
         private final String message;

@@ -114,7 +114,7 @@ class AcmeSlowIT {
             assertEquals(
                     PosixFilePermissions.fromString("rw-------"),
                     Files.getPosixFilePermissions(stored));
-            assertEquals(0, node.stop());
+            node.stop();
         }
         // The certificate is there from the start, without the authority.
         try (NeurodProcess node = NeurodProcess.start(data, "--origins", file)) {

@@ -51,7 +51,7 @@ class BadClientIT {
     static void stop() throws Exception {
         try (FakeOrigin _ = origin;
                 NeurodProcess _ = node) {
-            assertEquals(0, node.stop());
+            node.stop();
             assertEquals(List.of(), node.complaints());
         }
     }

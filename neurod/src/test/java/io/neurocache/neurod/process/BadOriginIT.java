@@ -57,7 +57,7 @@ class BadOriginIT {
     static void stop() throws Exception {
         try (FakeOrigin _ = origin;
                 NeurodProcess _ = node) {
-            assertEquals(0, node.stop());
+            node.stop();
             node.complaints().forEach(System.out::println);
             String warning = "WARN  n1 FailureLog origin " + origin.address().hostAndPort();
             assertTrue(node.log().contains(warning), "the log describes the failure of the origin");

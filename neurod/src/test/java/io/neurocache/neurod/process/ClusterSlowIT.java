@@ -119,7 +119,7 @@ class ClusterSlowIT {
                 RaftClient client = client(second)) {
             assertEquals("123", get(client, "alpha"));
             second.awaitMetric("keys", 1);
-            assertEquals(0, second.stop());
+            second.stop();
             assertEquals(List.of(), second.complaints());
         }
     }

@@ -188,7 +188,7 @@ class ClusterTortureSlowIT {
 
     private static void stop(NeurodCluster cluster) throws Exception {
         for (int i = 0; i < NODES; i++) {
-            assertEquals(0, cluster.node(i).stop());
+            cluster.node(i).stop();
         }
         for (NeurodProcess process : cluster.allEver()) {
             List<String> failures =

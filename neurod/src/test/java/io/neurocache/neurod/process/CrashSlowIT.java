@@ -58,7 +58,7 @@ class CrashSlowIT {
                 verify(node, origin);
                 assertEquals(0, node.metric("evictions"));
                 assertEquals(0, node.metric("corrupted"));
-                assertEquals(0, node.stop());
+                node.stop();
                 assertEquals(List.of(), node.complaints());
             }
         }
@@ -84,7 +84,7 @@ class CrashSlowIT {
             overwrites.verify(node);
             System.out.println("overwrites: " + overwrites.report());
             assertEquals(0, node.metric("evictions"));
-            assertEquals(0, node.stop());
+            node.stop();
         }
     }
 

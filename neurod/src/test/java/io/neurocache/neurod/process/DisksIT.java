@@ -44,7 +44,7 @@ class DisksIT {
             assertTrue(
                     node.log().contains(truncated.resolve("slab.dat") + " is not used"), node::log);
             assertEquals(8 << 20, node.metric("slab_bytes"));
-            assertEquals(0, node.stop(), node::log);
+            node.stop();
         }
     }
 

@@ -143,7 +143,7 @@ class EvictionSlowIT {
             assertTrue(node.metric("evictions") > OBJECTS / 8);
             long there = node.metric("objects");
             assertTrue(there > 60, there + " objects");
-            assertEquals(0, node.stop());
+            node.stop();
             assertEquals(List.of(), node.complaints());
         }
     }

@@ -39,7 +39,7 @@ class ForeignSlabSlowIT {
                 NeurodProcess.start(folder.resolve("data"), "--origins", origins.toString())) {
             long objects = node.metric("objects");
             assertEquals("page", new String(node.get("/cache/page").body(), US_ASCII));
-            assertEquals(0, node.stop());
+            node.stop();
             assertTrue(
                     node.complaints().stream()
                             .allMatch(line ->

@@ -55,7 +55,7 @@ class FrozenDiskSlowIT {
                 assertTrue(run("fsfreeze", "-u", disk.toString()));
             }
             assertNotEquals(old, get(node, "purged"));
-            assertEquals(0, node.stop(), node::log);
+            node.stop();
         } finally {
             StartFailuresIT.unmount(disk);
         }

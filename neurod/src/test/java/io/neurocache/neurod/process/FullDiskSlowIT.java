@@ -26,7 +26,7 @@ class FullDiskSlowIT {
             try (NeurodProcess node = NeurodProcess.start(data, "--slab-size", "8m")) {
                 assertEquals(201, node.put("/cache/a", BODY).statusCode());
                 fill();
-                assertEquals(0, node.stop());
+                node.stop();
             }
             // As if the node's certificate were due for renewal.
             Files.delete(data.resolve("tls/checked"));

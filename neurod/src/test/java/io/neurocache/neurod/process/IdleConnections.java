@@ -49,7 +49,7 @@ final class IdleConnections {
             } finally {
                 close(open);
             }
-            assertEquals(0, node.stop());
+            node.stop();
             assertEquals(List.of(), node.complaints());
         }
     }

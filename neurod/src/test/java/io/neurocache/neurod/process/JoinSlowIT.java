@@ -203,7 +203,7 @@ class JoinSlowIT {
         assertEquals(
                 List.of("n1", "n3"),
                 members("", "127.0.0.1", port).stream().map(each -> each.substring(0, 2)).toList());
-        assertEquals(0, second.stop());
+        second.stop();
     }
 
     @Test
@@ -235,7 +235,7 @@ class JoinSlowIT {
         NeurodProcess old = pod("127.0.0.2", port);
         awaitHealthy(restored);
         awaitSuperseded(old);
-        assertEquals(0, restored.stop());
+        restored.stop();
         awaitHealthy(old);
         awaitHealthy(pod("127.0.0.1", port));
         awaitSuperseded(old);
@@ -243,7 +243,7 @@ class JoinSlowIT {
         NeurodProcess empty = pod("127.0.0.3", port);
         empty.await(() -> empty.log().contains("are in different clusters"), "it waits");
         assertEquals(503, empty.get("/health").statusCode());
-        assertEquals(0, old.stop());
+        old.stop();
         awaitHealthy(empty);
         assertEquals(2, members("", "127.0.0.1", port).size());
 
@@ -269,7 +269,7 @@ class JoinSlowIT {
     private static void awaitStartAndStop(NeurodProcess node) {
         node.awaitReady();
         awaitHealthy(node);
-        assertEquals(0, assertDoesNotThrow(node::stop));
+        assertDoesNotThrow(node::stop);
     }
 
     /** For a while after a pod's restart, its name has the old address. */

@@ -73,7 +73,7 @@ class LostMajoritySlowIT {
                                 .map(Reply.Found::value)
                                 .orElseThrow());
             }
-            assertEquals(0, node.stop());
+            node.stop();
         }
     }
 

@@ -214,7 +214,7 @@ final class MemoryAttackSlowIT {
 
             // The visitor's own connections remain.
             node.await(() -> isIdle(node), "an empty budget");
-            assertEquals(0, node.stop());
+            node.stop();
             assertEquals(
                     List.of(),
                     node.complaints().stream().filter(line -> !line.contains(" WARN ")).toList());

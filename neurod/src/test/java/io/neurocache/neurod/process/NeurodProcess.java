@@ -314,10 +314,10 @@ final class NeurodProcess implements AutoCloseable {
         return process.exitValue();
     }
 
-    /** Stops the node with SIGTERM and returns the exit code. */
-    int stop() throws IOException, InterruptedException {
+    /** Stops the node with SIGTERM. Fails with the log unless its exit code is 0. */
+    void stop() throws IOException, InterruptedException {
         signal("TERM");
-        return exitCode();
+        assertEquals(0, exitCode(), this::log);
     }
 
     @Override

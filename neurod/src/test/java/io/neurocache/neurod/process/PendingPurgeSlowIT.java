@@ -71,7 +71,7 @@ class PendingPurgeSlowIT {
             NeurodProcess back = cluster.restart(away);
             back.awaitReady();
             back.awaitMetric("held", 1);
-            assertEquals(0, back.stop());
+            back.stop();
             HttpResponse<byte[]> purge = purge(leader);
             assertTrue(!text(purge).contains("\"node\":" + (away + 1)), text(purge));
         }

@@ -93,7 +93,7 @@ class SecurePortSlowIT {
                 "0.0.0.0");
         assertServes(new SecurityFiles(null, authority.client("operator")).read());
         assertUnauthorized(PortSecurity.NONE);
-        assertEquals(0, nodes.getLast().stop());
+        nodes.getLast().stop();
         assertEquals(List.of(), nodes.getLast().complaints());
     }
 

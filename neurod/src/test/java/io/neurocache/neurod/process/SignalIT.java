@@ -53,7 +53,7 @@ class SignalIT {
                             "--data-dir",
                             folder.resolve("data").toString())) {
                 node.await(() -> node.log().contains("starting neurod "), "the node is starting");
-                assertEquals(0, node.stop());
+                node.stop();
                 wasReady = node.isReady();
             }
         }
@@ -206,7 +206,7 @@ class SignalIT {
             NeurodProcess.origins(folder, two.address());
             assertEquals(200, node.send("POST", "/admin/reload", new byte[0]).statusCode());
             assertEquals("two", text(node, "/e"));
-            assertEquals(0, node.stop());
+            node.stop();
             List<String> states = systemd.messages();
             assertEquals("READY=1\nSTATUS=serving", states.getFirst());
             assertTrue(states.get(1).startsWith("RELOADING=1\nMONOTONIC_USEC="), states::toString);

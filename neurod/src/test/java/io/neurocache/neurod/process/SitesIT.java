@@ -65,7 +65,7 @@ class SitesIT {
             node.await(() -> node.log().contains("active configuration"), "the reload");
             assertTrue(https(trusting, httpsPort, "blog.example", "/").endsWith("shop"));
             assertThrows(SSLException.class, () -> https(trusting, httpsPort, "shop.example", "/"));
-            assertEquals(0, node.stop());
+            node.stop();
             String log = Files.readString(data.resolve("access.log"));
             assertTrue(log.contains("\"host\":\"shop.example\",\"uri\":\"/health\""), log);
             assertTrue(log.contains("\"status\":308"), log);
@@ -157,7 +157,7 @@ class SitesIT {
     void aSiteWithACertificateKeepsTheSettingsOfTheLog() throws Exception {
         Path data = folder.resolve("data");
         try (NeurodProcess node = NeurodProcess.start(data)) {
-            assertEquals(0, node.stop());
+            node.stop();
         }
         Path origins =
                 Files.writeString(

@@ -34,7 +34,7 @@ class WarmStartSlowIT {
                     () -> "a popular object in " + cluster.node(1).catalog());
             int fetches = origin.requests().size();
 
-            assertEquals(0, cluster.node(1).stop());
+            cluster.node(1).stop();
             Files.delete(folder.resolve("node-2/slab/slab.dat"));
             NeurodProcess empty = cluster.restart(1);
             empty.awaitReady();

@@ -279,7 +279,7 @@ class WireSlowIT {
             try (WireReader reader = new WireReader(node.address(), "")) {
                 reader.next();
 
-                assertEquals(0, node.stop());
+                node.stop();
                 assertFalse(node.log().contains("aborting requests"), node::log);
             }
         }
