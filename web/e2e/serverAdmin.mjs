@@ -50,7 +50,7 @@ function explanation(key, now) {
         text: "The response sets a cookie, which is meant for one visitor.",
         change: {
             text: "Leave it if the page is personal, such as a cart. If all visitors get the same, stop setting the cookie there, or let the edge drop it:",
-            line: '- { path: "/cart", set-cookie: strip }',
+            line: '- { path: "/cart", set-cookie: strip, pass-cookies: none }',
             in: "routes",
             place: '/etc/neurocache/origins.yaml:9, in the list "routes:" of the site',
         },

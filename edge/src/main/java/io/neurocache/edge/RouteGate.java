@@ -68,6 +68,7 @@ final class RouteGate implements AutoCloseable {
     /** Returns whether a route has any of these rules. */
     static boolean hasRules(Route route) {
         return route.access().isRestricted()
+                || !route.access().deny().isEmpty()
                 || !route.access().rateLimits().isEmpty()
                 || route.maxUploadBytes() != Long.MAX_VALUE
                 || route.origins().isEmpty()

@@ -81,13 +81,9 @@ public record AccessRules(
         }
     }
 
-    /** Returns whether only some clients may use the route. */
+    /** Returns whether only some clients may use the route. With {@code deny} it stays public. */
     public boolean isRestricted() {
-        return !allow.isEmpty()
-                || !deny.isEmpty()
-                || !users.isEmpty()
-                || !signatures.isEmpty()
-                || !services.isEmpty();
+        return !allow.isEmpty() || !users.isEmpty() || !signatures.isEmpty() || !services.isEmpty();
     }
 
     /** Returns the fields that the services add to requests, to name the user. */

@@ -3,6 +3,7 @@ package io.neurocache.edge.config;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.rules.KeyFields;
+import io.neurocache.edge.rules.StorePolicy.SetCookie;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -208,7 +209,8 @@ final class Combination {
                 && (refusal == null || !key.isDestination() || each.equals(refusal))
                 && switch (key.scope()) {
                     case ANY -> true;
-                    case OWN_ORIGIN -> !isForOtherOrigin(each.rule);
+                    case OWN_ORIGIN ->
+                            !isForOtherOrigin(each.rule) || each.rule.find(key) == SetCookie.REFUSE;
                     case BESIDE_ORIGIN -> each.rule.equals(ofOrigin);
                 };
     }

@@ -196,7 +196,9 @@ public final class RouteKey<T> {
                     .opensUnless(Duration::isZero);
 
     public static final RouteKey<SetCookie> SET_COOKIE =
-            oneOf("set-cookie", SetCookie.REFUSE).opensUnless(SetCookie.REFUSE::equals);
+            oneOf("set-cookie", SetCookie.REFUSE)
+                    .opensUnless(SetCookie.REFUSE::equals)
+                    .scope(Scope.OWN_ORIGIN);
 
     public static final RouteKey<List<Glob>> PASS_COOKIES =
             list("pass-cookies", 64, Glob::ofText).addingUp(Match.LITERAL).scope(Scope.OWN_ORIGIN);

@@ -213,7 +213,7 @@ record Explanation(
             if (!place.isEmpty()) {
                 lines.add(INDENT + "# " + place);
             }
-            lines.add(INDENT + change.line());
+            change.line().lines().forEach(line -> lines.add(INDENT + line));
         }
         List<Outcome> outcomes = report.history().outcomes();
         if (!outcomes.isEmpty()) {

@@ -204,13 +204,16 @@ final class NotStored {
         if (route == null
                 || !route.pattern().pattern().equals("**")
                 || !path.matches("[\\w./%~-]*")) {
-            return Change.toRoute(text, "set-cookie: strip");
+            return Change.toRoute(text, "set-cookie: strip\npass-cookies: none");
         }
         String place =
                 report.site() == null
                         ? "pattern: \"/" + path + "\", origin: \"" + route.origins().getFirst()
                         : "path: \"/" + path;
-        return new Change(text, "- { " + place + "\", set-cookie: strip }", Target.ROUTES);
+        return new Change(
+                text,
+                "- { " + place + "\", set-cookie: strip, pass-cookies: none }",
+                Target.ROUTES);
     }
 
     private static Change larger(UrlReport report) {

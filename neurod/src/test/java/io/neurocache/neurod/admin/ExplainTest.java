@@ -135,7 +135,7 @@ class ExplainTest {
                             "set-cookie",
                             "Set-Cookie",
                             "200\r\nSet-Cookie: session=secret\r\n" + FRESH,
-                            "set-cookie: strip"),
+                            "set-cookie: strip, pass-cookies: none"),
                     Case.of("no-freshness-no-validator", "", "200", LIFETIME),
                     Case.of(
                             "tags",

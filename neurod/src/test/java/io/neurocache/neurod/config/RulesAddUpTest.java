@@ -14,6 +14,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.StorePolicy;
+import io.neurocache.edge.rules.StorePolicy.SetCookie;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -324,5 +325,26 @@ final class RulesAddUpTest {
         List<String> errors = assertThrows(ConfigException.class, () -> read(text)).errors();
 
         assertTrue(errors.getFirst().contains("\"a/**\" needs an origin"), errors::toString);
+    }
+
+    @Test
+    void aSiteThatBlocksAClientIsStillKeptWarm() throws Exception {
+        Route route = route(site("deny: 192.0.2.1"), "/");
+
+        assertFalse(route.access().permits(STRANGER));
+        assertTrue(route.mayPrefetch());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"refuse, strip", "refuse, store", "strip, refuse"})
+    void aRouteCannotShareTheCookiePagesOfAnotherOrigin(String ofSite, String ofRoute)
+            throws Exception {
+        Routes routes =
+                site(
+                        "set-cookie: " + ofSite,
+                        "{ path: '/blog/shop/**', origin: 'http://shop' }",
+                        "{ path: '/blog/**', origin: 'http://blog', set-cookie: " + ofRoute + " }");
+
+        assertEquals(SetCookie.REFUSE, route(routes, "/blog/shop/cart").get(RouteKey.SET_COOKIE));
     }
 }
