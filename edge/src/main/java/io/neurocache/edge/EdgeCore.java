@@ -209,6 +209,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         accessControl.replaceRoutes(next);
         routes.set(next.equals(Routes.PENDING) ? next : keyRules.remember(traffic.register(next)));
         cache.routesReplaced();
+        upstreams.origins().configure(next.originGroups());
     }
 
     /** Ignored before the edge serves. */

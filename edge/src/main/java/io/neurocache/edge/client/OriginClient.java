@@ -3,6 +3,7 @@ package io.neurocache.edge.client;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.RequestHead;
+import java.util.List;
 
 /** Sends requests to origins: an {@code OriginPool}, or in tests the origins themselves. */
 public interface OriginClient {
@@ -41,4 +42,7 @@ public interface OriginClient {
      * for one caller at a time, and less often the longer the group fails.
      */
     boolean takeRetry(OriginGroup group);
+
+    /** Names the groups whose outages are followed to their end, also without requests. */
+    default void configure(List<OriginGroup> groups) {}
 }

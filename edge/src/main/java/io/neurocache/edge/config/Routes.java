@@ -169,6 +169,14 @@ public final class Routes {
         return new Routes(sites, list(), trustedProxies, series);
     }
 
+    public List<OriginGroup> originGroups() {
+        return all.stream()
+                .map(Listed::route)
+                .filter(route -> !route.origins().isEmpty())
+                .map(Route::originGroup)
+                .toList();
+    }
+
     public boolean trusts(InetAddress address) {
         return AddressRange.anyContains(trustedProxies, address);
     }

@@ -207,13 +207,14 @@ class OriginHealthTest {
     }
 
     @Test
-    void anOutageIsDroppedWithItsUnusedOrigin() throws Exception {
+    void anOutageWithoutRequestsLastsUntilItsOriginIsRemoved() throws Exception {
         try (FakeOrigin a = server("a", _ -> RESET);
                 VirtualEdge rig = VirtualEdge.start(folder, a)) {
             assertEquals(502, rig.get("/").statusCode());
-            rig.pass(Duration.ofMinutes(4));
+            rig.pass(Duration.ofMinutes(15));
             assertNotNull(rig.originStats(a.address()).outage());
-            rig.pass(Duration.ofMinutes(2));
+            rig.edge().activate(Routes.NONE);
+            rig.pass(Duration.ofMinutes(1));
             assertNull(rig.originStats(a.address()).outage());
         }
     }

@@ -9,13 +9,9 @@ final class RecentErrors {
     /** Fewer errors only count if at least half of the requests failed. */
     private static final int MIN_ERRORS = 3;
 
-    /** An origin without calls for this long is no longer known to fail. */
-    private static final int UNUSED_SECONDS = 300;
-
     private final long[] requests = new long[SECONDS + 1];
     private final long[] errors = new long[SECONDS + 1];
     private int next;
-    private int idleSeconds;
     private boolean isEmpty = true;
 
     /** Adds the numbers since the start. To be called every second. */
@@ -25,7 +21,6 @@ final class RecentErrors {
             Arrays.fill(requests, allRequests);
             Arrays.fill(errors, allErrors);
         }
-        idleSeconds = allRequests == requests[last()] ? idleSeconds + 1 : 0;
         requests[next] = allRequests;
         errors[next] = allErrors;
         next = (next + 1) % requests.length;
@@ -52,9 +47,5 @@ final class RecentErrors {
         return recentErrors > 0
                 && recentErrors * share >= recentRequests
                 && (recentErrors >= MIN_ERRORS || 2 * recentErrors >= recentRequests);
-    }
-
-    boolean isUnused() {
-        return idleSeconds > UNUSED_SECONDS;
     }
 }

@@ -77,8 +77,7 @@ final class TrafficCheck {
                 ended.add(Finding.id(Kind.ORIGIN_FAILING, address.toString()));
                 continue;
             }
-            boolean isFailing = outage != null || recent.isAtLeastOneIn(CALLS_PER_ERROR);
-            if (isFailing && !recent.isUnused()) {
+            if (outage != null || recent.isAtLeastOneIn(CALLS_PER_ERROR)) {
                 String name = "Origin " + address.hostAndPort();
                 String message =
                         outage == null

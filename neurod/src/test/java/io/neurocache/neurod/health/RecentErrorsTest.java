@@ -50,16 +50,4 @@ class RecentErrorsTest {
         assertFalse(isFailing(1_000, 19));
         assertTrue(isFailing(0, 1));
     }
-
-    @Test
-    void anOriginThatIsNoLongerUsedIsNotKnownToFail() {
-        isFailing(0, 0);
-        isFailing(1, 1);
-        for (int second = 0; second < 300; second++) {
-            isFailing(0, 0);
-            assertFalse(recent.isUnused());
-        }
-        isFailing(0, 0);
-        assertTrue(recent.isUnused());
-    }
 }

@@ -7,7 +7,6 @@ import io.neurocache.edge.client.OriginStats.Outage;
 import io.neurocache.edge.config.OriginGroup;
 import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -30,9 +29,6 @@ final class Origin {
     private static final Logger LOG = LoggerFactory.getLogger(Origin.class);
 
     private static final int MAX_SERVERS = 64;
-
-    /** How long an unused origin is kept while it fails. */
-    private static final Duration KEPT_IN_OUTAGE = Duration.ofMinutes(5);
 
     /** How long addresses are used while DNS fails. Not forever: others may get them. */
     private static final long MAX_STALE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -89,9 +85,11 @@ final class Origin {
 
     /** Returns whether it has not been used for so long that it can be dropped. */
     boolean isExpired(long nowNanos) {
-        boolean isFailing = servers.stream().anyMatch(server -> server.outage() != null);
-        return nowNanos - usedNanos
-                > (isFailing ? KEPT_IN_OUTAGE : rules.probeWhileUsedWithin()).toNanos();
+        return nowNanos - usedNanos > rules.probeWhileUsedWithin().toNanos();
+    }
+
+    boolean hasOutage() {
+        return servers.stream().anyMatch(server -> server.outage() != null);
     }
 
     /**

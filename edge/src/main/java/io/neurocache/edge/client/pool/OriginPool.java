@@ -51,9 +51,15 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     final FailureLog failureLog = new FailureLog();
     final Semaphore readAhead = new Semaphore(MAX_READ_AHEAD_BYTES);
     private final Future<?> timer;
+    private volatile List<OriginGroup> configured = List.of();
 
     /** What identifies an {@link Origin}. Clients have no influence on it. */
     private record Use(OriginAddress address, OriginSite site, String healthPath) {
+        boolean isBy(OriginGroup group) {
+            return group.addresses().contains(address)
+                    && equals(new Use(address, group.site(), group.healthPath()));
+        }
+
         /** Hashing the TLS settings of the site would slow down every request. */
         @Override
         public int hashCode() {
@@ -124,9 +130,15 @@ public final class OriginPool implements OriginClient, AutoCloseable {
         }
     }
 
+    @Override
+    public void configure(List<OriginGroup> groups) {
+        configured = groups;
+    }
+
     private void maintain(EventLoop loop) {
         origins.forEach((use, origin) -> {
-            if (origin.isExpired(ticker.nanoTime())) {
+            if (origin.isExpired(ticker.nanoTime())
+                    && !(origin.hasOutage() && configured.stream().anyMatch(use::isBy))) {
                 origins.remove(use);
                 origin.close();
             } else {
