@@ -223,7 +223,8 @@ public final class HealthMonitor {
         }
         boolean isExpired = now.isAfter(end);
         String message =
-                "The certificate %s on %.10s.".formatted(isExpired ? "expired" : "expires", end);
+                "The certificate of %s %s on %.10s."
+                        .formatted(host, isExpired ? "expired" : "expires", end);
         String hint = "Renew it and reload neurod. With acme, the log says why that failed.";
         Finding finding = Kind.CERTIFICATE_EXPIRING.about(host, message, hint);
         found.add(isExpired ? finding.as(Severity.ERROR) : finding);

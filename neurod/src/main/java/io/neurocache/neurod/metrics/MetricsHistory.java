@@ -174,7 +174,10 @@ public final class MetricsHistory {
      * @param byOrigin the same for its origins
      */
     synchronized void add(int node, long second, long[] now, Map<String, long[]> byOrigin) {
-        if (node != self && !nodes.containsKey(node) && nodes.size() > MAX_OTHER_NODES) {
+        if (node != self
+                && !nodes.containsKey(node)
+                && nodes.size() > MAX_OTHER_NODES
+                && !dropSilent(second)) {
             return;
         }
         if (node == self) {
@@ -202,6 +205,20 @@ public final class MetricsHistory {
             }
             rows.add(second - parts + part, counts);
         }
+    }
+
+    /** Makes room by dropping a node that has not reported for an hour, if there is one. */
+    private boolean dropSilent(long second) {
+        for (int other : nodes.keySet()) {
+            Totals last = totals.get(other);
+            if (other != self
+                    && (last == null
+                            ? rows(other).between(60, 60, second - 3_600, second).isEmpty()
+                            : last.second < second - 3_600)) {
+                return nodes.remove(other) != null;
+            }
+        }
+        return false;
     }
 
     private static void subtract(long[] now, long[] before, long[] result, int offset) {

@@ -209,4 +209,20 @@ class MetricsHistoryTest {
             assertThrows(RequestException.class, () -> read(history, query), query);
         }
     }
+
+    @Test
+    void aNewNodeReplacesOneThatIsGone() throws Exception {
+        MetricsHistory history = open();
+        for (int node = 1; node <= 10; node++) {
+            long second = node == 2 ? START - 7_200 : START;
+            history.add(node, second, now, Map.of());
+            history.add(node, second + 1, now, Map.of());
+        }
+
+        assertEquals(
+                List.of(1L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L),
+                JsonReader.objects(read(history, ""), "nodes").stream()
+                        .map(each -> each.get("node"))
+                        .toList());
+    }
 }

@@ -32,7 +32,10 @@ import org.slf4j.LoggerFactory;
  * disk.
  */
 public final class ReportStore {
-    /** Above this number of reports of one kind, the oldest is dropped. */
+    /**
+     * Above this number of reports of one kind, the shortest of the older half is dropped, so that
+     * visitors who provoke errors displace no outage.
+     */
     static final int MAX_PER_KIND = 4_000;
 
     static final Duration KEPT = Duration.ofDays(90);
@@ -97,7 +100,12 @@ public final class ReportStore {
         reports.remove(report);
         reports.add(report);
         if (reports.size() > MAX_PER_KIND) {
-            reports.removeFirst();
+            reports.stream()
+                    .limit(MAX_PER_KIND / 2)
+                    .min(
+                            Comparator.comparingLong(
+                                    each -> each.entry().until() - each.entry().since()))
+                    .ifPresent(reports::remove);
         }
         changes++;
         if (unsaved.size() < MAX_SPARE_LINES) {

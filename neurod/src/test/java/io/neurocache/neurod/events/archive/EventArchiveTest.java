@@ -263,4 +263,32 @@ class EventArchiveTest {
             assertThrows(RequestException.class, () -> nodes.find(1, query), query);
         }
     }
+
+    @Test
+    void aFloodOfShortIncidentsDisplacesNoLongOne() throws Exception {
+        nodes = new Nodes(folder, 1);
+        outage(60);
+        ReportStore store = nodes.of(1).store();
+        Report outage = store.of("incident").getFirst();
+        for (int i = 0; i < ReportStore.MAX_PER_KIND; i++) {
+            nodes.now += 35_000;
+            store.report(
+                    new Archived(
+                            ORIGIN,
+                            "incident",
+                            nodes.now,
+                            nodes.now + 20_000,
+                            false,
+                            "error",
+                            "",
+                            "",
+                            1,
+                            1,
+                            List.of(1)),
+                    nodes.now);
+        }
+
+        assertEquals(ReportStore.MAX_PER_KIND, store.of("incident").size());
+        assertEquals(outage, store.of("incident").getFirst());
+    }
 }
