@@ -48,6 +48,9 @@ function Review({ change, onClose }: { change: Change; onClose: () => void }) {
                     <Result done={undone === null ? "Applied" : "Undone"} applied={result} />
                 ) : null}
             </div>
+            {undone === null ? null : (
+                <p className="soft">Stored pages stay until they expire or you purge them.</p>
+            )}
             <div className="dialog-end">
                 {shown === null || applied === null || undone !== null ? null : (
                     <button

@@ -26,7 +26,7 @@ function neuroctl(...words: string[]): string {
 export function addSite(host: string, origin: string): Change {
     return {
         title: `Add ${host}`,
-        effect: "All nodes serve the site. Point its DNS records to them next.",
+        effect: "All nodes serve the site on their listeners, by default ports 80 and 443. Point its DNS records to them next.",
         query: { add: host, origin },
         command: neuroctl("site", "add", host, origin),
     };
@@ -46,7 +46,7 @@ export function setLifetime(site: string, path: string, key: LifetimeKey, time: 
 export function rollBack(version: number): Change {
     return {
         title: `Undo version ${version}`,
-        effect: "All nodes use the origins.yaml from before the last change.",
+        effect: "All nodes use the origins.yaml from before the last change. Stored pages stay until they expire or you purge them.",
         query: { version: String(version - 1) },
         base: version,
         command: neuroctl("config", "rollback", String(version - 1)),

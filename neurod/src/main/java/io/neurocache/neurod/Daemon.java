@@ -1,5 +1,8 @@
 package io.neurocache.neurod;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Version;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
@@ -13,6 +16,7 @@ import io.neurocache.neurod.config.StartException;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -201,6 +205,9 @@ public final class Daemon {
                         "see --tls-cert and --tls-key in neurod --help",
                         () -> settings.loadCertificates(settings.origins(), clock));
         try (Node node = start(token, certificates, data)) {
+            if (settings.options().hasSites()) {
+                followArguments(node, data.path().resolve("arguments.yaml"));
+            }
             Reloader reloader =
                     new Reloader(
                             settings, node, certificates, clock, () -> request(Request.UPDATE));
@@ -223,6 +230,31 @@ public final class Daemon {
             node.announceStop();
             var _ = node.edge.drain(SWITCH_DRAIN_TIMEOUT);
             return true;
+        }
+    }
+
+    /** The dashboard may have changed the sites since the last start. The later change counts. */
+    private void followArguments(Node node, Path last)
+            throws StartException, IOException, InterruptedException {
+        String text = settings.ownOrigins();
+        String before = Files.exists(last) ? Files.readString(last) : "";
+        if (Files.exists(settings.clusterOrigins())) {
+            if (before.isEmpty() || before.equals(text) || node.membership.members().size() > 1) {
+                LOG.warn(
+                        "using the sites as changed by neuroctl or the dashboard: neuroctl config"
+                                + " view");
+                return;
+            }
+            try {
+                settings.parseClusterOrigins(text);
+            } catch (ConfigException e) {
+                throw new StartException(e.errors().getFirst(), "or use another --data-dir", e);
+            }
+            var _ = node.clusterConfig.apply(text, node.clusterConfig.current().number());
+            LOG.warn("new arguments replace all earlier changes; undo: neuroctl config rollback");
+        }
+        if (!before.equals(text)) {
+            AtomicFiles.writeSecret(last, text.getBytes(UTF_8));
         }
     }
 
@@ -255,15 +287,8 @@ public final class Daemon {
         if (!reloader.isOpen()) {
             LOG.info("serving no sites until the cluster's configuration is active");
         } else if (settings.options().hasSites()) {
-            new Greeting(node.edge, settings.origins(), System.out).print(shown);
+            new Greeting(node.edge, reloader.origins(), System.out).print(shown);
         }
-        if (settings.options().hasSites() && Files.exists(settings.clusterOrigins())) {
-            LOG.warn(
-                    "ignoring the sites in the arguments: this data directory has a configuration"
-                            + " from neuroctl or the dashboard; change it there, or use another"
-                            + " --data-dir");
-        }
-
         if (!settings.listen().isLoopback()) {
             LOG.info("remote writes and admin requests need the token in {}", data.token());
         }

@@ -384,6 +384,10 @@ final class Reloader {
         return listeners != null && !listeners.isEmpty() && !listeners.equals(next.listeners());
     }
 
+    Origins origins() {
+        return origins;
+    }
+
     boolean isOpen() {
         return listeners != null;
     }

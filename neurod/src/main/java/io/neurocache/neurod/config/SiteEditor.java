@@ -31,6 +31,18 @@ public record SiteEditor(String text) {
 
     /** Returns the text with another site, in the form that the other sites have. */
     public SiteEditor add(String host, String origin) {
+        SiteEditor added = withSite(host, origin);
+        MappingNode root = added.root();
+        // A redirect to HTTPS would lead nowhere.
+        boolean isPlain =
+                value(root, "trusted-proxies").isEmpty()
+                        && value(root, "listen").orElse(root) instanceof SequenceNode all
+                        && !all.getValue().isEmpty()
+                        && all.getValue().stream().noneMatch(each -> has(each, "https"));
+        return isPlain ? added.set(host, List.of(), "http=serve") : added;
+    }
+
+    private SiteEditor withSite(String host, String origin) {
         String name = host.matches("\\p{Alpha}[\\w-]*\\.[\\w.-]+") ? host : quoted(host);
         String entry = name + ": " + quoted(origin);
         if (text.lines().allMatch(line -> line.isBlank() || line.strip().startsWith("#"))) {
@@ -160,7 +172,11 @@ public record SiteEditor(String text) {
 
     private SiteEditor put(MappingNode into, String key, String value, boolean adds) {
         Node old = value(into, key).orElse(null);
-        if (old == null) {
+        if (old == null && has(into, key)) {
+            NodeTuple rival = entry(into, key.equals("ttl") ? "default-ttl" : "ttl").orElseThrow();
+            int from = index(rival.getKeyNode().getStartMark());
+            return replace(from, end(rival.getValueNode()), key + ": " + value);
+        } else if (old == null) {
             return insert(into, key + ": " + (adds ? "[" + value + "]" : value));
         }
         if (adds && old instanceof SequenceNode list) {

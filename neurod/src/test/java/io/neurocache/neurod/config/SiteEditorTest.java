@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SiteEditorTest {
@@ -226,5 +227,30 @@ class SiteEditorTest {
         assertThrows(IllegalArgumentException.class, () -> file.add("a: b\nx", "http://a"));
         assertThrows(IllegalArgumentException.class, () -> file.add("a.example", "a\",x:\"y"));
         assertThrows(IllegalArgumentException.class, () -> file.withAcme("c@d"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'[{ http: 80 }]', true", "'[{ http: 80 }, { https: 443 }]', false", "[], false"})
+    void aNewSiteRedirectsOnlyIfThereIsHttps(String listen, boolean servesHttp)
+            throws ConfigException {
+        SiteEditor file =
+                new SiteEditor("sites:\n  a.example: http://a\nlisten: " + listen + "\n")
+                        .add("b.example", "http://b");
+
+        assertEquals(
+                servesHttp,
+                Objects.requireNonNull(parse(file).routes().sites().find("b.example"))
+                        .servesHttp());
+    }
+
+    @Test
+    void oneKindOfLifetimeReplacesTheOther() {
+        String text = "sites: { a.example: { origin: a, %s } }";
+
+        assertEquals(
+                text.formatted("ttl: 1h"),
+                new SiteEditor(text.formatted("default-ttl: 10m"))
+                        .set("a.example", List.of(), "ttl=1h")
+                        .text());
     }
 }

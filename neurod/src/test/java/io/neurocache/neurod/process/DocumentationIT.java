@@ -189,4 +189,32 @@ class DocumentationIT {
         }
         return normalized;
     }
+
+    @Test
+    void changesToASiteLastUntilTheArgumentsChange() throws Exception {
+        Path data = folder.resolve("changed");
+        String server = "127.0.0.1:" + origin.getAddress().getPort();
+        try (NeurodProcess first = startWith(data, server)) {
+            first.neuroctl(data, 0, "site", "set", "*", "ttl=7h");
+            first.stop();
+        }
+        try (NeurodProcess same = startWith(data, server)) {
+            assertTrue(new String(same.get("/admin/config").body(), UTF_8).contains("ttl: 7h"));
+            same.stop();
+        }
+        try (NeurodProcess other = startWith(data, "shop.example=" + server)) {
+            assertTrue(other.log().contains("sites are served on https://"), other::log);
+            assertTrue(other.log().contains("Site         https://shop.example:"), other::log);
+            assertTrue(
+                    new String(other.get("/admin/config?version=1").body(), UTF_8)
+                            .contains("ttl: 7h"));
+        }
+    }
+
+    private static NeurodProcess startWith(Path data, String site) throws IOException {
+        NeurodProcess started =
+                NeurodProcess.start(data, site, "--listen", "127.0.0.1:0", "--log-level", "info");
+        started.await(() -> started.log().contains("Home page"), "the home page is checked");
+        return started;
+    }
 }
