@@ -93,7 +93,7 @@ final class Http2StreamOrder extends DefaultHttp2FrameReader {
 
     /** Returns false for trailers after our reset. */
     private boolean checkHeaders(int stream, boolean end) throws Http2Exception {
-        if (isAfterReset(stream, end)) {
+        if (isAfterReset(stream, end) && end) {
             return false;
         }
         Http2Stream known = connection.stream(stream);

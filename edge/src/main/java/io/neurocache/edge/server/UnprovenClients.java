@@ -59,6 +59,7 @@ final class UnprovenClients extends ChannelInboundHandlerAdapter {
         InetSocketAddress first =
                 addresses.isEmpty() ? null : addresses.get(QuicSteering.destinationId(datagram));
         if (first == null || first.equals(datagram.sender())) {
+            admitted = null;
             ctx.fireChannelRead(datagram);
         } else {
             datagram.release();

@@ -180,6 +180,14 @@ final class Http2IT {
     }
 
     @Test
+    void otherHeadersOnAResetStreamCloseTheConnection() throws IOException {
+        client.headers(1, false, post("/sum", "content-length", "1")).data(1, false, "abc");
+        client.await(Http2Frames.RST_STREAM);
+        client.headers(1, false, "x-trailer", "t");
+        assertEquals(STREAM_CLOSED, client.await(Http2Frames.GOAWAY).errorCode());
+    }
+
+    @Test
     void aBodyShorterThanItsContentLengthResetsTheStream() throws IOException {
         client.headers(1, false, post("/sum", "content-length", "5")).data(1, true, "abc");
         assertEquals(PROTOCOL_ERROR, client.await(Http2Frames.RST_STREAM).errorCode());

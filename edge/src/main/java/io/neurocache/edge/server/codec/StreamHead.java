@@ -1,6 +1,7 @@
 package io.neurocache.edge.server.codec;
 
 import io.neurocache.edge.http.Field;
+import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestCheck;
@@ -63,9 +64,13 @@ public final class StreamHead {
         return new RequestHead(method, withScheme, authority, path, fields.build());
     }
 
-    /** Returns the section as trailers, or null if it has pseudo-header fields. */
+    /** Returns the section as trailers, or null if it is not valid as such. */
     public @Nullable Fields trailers() {
-        return pseudoSeen ? null : fields.build();
+        Fields all = fields.build();
+        String invalid = all.findName(line -> !line.is(FieldKind.TOKEN) || !line.hasValidValue());
+        return pseudoSeen || invalid != null || all.count() > RequestCheck.MAX_FIELD_LINES
+                ? null
+                : all;
     }
 
     /** Joins cookies, which may be split into several fields (RFC 9113 §8.2.3). */
@@ -81,7 +86,7 @@ public final class StreamHead {
 
     /**
      * Returns a line that was checked before, if there is an equal one. The codec's table returns
-     * the same strings for repeated fields, so their hash is known. Credentials are not kept.
+     * the same strings for repeated fields, so their hash is known. Authorization is not kept.
      */
     private Field recent(String name, String value) {
         if (name.length() + value.length() > FieldLineCache.MAX_LINE_BYTES

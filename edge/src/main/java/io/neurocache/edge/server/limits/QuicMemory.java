@@ -21,8 +21,7 @@ import java.util.function.LongSupplier;
  * worst is only assumed as far as the process has grown.
  *
  * <p>All event loops share it: one connection may need more than a loop's part, and the native heap
- * cannot be measured by loop. Its lock is only taken when a connection is measured, not for a
- * request.
+ * cannot be measured by loop. Its lock is taken for a new connection and when one is measured.
  */
 public final class QuicMemory {
     /** Growth that needs no explanation: the JVM's compilers take this much for a moment. */
