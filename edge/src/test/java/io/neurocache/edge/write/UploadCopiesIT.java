@@ -113,7 +113,8 @@ class UploadCopiesIT {
         for (int i = 0; i < 4; i++) {
             assertEquals("2", copies(edge(1).send("PUT", PATH + i, LONG)));
         }
-        assertEquals(4, edge(3).edge().storage().objects());
+        // A disk thread renames the staged copy, which counts twice for a moment.
+        Await.until(() -> edge(3).edge().storage().objects() == 4, () -> "not four copies");
     }
 
     @Test
