@@ -9,7 +9,7 @@
     <target>System.err</target>
     <encoder>
       <!-- A line break inside a message would let a client forge a line. -->
-      <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", UTC} %-5level n${node} %logger{0} %replace(%msg){'\p{Cntrl}', ' '}%n</pattern>
+      <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", UTC} %-5level n${node} %logger{0} %replace(%msg){'\p{Cc}', ' '}%n</pattern>
     </encoder>
   </appender>
 

@@ -126,7 +126,7 @@ final class DiagnosticsApi {
         String time = TIME.format(event.getInstant());
         String text = logger.substring(logger.lastIndexOf('.') + 1) + " " + message.strip();
         return "%s %-5s n%d %s"
-                .formatted(time, event.getLevel(), node, text.replaceAll("\\p{Cntrl}+", " "));
+                .formatted(time, event.getLevel(), node, text.replaceAll("\\p{Cc}+", " "));
     }
 
     static byte[] threads() {

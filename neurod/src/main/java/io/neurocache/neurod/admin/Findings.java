@@ -189,7 +189,7 @@ final class Findings {
                 percent(own, fetched) + " % of origin requests for " + name() + " come from ";
         String text =
                 "It mostly requests " + path(url) + (isLimited ? ", which has a rate limit," : "");
-        text += " and calls itself \"" + agents.getFirst() + "\"." + warning;
+        text += " and calls itself \"" + agents.getFirst().replace('"', '\'') + "\"." + warning;
         add(client, title + client, text, own, fixes);
     }
 

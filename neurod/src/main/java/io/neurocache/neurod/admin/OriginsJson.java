@@ -38,6 +38,7 @@ final class OriginsJson {
         ServerCertificates certificates = edge.certificates();
         List<String> addresses =
                 origins.routes().all().stream()
+                        .filter(each -> each.hosts().contains(host))
                         .filter(each -> List.of(each.hosts().split(", ", -1)).contains(host))
                         .flatMap(each -> origins(each.route()).stream())
                         .distinct()
