@@ -585,8 +585,8 @@
             <configuration>
               <compilerArgs>
                 <!-- StringConcatToTextBlock is off: CR LF, which HTTP is made of, reads worse in a text
-                     block. -->
-                <arg>-Xlint:all,-requires-automatic,-requires-transitive-automatic,-processing</arg>
+                     block. Nothing is serialized by Java. -->
+                <arg>-Xlint:all,-requires-automatic,-requires-transitive-automatic,-processing,-serial</arg>
                 <arg>${lint.strictness}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>

@@ -91,8 +91,6 @@ class FillLivesTest {
 
     /** Lets nothing unusual happen. */
     private static final class Calm extends Random {
-        private static final long serialVersionUID = 1;
-
         @Override
         public int nextInt(int bound) {
             return bound - 1;

@@ -6,8 +6,6 @@ import java.io.IOException;
  * The slab file cannot be used. The message names the file, what was expected and what was found.
  */
 public final class SlabException extends IOException {
-    private static final long serialVersionUID = 1;
-
     public SlabException(String message) {
         super(message);
     }

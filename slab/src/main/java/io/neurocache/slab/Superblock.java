@@ -43,8 +43,6 @@ record Superblock(Geometry geometry, long seed0, long seed1) {
 
     /** Thrown for a slab that must be recreated. Its message is empty if it was never finished. */
     static final class UnusableException extends Exception {
-        private static final long serialVersionUID = 1;
-
         UnusableException(String reason) {
             super(reason);
         }

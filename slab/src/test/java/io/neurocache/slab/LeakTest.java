@@ -19,9 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Slots are released even if the slab is full or the policy throws an exception. */
 class LeakTest {
-    private static final class PolicyFailure extends RuntimeException {
-        private static final long serialVersionUID = 1;
-    }
+    private static final class PolicyFailure extends RuntimeException {}
 
     @TempDir private Path directory;
 

@@ -5,8 +5,6 @@ import java.net.InetSocketAddress;
 
 /** Thrown when a port cannot be bound. The cause has the reason. */
 public final class ListenException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     private final InetSocketAddress address;
 
     /** The protocol is TCP or UDP. */

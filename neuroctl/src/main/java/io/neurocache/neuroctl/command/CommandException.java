@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** A failed command, with a message and a hint for the user. */
 public final class CommandException extends IOException {
-    private static final long serialVersionUID = 1;
-
     private final ExitCode exitCode;
     private final String hint;
 

@@ -132,8 +132,6 @@ public final class Output {
     }
 
     public static final class OutputException extends IOException {
-        private static final long serialVersionUID = 1;
-
         OutputException(IOException cause) {
             super("cannot write to stdout: " + cause.getMessage(), cause);
         }

@@ -4,8 +4,6 @@ import java.util.List;
 
 /** Thrown for an invalid configuration. Holds every error that was found, with its source. */
 public final class ConfigException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     private final transient List<String> errors;
 
     ConfigException(List<String> errors) {

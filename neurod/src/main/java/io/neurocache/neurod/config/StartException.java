@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Thrown if the daemon cannot start or has to stop, with the next step as a hint. */
 public final class StartException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     private final String hint;
 
     public StartException(String message, String hint) {

@@ -7,8 +7,6 @@ import io.neurocache.edge.http.Fields;
 
 /** Rejects a request. The message is meant for the client. */
 public final class RequestException extends Exception {
-    private static final long serialVersionUID = 1;
-
     private final int status;
     private final transient Fields fields;
 

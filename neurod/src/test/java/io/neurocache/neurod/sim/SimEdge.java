@@ -80,9 +80,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     private boolean isAlive = true;
 
     /** Unwinds a stalled thread whose process has ended. */
-    private static final class Killed extends Error {
-        private static final long serialVersionUID = 1;
-    }
+    private static final class Killed extends Error {}
 
     SimEdge(NodeLife life, int id, ClusterAccess server, SlabDisk disk) throws IOException {
         this.life = life;

@@ -7,8 +7,6 @@ import java.io.IOException;
  * Runtime is missing. Retrying with the same file does not help.
  */
 public final class ModelException extends IOException {
-    private static final long serialVersionUID = 1;
-
     /** Creates an exception for a problem found by our own checks. */
     public ModelException(String message) {
         super(message);

@@ -7,8 +7,6 @@ package io.neurocache.base;
  * request, connection or background task.
  */
 public final class InvariantViolation extends AssertionError {
-    private static final long serialVersionUID = 1;
-
     public InvariantViolation(String message) {
         super(message);
     }

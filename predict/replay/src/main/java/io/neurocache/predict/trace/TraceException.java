@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** Thrown if a trace cannot be parsed. The message starts with the trace's name and the line. */
 public final class TraceException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     TraceException(String name, long line, String what) {
         super(name + ":" + line + ": " + what);
     }

@@ -6,8 +6,6 @@ import java.net.SocketTimeoutException;
 
 /** A failed call. */
 public final class RaftClientException extends IOException {
-    private static final long serialVersionUID = 1;
-
     public enum Reason {
         /** No server could be reached. Retry later or with other endpoints. */
         UNREACHABLE,

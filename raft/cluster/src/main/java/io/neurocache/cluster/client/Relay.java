@@ -41,8 +41,6 @@ public interface Relay {
 
     /** A failure before a request reached its server. */
     final class NotSentException extends IOException {
-        private static final long serialVersionUID = 1;
-
         final Reason reason;
 
         public NotSentException(Reason reason, String message, IOException cause) {

@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** Authentication failed while connecting. No request was sent. */
 public final class AuthException extends IOException {
-    private static final long serialVersionUID = 1;
-
     public AuthException(String message) {
         super(message);
     }

@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
  * reaches no client and no snapshot. Its next start rebuilds the state from snapshot and log.
  */
 public final class DamagedStateException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     /** The cause is the error that the damage led to; null for a wrong checksum. */
     public DamagedStateException(Path file, @Nullable Throwable cause) {
         super("the disk has damaged " + file + "; restart the server to repair it", cause);

@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** A damaged snapshot; the message says what is wrong. */
 public final class SnapshotException extends IOException {
-    private static final long serialVersionUID = 1;
-
     public SnapshotException(String message, Throwable cause) {
         super(message, cause);
     }

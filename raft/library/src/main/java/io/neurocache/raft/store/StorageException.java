@@ -1,7 +1,6 @@
 package io.neurocache.raft.store;
 
 import java.io.IOException;
-import java.io.Serial;
 import java.nio.file.Path;
 
 /**
@@ -9,8 +8,6 @@ import java.nio.file.Path;
  * any; {@link #kind} lets callers decide how to react.
  */
 public final class StorageException extends IOException {
-    @Serial private static final long serialVersionUID = 1;
-
     public enum Kind {
         /**
          * Acknowledged data is damaged. It is never repaired by guessing: remove the directory and

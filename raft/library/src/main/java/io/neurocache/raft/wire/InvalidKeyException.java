@@ -2,8 +2,6 @@ package io.neurocache.raft.wire;
 
 /** An argument that is reported as {@link ErrorCode#INVALID_KEY} if it came from a client. */
 public final class InvalidKeyException extends IllegalArgumentException {
-    private static final long serialVersionUID = 1;
-
     public InvalidKeyException(String message) {
         super(message);
     }

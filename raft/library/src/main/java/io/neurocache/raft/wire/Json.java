@@ -83,15 +83,7 @@ public final class Json {
      * which has no encoding in UTF-8.
      */
     public static boolean isUnicode(String text) {
-        int at = 0;
-        while (at < text.length()) {
-            int point = text.codePointAt(at);
-            if (Utf8.isSurrogate(point)) {
-                return false;
-            }
-            at += Character.charCount(point);
-        }
-        return true;
+        return text.codePoints().noneMatch(each -> Character.getType(each) == Character.SURROGATE);
     }
 
     /**

@@ -289,7 +289,6 @@ public final class JsonRecords {
         }
     }
 
-    @SuppressWarnings("serial") // Jackson's classes are serializable, but never serialized here.
     private static final class OmitDefaults extends BeanSerializerModifier {
         @Override
         public List<BeanPropertyWriter> changeProperties(

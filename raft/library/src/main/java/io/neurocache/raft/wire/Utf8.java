@@ -1,9 +1,12 @@
 package io.neurocache.raft.wire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 
 /**
  * Validates and scans UTF-8, eight bytes at a time for ASCII.
@@ -19,9 +22,6 @@ public final class Utf8 {
     private static final long QUOTES = EACH * '"';
     private static final long BACKSLASHES = EACH * '\\';
     private static final long SPACES = EACH * ' ';
-
-    /** The first code point that needs an encoding of each length. */
-    private static final int[] FIRST_POINTS = {0, 0, 0x80, 0x800, 0x10000};
 
     private Utf8() {}
 
@@ -59,36 +59,10 @@ public final class Utf8 {
             } else if (bytes[i] >= 0) {
                 i++;
             } else {
-                int length = lengthOfCharacter(bytes, i, to);
-                if (length == 0) {
-                    return false;
-                }
-                i += length;
+                return ByteBufUtil.isText(Unpooled.wrappedBuffer(bytes), i, to - i, UTF_8);
             }
         }
         return true;
-    }
-
-    /** Returns the length of the multi-byte character at a position; 0 if it is invalid. */
-    private static int lengthOfCharacter(byte[] bytes, int at, int to) {
-        // The number of ones that the first byte starts with.
-        int length = Integer.numberOfLeadingZeros(~bytes[at] << 24);
-        if (length < 2 || length >= FIRST_POINTS.length || at + length > to) {
-            return 0;
-        }
-        int point = bytes[at] & (0x7F >> length);
-        for (int i = at + 1; i < at + length; i++) {
-            if ((bytes[i] & 0xC0) != 0x80) {
-                return 0;
-            }
-            point = point << 6 | (bytes[i] & 0x3F);
-        }
-        boolean isInRange = point >= FIRST_POINTS[length] && point <= Character.MAX_CODE_POINT;
-        return isInRange && !isSurrogate(point) ? length : 0;
-    }
-
-    static boolean isSurrogate(int point) {
-        return point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE;
     }
 
     /**
@@ -104,7 +78,7 @@ public final class Utf8 {
 
     /** Like the other method, for text, whose surrogates must be paired. */
     public static boolean isName(String text, int maxBytes) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = text.getBytes(UTF_8);
         return isName(bytes, 0, bytes.length, maxBytes);
     }
 

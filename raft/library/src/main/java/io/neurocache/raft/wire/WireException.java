@@ -9,8 +9,6 @@ import java.io.IOException;
  * what is wrong.
  */
 public final class WireException extends IOException {
-    private static final long serialVersionUID = 1;
-
     /** The id of a request whose id could not be read. */
     public static final long NO_ID = -1;
 

@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Thrown when a certificate or key cannot be used. The message names the file and the remedy. */
 public final class InvalidCertificateException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     public InvalidCertificateException(String message) {
         super(message);
     }

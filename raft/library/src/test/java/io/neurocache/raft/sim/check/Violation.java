@@ -2,8 +2,6 @@ package io.neurocache.raft.sim.check;
 
 /** An invariant was violated. The message starts with its name. */
 public final class Violation extends AssertionError {
-    private static final long serialVersionUID = 1L;
-
     private final String rule;
 
     /** Creates a violation. */
