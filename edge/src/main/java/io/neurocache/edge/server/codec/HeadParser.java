@@ -9,6 +9,7 @@ import io.neurocache.edge.http.RequestCheck.Rejected;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.server.limits.ServerLimits;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,8 @@ final class HeadParser {
      */
     boolean parse(ByteBuf in) {
         int base = in.readerIndex();
+        // Netty would create a view for each line that is copied.
+        ByteBuffer view = in.nioBuffer();
         while (rejected == null) {
             int from = base + scanned;
             int lf = in.indexOf(from, in.writerIndex(), (byte) '\n');
@@ -85,7 +88,7 @@ final class HeadParser {
                 break;
             }
             checkLength(length - 1);
-            if (rejected == null && line(in, base + lineStart, length - 1)) {
+            if (rejected == null && line(view, lineStart, length - 1)) {
                 return true;
             }
             lineStart = scanned;
@@ -141,7 +144,7 @@ final class HeadParser {
     }
 
     /** Parses a line without its CRLF. Returns true if it ends the head. */
-    private boolean line(ByteBuf in, int start, int length) {
+    private boolean line(ByteBuffer in, int start, int length) {
         if (length == 0) {
             return emptyLine();
         }
@@ -150,7 +153,7 @@ final class HeadParser {
             line = new byte[Math.max(length, 2 * line.length)];
             SCRATCH.set(line);
         }
-        in.getBytes(start, line, 0, length);
+        in.get(start, line, 0, length);
         if (lineSeen) {
             fieldLine(line, length);
         } else {
