@@ -9,7 +9,10 @@ test("explain: a URL is entered and explained", { fixture: "short" }, async ({ p
     assertEqual(await textOf(page, ".verdict h2"), "Not stored");
     assertEqual(await textOf(page, ".chain .decides strong"), "Set-Cookie");
     assertEqual(await textOf(page, ".headers .decides dt"), "set-cookie");
-    assertEqual(await textOf(page, ".line code"), '- { path: "/cart", set-cookie: strip, pass-cookies: none }');
+    assertEqual(
+        await textOf(page, ".line code"),
+        '- { path: "/cart", set-cookie: strip, pass-cookies: none }',
+    );
     assert(
         (await textOf(page, "[data-testid=forecast] strong")).startsWith("Not refreshed"),
         "the decision",

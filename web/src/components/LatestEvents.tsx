@@ -1,5 +1,5 @@
 import { memo } from "react";
-import { exactTime, timeOfDay } from "../domain/format";
+import { exactTime, timeBefore } from "../domain/format";
 import type { Happening } from "../domain/happenings";
 import { useDashboard } from "../store/hooks";
 import { EventSign } from "./EventSign";
@@ -30,7 +30,9 @@ export const LatestEvents = memo(function LatestEvents({ happenings, limit }: La
 
                             <small>{note}</small>
                         </span>
-                        <time dateTime={new Date(t).toISOString()}>{timeOfDay(t)}</time>
+                        <time dateTime={new Date(t).toISOString()}>
+                            {timeBefore(t, dashboard.current().state.t)}
+                        </time>
                     </button>
                 </li>
             ))}

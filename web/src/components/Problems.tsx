@@ -1,4 +1,4 @@
-import { duration, timeOfDay } from "../domain/format";
+import { duration, timeBefore } from "../domain/format";
 import { kindOf } from "../domain/problems";
 import { explainQuery } from "../screens/screens";
 import type { FoundFindings } from "../store/findings";
@@ -31,7 +31,7 @@ export function Problems({ problems, failing, found, lastEndedAt }: ProblemsProp
                         : "Nodes and origins are well."}
                     {lastEndedAt === null
                         ? null
-                        : ` The last problem ended at ${timeOfDay(lastEndedAt)}.`}
+                        : ` The last problem ended at ${timeBefore(lastEndedAt, now)}.`}
                 </span>
             </p>
         );

@@ -13,6 +13,8 @@ import { LONGER_RANGES, type RequestSeries } from "../store/traffic";
 import { ChartFlags } from "./ChartFlags";
 import { useSize } from "./useSize";
 
+/** A click this many pixels beside a flag goes to its event. */
+const FLAG_REACH = 8;
 const HEIGHT = 178;
 const TOP = 30;
 const BOTTOM = 22;
@@ -109,8 +111,10 @@ function Plot({ series, happenings, withHits }: RequestsChartProps & { withHits:
             role="img"
             tabIndex={0}
             aria-label={`Requests per second by outcome. ${point ? valuesAt(point) : "Use the arrow keys to read values, and Enter to go there."}`}
-            onClick={() => {
-                if (point !== undefined) void dashboard.goTo(point.t);
+            onClick={(event) => {
+                const at = event.clientX - event.currentTarget.getBoundingClientRect().left;
+                const flag = flagged.find(({ t }) => Math.abs(x(t) - at) < FLAG_REACH);
+                void dashboard.goTo(flag?.shownAt ?? x.invert(at));
             }}
             onPointerMove={onMove}
             onPointerLeave={() => setCursor(null)}

@@ -33,7 +33,7 @@ export const TimeStrip = memo(function TimeStrip({ from, to, at, isTall }: TimeS
     const height = isTall ? TALL : HEIGHT;
     const base = isTall ? height - LABELS : height;
     const x = scaleLinear([from, Math.max(from + 1, to)], [0, width]);
-    const marks = useHappenings(to).filter(({ t }) => t >= from);
+    const marks = useHappenings(to, to - from).filter(({ t }) => t >= from);
     const ticks = timeTicks(from, to, width);
     const label = tickLabel(ticks);
     return (

@@ -6,6 +6,8 @@ import { type ClusterState, EMPTY_STATE } from "./state";
 export const KEYFRAME_EVERY = 256;
 export const DEFAULT_CAPACITY = 10_000;
 export const MAX_CAPACITY = 50_000;
+/** An idle node sends its metrics every ten seconds. */
+const MAX_SILENCE_MS = 25_000;
 
 /**
  * The most recent events in order of their ids, with a keyframe of the state every 256 events, so
@@ -53,6 +55,12 @@ export class EventLog {
             0,
             this.list.findLastIndex((event) => event.t <= t),
         );
+    }
+
+    /** Returns false for a time before the first event or in a gap, as while the tab was hidden. */
+    covers(t: number): boolean {
+        const age = Math.min(t, this.range[1]) - (this.list[this.indexAt(t)]?.t ?? 0);
+        return age >= 0 && age < MAX_SILENCE_MS;
     }
 
     /** Appends an event. Returns false if it is already known. */

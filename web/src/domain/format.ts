@@ -104,6 +104,12 @@ export function timeOfDay(t: number): string {
     return clock(t).slice(0, 5);
 }
 
+/** The same, with the date if that is more than half a day before another time. */
+export function timeBefore(t: number, now: number): string {
+    const day = new Date(t).toLocaleDateString("en-GB", { day: "numeric", month: "short" });
+    return now - t < 12 * 3_600_000 ? timeOfDay(t) : `${timeOfDay(t)}, ${day}`;
+}
+
 export function exactTime(t: number): string {
     return new Date(t).toISOString().replace("T", " ").replace("Z", " UTC");
 }

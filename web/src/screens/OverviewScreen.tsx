@@ -53,7 +53,8 @@ function Overview() {
     const top = useSiteTraffic({ window: "5m", by, limit: String(PATHS) });
     const series = useRequestSeries();
     const peak = scaleOf(Math.max(peakOf(series), traffic.total));
-    const happened = useHappenings(useView().state.t);
+    const { state, historyStepMs } = useView();
+    const happened = useHappenings(state.t, series.windowMs);
     const found = useFindings("");
     const first = found.shown[0];
     const shown: Headline =
@@ -82,7 +83,7 @@ function Overview() {
                 <div className="sidebar">
                     <section aria-label="Problems" className="problems">
                         <h2>Problems</h2>
-                        {isCurrent ? (
+                        {isCurrent && historyStepMs !== 0 ? (
                             <Problems
                                 problems={problems}
                                 failing={

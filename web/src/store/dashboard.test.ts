@@ -148,3 +148,15 @@ test("going to a time before a recording shows its start, without events of the 
     expect(dashboard.current().position).toBe(0);
     expect(fetched).not.toHaveBeenCalled();
 });
+
+test("a moment in a gap of the loaded events comes from the history", async () => {
+    const fetch = vi.fn(async (_: string) => new Response("{}"));
+    vi.stubGlobal("fetch", fetch);
+    const dashboard = new Dashboard();
+    const night = 8 * 3_600_000;
+    for (const each of EVENTS)
+        dashboard.journal.append(each === EVENTS.at(-1) ? { ...each, t: each.t + night } : each);
+    await dashboard.goTo(dashboard.journal.range[1] - night / 2);
+    expect(fetch.mock.calls[0]?.[0]).toContain("/metrics/history");
+    expect(dashboard.current().historyStepMs).toBe(0);
+});

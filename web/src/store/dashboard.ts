@@ -222,19 +222,19 @@ export class Dashboard {
 
     private async fetchPast(t: number): Promise<Past> {
         const [from, to] = [Math.max(0, t - BEFORE_MS), t + AFTER_MS];
-        const [traffic, incidents, leaders] = await Promise.all([
+        const [traffic, ...archived] = await Promise.all([
             trafficHistory(from, to, 1_000),
             archive(`kinds=incident&from=${from}&to=${to}`),
             archive(`kinds=leader&to=${to}&limit=20`),
+            // Shows whether the present leader was elected later.
+            archive(`kinds=leader&from=${to}&limit=1`),
         ]);
-        const failure = [traffic, incidents, leaders].find((each) => !each.ok);
+        const failure = [traffic, ...archived].find((each) => !each.ok);
         if (failure?.ok === false)
             this.set({ notice: `The past is incomplete. ${failure.message}` });
         return {
             history: readHistory(traffic.ok ? traffic.value : null),
-            entries: [incidents, leaders].flatMap((each) =>
-                readEntries(each.ok ? each.value : null),
-            ),
+            entries: archived.flatMap((each) => readEntries(each.ok ? each.value : null)),
             present: this.journal.state,
         };
     }
@@ -252,7 +252,10 @@ export class Dashboard {
         const t = Math.max(0, Math.round(time));
         const [first, last] = this.log.range;
         const { journal } = this;
-        if (this.view.source.kind === "recording" || t >= journal.range[0] + LEAD_MS) {
+        if (
+            this.view.source.kind === "recording" ||
+            (journal.covers(t) && journal.covers(t - LEAD_MS))
+        ) {
             this.show(journal, t, null);
         } else if (this.view.historyStepMs && t >= first + BEFORE_MS / 2 && t <= last) {
             this.show(this.log, t, this.view.historyStepMs);
@@ -270,7 +273,7 @@ export class Dashboard {
 
     private showPast(past: Past, t: number): void {
         const isKnown = isRecorded(past, t);
-        if (!isKnown && t >= this.journal.range[0]) {
+        if (!isKnown && this.journal.covers(t)) {
             this.show(this.journal, t, null);
             return;
         }

@@ -23,7 +23,7 @@ export interface Fix {
 export interface FoundFindings {
     shown: readonly Finding[];
     hiddenCount: number;
-    /** Whether all nodes have reported. True in the past and in recordings, which have none. */
+    /** Whether all nodes have reported. False in the past and in recordings, which have none. */
     isComplete: boolean;
     hide: (id: string) => void;
     showAll: () => void;
@@ -49,7 +49,7 @@ export function useFindings(site: string): FoundFindings {
     return {
         shown,
         hiddenCount: all.length - shown.length,
-        isComplete: !isNow || (failure === null && reply?.missing_nodes.length === 0),
+        isComplete: failure === null && reply?.missing_nodes.length === 0,
         hide: (id) => save([id, ...hidden].slice(0, MAX_HIDDEN)),
         showAll: () => save([]),
     };

@@ -105,10 +105,10 @@ export function useRequestSeries(): RequestSeries {
     }, [dashboard, second, longer, history]);
 }
 
-/** Loads the traffic before a moment, again when a thirtieth of the range has passed. */
+/** Loads the traffic before a moment, again before the loaded events no longer reach back to it. */
 export function useHistory(t: number, windowMs: number): History {
     const [history, setHistory] = useState(NO_HISTORY);
-    const refreshMs = windowMs / 30;
+    const refreshMs = Math.min(windowMs / 30, 120_000);
     const to = Math.ceil(t / refreshMs) * refreshMs;
     useEffect(() => {
         if (to === 0) return;
