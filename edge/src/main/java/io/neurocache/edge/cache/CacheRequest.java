@@ -110,7 +110,7 @@ public record CacheRequest(
      */
     public static CacheRequest ofKey(
             Routes routes, RequestHead request, String name, long fillsAtArrival) {
-        Route route = routes.match("", UrlPath.of(name), request);
+        Route route = routes.match("", UrlPath.of("/" + name), request);
         String key = route == null ? name : route.unsigned(name);
         return new CacheRequest(
                 shared(request, route),

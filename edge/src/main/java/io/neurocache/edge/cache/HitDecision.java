@@ -82,7 +82,6 @@ enum HitDecision {
         return switch (reuse) {
             case FRESH -> SERVE;
             case STALE_WHILE_REVALIDATE -> SERVE_AND_REVALIDATE;
-            case MAX_STALE -> SERVE_STALE;
             case STALE, RESPONSE_NO_CACHE, REQUEST_DIRECTIVE -> VALIDATE;
             case GATEWAY_TIMEOUT -> GATEWAY_TIMEOUT;
         };

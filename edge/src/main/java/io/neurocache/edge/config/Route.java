@@ -194,6 +194,7 @@ public final class Route {
         // it.
         String text =
                 parts
+                        + (get(RouteKey.CACHE) ? "" : " off")
                         + (get(RouteKey.MAP_URLS) ? "" : " unmapped")
                         + (keyFields.equals(KeyFields.NONE)
                                 ? ""

@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.neurocache.base.Budget;
 import io.neurocache.base.Check;
 import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
@@ -263,7 +264,7 @@ final class Fill implements OriginListener {
             isSent = true;
         } finally {
             if (!isSent) {
-                fail(OriginFailure.Kind.UNREACHABLE, "the request could not be sent");
+                fail(Kind.UNREACHABLE, "the request could not be sent");
             }
         }
     }
@@ -285,7 +286,7 @@ final class Fill implements OriginListener {
                     mayWaitLonger = false;
                     waitLonger(origins);
                 } else {
-                    fail(OriginFailure.Kind.TIMEOUT, "no address responded in time");
+                    fail(Kind.TIMEOUT, "no address responded in time");
                 }
             }
             case STREAMING -> {
@@ -314,8 +315,7 @@ final class Fill implements OriginListener {
         call.waitForClient();
         detach();
         delivery.dismissJoined(
-                new OriginFailure(
-                        OriginFailure.Kind.TIMEOUT, call.upstream(), "no response in time"));
+                new OriginFailure(Kind.TIMEOUT, call.upstream(), "no response in time"));
     }
 
     /** Adds a request that waits for the result, or retries it. Safe from any thread. */
@@ -652,6 +652,9 @@ final class Fill implements OriginListener {
         if (Storability.mayCollapse(request.head())) {
             fills.markUncacheable(request, head.status());
         }
+        if (validation != null) {
+            validation.notStored(head.status());
+        }
         state = State.RELAYING;
         detach();
         WaitingRequest initiator = waiting.takeInitiator();
@@ -681,7 +684,7 @@ final class Fill implements OriginListener {
         }
     }
 
-    private void fail(OriginFailure.Kind kind, String detail) {
+    private void fail(Kind kind, String detail) {
         failed(new OriginFailure(kind, request.key(), detail));
     }
 
@@ -690,11 +693,8 @@ final class Fill implements OriginListener {
         boolean isUploadAbsent =
                 state == State.AWAITING_HEAD
                         && (request.origins() == null || (call != null && call.isForUpload()));
-        OriginFailure failure =
-                isUploadAbsent
-                        ? new OriginFailure(
-                                OriginFailure.Kind.ABSENT, cause.origin(), cause.detail())
-                        : cause;
+        var absent = new OriginFailure(Kind.ABSENT, cause.origin(), cause.detail());
+        OriginFailure failure = isUploadAbsent ? absent : cause;
         fills.recordFailure(request.key(), failure, state == State.STREAMING);
         OriginListener receiver = relay;
         switch (state) {

@@ -4,8 +4,10 @@ import io.netty.channel.EventLoop;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.http.CopyVersion;
+import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheTag;
@@ -13,6 +15,7 @@ import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.Freshening;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.ResponseTimes;
+import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.CompressedCopies;
 import io.neurocache.edge.store.PurgeGuard;
@@ -20,6 +23,7 @@ import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.slab.Slab;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Holds a reference to the stored response until it is closed.
  */
 final class Validation implements AutoCloseable {
+    private static final Set<Integer> WITHDRAWN = Set.of(401, 403, 404, 410, 451);
+
     private final ActiveFills fills;
     private final Slab slab;
     private final FillRequest request;
@@ -126,8 +132,25 @@ final class Validation implements AutoCloseable {
                         stale.head().copies());
         if (updated.notStored() == null) {
             select(vary(updated.head()));
+        } else if (updated.notStored() != Storability.Reason.SET_COOKIE) {
+            notStored(notModified.status());
         }
         return true;
+    }
+
+    /**
+     * Removes the stored response if a guest gets one in its place that is not stored. Otherwise a
+     * page that was withdrawn or made private would be served for as long as it may be stale.
+     */
+    void notStored(int status) {
+        RequestHead head = request.head();
+        if ((status < 400 || WITHDRAWN.contains(status))
+                && !request.isPrefetch()
+                && Storability.mayCollapse(head)
+                && Credentials.find(request.storePolicy().keyFields().removeFrom(head.fields()))
+                        == null) {
+            fills.store.discard(stale.handle());
+        }
     }
 
     /** Returns the values of this fill's request that select a response. */

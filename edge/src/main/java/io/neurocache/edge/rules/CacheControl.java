@@ -48,19 +48,11 @@ public final class CacheControl {
 
     private CacheControl() {}
 
-    /**
-     * The directives of a request (§5.2.1). Seconds are {@link #ABSENT} or 0 to 2^31.
-     *
-     * @param maxStale {@link #MAX_DELTA_SECONDS} if the client accepts any age
-     */
+    /** The directives of a request (§5.2.1). Seconds are {@link #ABSENT} or 0 to 2^31. */
     public record Request(
-            boolean noCache,
-            boolean noStore,
-            boolean onlyIfCached,
-            long maxAge,
-            long maxStale,
-            long minFresh) {
-        public static final Request NONE = new Request(false, false, false, ABSENT, ABSENT, ABSENT);
+            boolean noCache, boolean noStore, boolean onlyIfCached, long maxAge, long minFresh) {
+
+        public static final Request NONE = new Request(false, false, false, ABSENT, ABSENT);
     }
 
     /**
@@ -105,7 +97,7 @@ public final class CacheControl {
     public static Request ofRequest(Fields fields) {
         if (!fields.contains(CACHE_CONTROL)) {
             return Tokens.has(fields, "Pragma", "no-cache")
-                    ? new Request(true, false, false, ABSENT, ABSENT, ABSENT)
+                    ? new Request(true, false, false, ABSENT, ABSENT)
                     : Request.NONE;
         }
         Directives all = Directives.of(fields);
@@ -114,10 +106,6 @@ public final class CacheControl {
                 all.has("no-store"),
                 all.has("only-if-cached"),
                 all.seconds("max-age"),
-                all.strictest(
-                        "max-stale",
-                        Math::min,
-                        each -> each.isBare() ? MAX_DELTA_SECONDS : each.seconds(0)),
                 all.strictest("min-fresh", Math::max, each -> each.seconds(MAX_DELTA_SECONDS)));
     }
 
@@ -206,10 +194,6 @@ public final class CacheControl {
             long seconds =
                     malformed ? Tokens.NOT_A_NUMBER : Tokens.digits(argument, MAX_DELTA_SECONDS);
             return seconds == Tokens.NOT_A_NUMBER ? ifInvalid : seconds;
-        }
-
-        boolean isBare() {
-            return argument.isEmpty() && !malformed;
         }
 
         /** Returns the field names of a qualified directive; none if it is not qualified. */

@@ -6,8 +6,6 @@ public enum Reuse {
     FRESH,
     /** Serve it although it is stale, and revalidate it in the background (RFC 5861 §3). */
     STALE_WHILE_REVALIDATE,
-    /** Serve it although it is stale: the client's max-stale permits that. */
-    MAX_STALE,
     /** Validate it first: it is stale. */
     STALE,
     /** Validate it first: the response has no-cache. */
@@ -54,21 +52,10 @@ public enum Reuse {
             boolean longEnough = freshMillis >= request.minFresh() * 1000;
             return longEnough ? FRESH : REQUEST_DIRECTIVE;
         }
-        return ofStale(request, stored, -freshMillis);
-    }
-
-    /**
-     * Serves a stale response only if that is permitted and the origin does not forbid it (§4.2.4).
-     */
-    private static Reuse ofStale(CacheControl.Request request, Freshness stored, long staleMillis) {
-        if (request.minFresh() != CacheControl.ABSENT) {
-            return STALE;
-        }
-        if (staleMillis < stored.staleWhileRevalidateSeconds() * 1000) {
-            return STALE_WHILE_REVALIDATE;
-        }
-        boolean anyAge = request.maxStale() == CacheControl.MAX_DELTA_SECONDS;
-        boolean accepted = anyAge || staleMillis <= request.maxStale() * 1000;
-        return accepted && !stored.staleForbidden() ? MAX_STALE : STALE;
+        // Not for max-stale: any client could read what has long expired, such as a signed link.
+        return request.minFresh() == CacheControl.ABSENT
+                        && -freshMillis < stored.staleWhileRevalidateSeconds() * 1000
+                ? STALE_WHILE_REVALIDATE
+                : STALE;
     }
 }

@@ -33,7 +33,7 @@ public final class Storability {
      */
     public record Store(ResponseHead head, Freshness freshness) implements Decision {}
 
-    /** Only forward the response, and leave what is stored unchanged. */
+    /** Only forward the response. */
     public record DoNotStore(Reason reason) implements Decision {}
 
     /** Why a response is not stored. */

@@ -15,7 +15,6 @@ class HitDecisionTest {
         return switch (name) {
             case "fresh" -> Reuse.FRESH;
             case "swr" -> Reuse.STALE_WHILE_REVALIDATE;
-            case "max-stale" -> Reuse.MAX_STALE;
             case "stale" -> Reuse.STALE;
             case "no-cache" -> Reuse.REQUEST_DIRECTIVE;
             default -> Reuse.GATEWAY_TIMEOUT;
@@ -26,7 +25,6 @@ class HitDecisionTest {
     @CsvSource({
         // verdict, reuse, lease rule, only-if-cached, expected
         "CURRENT, fresh, SERVE, false, SERVE",
-        "CURRENT, max-stale, SERVE, false, SERVE_STALE",
         "CURRENT, swr, SERVE, false, SERVE_AND_REVALIDATE",
         "CURRENT, stale, SERVE, false, VALIDATE",
         "CURRENT, timeout, SERVE, true, GATEWAY_TIMEOUT",

@@ -8,6 +8,7 @@ import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Origins that are slow, silent or unreachable. */
@@ -377,6 +379,58 @@ class OutageTest {
             done.countDown();
             for (Call answer : answers) {
                 assertEquals(204, answer.get().statusCode());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "200, Accept, false",
+        "302, Accept, false",
+        "304, Accept, false",
+        "403, Accept, false",
+        "404, Accept, false",
+        "429, Accept, true",
+        "500, Accept, true",
+        "200, Cookie, true",
+        "401, Authorization, true"
+    })
+    void aPageThatGuestsNoLongerGetIsNotServedStale(int status, String field, boolean isKept)
+            throws Exception {
+        String old =
+                HEAD + "Cache-Control: stale-while-revalidate=600\r\nContent-Length: 3\r\n\r\nold";
+        String withdrawn =
+                "HTTP/1.1 %d X\r\nCache-Control: private\r\nETag: \"e\"\r\nContent-Length: 0\r\n\r\n"
+                        .formatted(status);
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) ->
+                        with.send(request.field("If-None-Match") == null ? old : withdrawn));
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            rig.get("/a");
+            rig.get("/a", field, "a=b");
+            rig.settle();
+
+            assertEquals(
+                    isKept ? 200 : 504,
+                    rig.get("/a", "Cache-Control", "only-if-cached").statusCode());
+        }
+    }
+
+    @Test
+    void anObjectIsNoHitOnceItsRouteHasCacheOff() throws Exception {
+        String page = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 1\r\n\r\nx";
+        try (FakeOrigin origin =
+                FakeOrigin.inMemory(FakeOrigin.each((_, with) -> with.send(page)))) {
+            Rule rule = Rules.of(Glob.of("**"), List.of(origin.address()));
+            try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(rule)))) {
+                rig.get("/cache/a");
+                rig.send("PUT", "/cache/upload", "mine");
+                rig.edge().activate(new Routes(List.of(rule.with(RouteKey.CACHE, false))));
+                rig.get("/cache/a");
+
+                assertEquals(2, origin.requests().size());
+                assertEquals("mine", body(rig, "/cache/upload"));
             }
         }
     }

@@ -144,7 +144,7 @@ class CacheControlTest {
     @Test
     void allRequestDirectivesAreRead() {
         assertEquals(
-                new CacheControl.Request(true, true, true, 1, 2, 3),
+                new CacheControl.Request(true, true, true, 1, 3),
                 request(
                         "no-cache, no-store, only-if-cached, max-age=1, max-stale=2, min-fresh=3,"
                                 + " stale-if-error=4"));
@@ -154,13 +154,6 @@ class CacheControlTest {
     @DisplayName("RFC 9111 §5.2.3: a cache must ignore unrecognized directives")
     void unknownDirectivesAreIgnored() {
         assertEquals(CacheControl.Request.NONE, request("nothing-to-see-here"));
-    }
-
-    @Test
-    @DisplayName("RFC 9111 §5.2.1.2: max-stale without a value accepts any age")
-    void maxStaleWithoutValue() {
-        assertEquals(CacheControl.MAX_DELTA_SECONDS, request("max-stale").maxStale());
-        assertEquals(0, request("max-stale=x").maxStale());
     }
 
     @Test

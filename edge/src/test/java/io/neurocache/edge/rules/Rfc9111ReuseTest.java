@@ -72,11 +72,10 @@ class Rfc9111ReuseTest {
     }
 
     @Test
-    @DisplayName("§5.2.1.2: request max-stale")
+    @DisplayName("§5.2.1.2: request max-stale is advisory")
     void requestMaxStale() {
-        Reuse allowed = Reuse.MAX_STALE;
-        assertEquals(allowed, after10("max-stale=5", "max-age=5"));
-        assertEquals(allowed, after10("max-stale", "max-age=1"));
+        assertEquals(Reuse.STALE, after10("max-stale=5", "max-age=5"));
+        assertEquals(Reuse.STALE, after10("max-stale", "max-age=1"));
         assertEquals(Reuse.STALE, after10("max-stale=4", "max-age=5"));
     }
 
@@ -98,7 +97,7 @@ class Rfc9111ReuseTest {
         assertEquals(Reuse.FRESH, Reuse.decide(only, fresh, after(10)));
         assertEquals(Reuse.GATEWAY_TIMEOUT, Reuse.decide(only, stale, after(10)));
         assertEquals(
-                Reuse.MAX_STALE,
+                Reuse.GATEWAY_TIMEOUT,
                 Reuse.decide(directives("only-if-cached, max-stale"), stale, after(10)));
         assertEquals(
                 Reuse.GATEWAY_TIMEOUT,

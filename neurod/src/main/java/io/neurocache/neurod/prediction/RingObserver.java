@@ -201,8 +201,7 @@ public final class RingObserver implements CacheObserver {
 
     /** Such a request would not have reached the origin, so its hit has saved nothing. */
     private static boolean neverWaits(RequestRecord response) {
-        CacheControl.Request directives = CacheControl.ofRequest(response.request().fields());
-        return directives.onlyIfCached() || directives.maxStale() != CacheControl.ABSENT;
+        return CacheControl.ofRequest(response.request().fields()).onlyIfCached();
     }
 
     private boolean isSampled(Event event, RequestRecord response) {

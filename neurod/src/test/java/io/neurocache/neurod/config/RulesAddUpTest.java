@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.cache.CacheRequest;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
@@ -346,5 +347,17 @@ final class RulesAddUpTest {
                         "{ path: '/blog/**', origin: 'http://blog', set-cookie: " + ofRoute + " }");
 
         assertEquals(SetCookie.REFUSE, route(routes, "/blog/shop/cart").get(RouteKey.SET_COOKIE));
+    }
+
+    @Test
+    void anObjectIsMatchedAsItsOriginGetsIt() throws Exception {
+        Routes routes =
+                read(
+                        "sites: { '*': { origin: 'http://app', routes: [{ path: '/admin/**', allow:"
+                                + " 10.0.0.1 }] } }");
+        Route route =
+                CacheRequest.ofKey(routes, request("/cache//x/admin/a"), "/x/admin/a", 0).route();
+
+        assertFalse(Objects.requireNonNull(route).access().permits(STRANGER));
     }
 }
