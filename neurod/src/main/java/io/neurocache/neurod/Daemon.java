@@ -7,9 +7,12 @@ import io.neurocache.base.Version;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.address.HostPort;
+import io.neurocache.edge.config.Listener;
+import io.neurocache.edge.config.Site;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.admin.Greeting;
+import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
@@ -20,6 +23,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -233,28 +237,41 @@ public final class Daemon {
         }
     }
 
-    /** The dashboard may have changed the sites since the last start. The later change counts. */
-    private void followArguments(Node node, Path last)
-            throws StartException, IOException, InterruptedException {
-        String text = settings.ownOrigins();
-        String before = Files.exists(last) ? Files.readString(last) : "";
-        if (Files.exists(settings.clusterOrigins())) {
-            if (before.isEmpty() || before.equals(text) || node.membership.members().size() > 1) {
-                LOG.warn(
-                        "using the sites as changed by neuroctl or the dashboard: neuroctl config"
-                                + " view");
-                return;
-            }
-            try {
+    /**
+     * Lets new arguments replace a trial that the dashboard has changed. Sites that others can
+     * reach, or that admit only some, keep their configuration.
+     */
+    private void followArguments(Node node, Path last) throws InterruptedException {
+        List<Listener> listeners = settings.origins().listeners();
+        boolean isTrial =
+                node.membership.members().size() == 1
+                        && !listeners.isEmpty()
+                        && listeners.stream().allMatch(each -> each.address().isLoopback())
+                        && settings.routes().sites().values().stream()
+                                .noneMatch(Site::needsClientCertificate)
+                        && settings.routes().all().stream()
+                                .noneMatch(each -> each.route().access().isRestricted());
+        try {
+            String text = settings.ownOrigins();
+            boolean isNew = !Files.exists(last) || !Files.readString(last).equals(text);
+            boolean isShared = Files.exists(settings.clusterOrigins());
+            if (isShared && isNew && isTrial) {
                 settings.parseClusterOrigins(text);
-            } catch (ConfigException e) {
-                throw new StartException(e.errors().getFirst(), "or use another --data-dir", e);
+                ClusterConfig.Version current = node.clusterConfig.current();
+                if (!current.text().equals(text)
+                        && node.clusterConfig.apply(text, current.number()).isPresent()) {
+                    LOG.warn("new arguments replace earlier changes: see neuroctl config history");
+                }
+            } else if (isShared) {
+                LOG.warn(
+                        "using the sites of neuroctl config view instead of the arguments; change"
+                                + " them there, or use another --data-dir");
             }
-            var _ = node.clusterConfig.apply(text, node.clusterConfig.current().number());
-            LOG.warn("new arguments replace all earlier changes; undo: neuroctl config rollback");
-        }
-        if (!before.equals(text)) {
-            AtomicFiles.writeSecret(last, text.getBytes(UTF_8));
+            if (isNew) {
+                AtomicFiles.writeSecret(last, text.getBytes(UTF_8));
+            }
+        } catch (ConfigException | IOException e) {
+            LOG.warn("cannot store the sites in the arguments: {}", e.getMessage());
         }
     }
 

@@ -191,7 +191,7 @@ class DocumentationIT {
     }
 
     @Test
-    void changesToASiteLastUntilTheArgumentsChange() throws Exception {
+    void onlyOtherArgumentsReplaceChangesAndOnlyInATrial() throws Exception {
         Path data = folder.resolve("changed");
         String server = "127.0.0.1:" + origin.getAddress().getPort();
         try (NeurodProcess first = startWith(data, server)) {
@@ -208,6 +208,13 @@ class DocumentationIT {
             assertTrue(
                     new String(other.get("/admin/config?version=1").body(), UTF_8)
                             .contains("ttl: 7h"));
+            other.neuroctl(data, 0, "site", "set", "shop.example", "allow=10.0.0.1");
+            other.stop();
+        }
+        try (NeurodProcess restricted = startWith(data, server)) {
+            assertTrue(
+                    restricted.log().contains("Site         https://shop.example:"),
+                    restricted::log);
         }
     }
 
