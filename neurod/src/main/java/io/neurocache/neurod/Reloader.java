@@ -202,6 +202,7 @@ final class Reloader {
             }
             throw e;
         }
+        succeeded(next);
         activeVersion = shared.number();
         if (isNew) {
             record("Applied version " + activeVersion + " of origins.yaml");
@@ -249,6 +250,7 @@ final class Reloader {
             copyCertificates(next);
             if (activeVersion == shared.number()) {
                 replace(next, loadCertificates(next), security);
+                succeeded(next);
                 record("Reloaded the configuration");
             } else {
                 storeAndReplace(next, loadCertificates(next), security);
@@ -352,7 +354,6 @@ final class Reloader {
                 node.wasConfigured || isOpen() ? routes : Routes.PENDING, nextCertificates);
         origins = next;
         certificates = nextCertificates;
-        errors = List.of();
         nextListenNanos = System.nanoTime();
         if (isOpen()) {
             node.certificateManager.configure(next.acme(), security.requireSecret());
@@ -362,6 +363,12 @@ final class Reloader {
         node.raft.replaceSecurity(security);
         node.tokens.useSecret(security.requireSecret());
         node.reopenAccessLog(next);
+    }
+
+    /** Ends the errors of earlier attempts. A new certificate alone does not. */
+    private void succeeded(Origins next) {
+        Routes routes = next.routes();
+        errors = List.of();
         node.metrics.health().reloaded(needsRestart(next));
         String changed = routes.all().size() + " routes, certificate and secret";
         node.events.bus().publish(new EventBody.Reload(true, changed, ""));

@@ -1,7 +1,9 @@
 package io.neurocache.neurod;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,8 +98,12 @@ class NodeIT {
 
     /** Runs a node that is to stop as soon as it has started. */
     private void run() throws Exception {
+        run(Node::new);
+    }
+
+    private void run(Daemon.Starter starter) throws Exception {
         Settings settings = TestSettings.read(options, Map.of());
-        Daemon daemon = new Daemon(settings, Node::new, Clock.systemUTC(), new SecureRandom());
+        Daemon daemon = new Daemon(settings, starter, Clock.systemUTC(), new SecureRandom());
         daemon.requestStop();
         daemon.run();
     }
@@ -134,6 +141,28 @@ class NodeIT {
         assertEquals(PARTS, logged("started "));
         assertEquals(PARTS.reversed(), logged("closing "));
         assertNothingIsLeft();
+    }
+
+    @Test
+    void aRenewedCertificateDoesNotHideAFailedReload() throws Exception {
+        Path file =
+                Files.writeString(
+                        folder.resolve("origins.yaml"), "sites: { '*': 'http://app' }\nlisten: []");
+        set("--origins", file);
+        Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(1_000));
+        Daemon.Starter starter =
+                (settings, config, certificates, data, onFailure) -> {
+                    Node node = new Node(settings, config, certificates, data, onFailure);
+                    Reloader reloader = new Reloader(settings, node, certificates, later, () -> {});
+                    Files.writeString(file, "typo: 1");
+                    assertDoesNotThrow(() -> reloader.reload());
+                    reloader.renew();
+                    assertNotEquals(certificates.own(), node.edge.certificates().own());
+                    assertTrue(node.metrics.health().reload().error().contains("typo"));
+                    return node;
+                };
+
+        run(starter);
     }
 
     /** What prevents a start, and how many parts are open by then. */

@@ -94,7 +94,9 @@ public class RequestRecord {
     }
 
     public final Outcome outcome() {
-        return status >= 500 && source.isOfVisitor() ? Outcome.ERROR : source;
+        // Port scanners get these two all day.
+        boolean isUnsupported = source == Outcome.LOCAL && (status == 501 || status == 505);
+        return status >= 500 && source.isOfVisitor() && !isUnsupported ? Outcome.ERROR : source;
     }
 
     /** Returns whether a visitor's GET got content: what prediction learns from. */

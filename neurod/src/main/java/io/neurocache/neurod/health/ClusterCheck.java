@@ -117,7 +117,7 @@ public final class ClusterCheck {
     private static Finding down(int id, boolean mayRemove) {
         return Kind.NODE_DOWN.about(
                 "n" + id,
-                "n" + id + " is down, the others carry its traffic.",
+                "n" + id + " is down.",
                 mayRemove
                         ? ("Start neurod there, or remove it: neuroctl cluster remove %1$d. If it"
                                + " is dead, neuroctl cluster fence %1$d confirms pending purges.")

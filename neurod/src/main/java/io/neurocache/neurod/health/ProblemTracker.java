@@ -98,7 +98,7 @@ final class ProblemTracker {
         List<Problem> current = new ArrayList<>();
         for (Iterator<Entry> each = entries.values().iterator(); each.hasNext(); ) {
             Entry entry = each.next();
-            long absentMillis = nowMillis - entry.lastMillis;
+            long absentMillis = Math.abs(nowMillis - entry.lastMillis);
             boolean isOver = entry.reported == null || ended.contains(entry.finding.id());
             if (isOver ? absentMillis > 0 : absentMillis >= CALM_MILLIS) {
                 each.remove();

@@ -12,6 +12,7 @@ final class RecentErrors {
     private final long[] requests = new long[SECONDS + 1];
     private final long[] errors = new long[SECONDS + 1];
     private int next;
+    private long errorsInARow;
     private boolean isEmpty = true;
 
     /** Adds the numbers since the start. To be called every second. */
@@ -21,6 +22,8 @@ final class RecentErrors {
             Arrays.fill(requests, allRequests);
             Arrays.fill(errors, allErrors);
         }
+        long newErrors = allErrors - errors[last()];
+        errorsInARow = allRequests - requests[last()] > newErrors ? 0 : errorsInARow + newErrors;
         requests[next] = allRequests;
         errors[next] = allErrors;
         next = (next + 1) % requests.length;
@@ -29,6 +32,7 @@ final class RecentErrors {
     /** Starts again, as if nothing had happened before. */
     void forget() {
         isEmpty = true;
+        errorsInARow = 0;
     }
 
     private int last() {
@@ -47,5 +51,10 @@ final class RecentErrors {
         return recentErrors > 0
                 && recentErrors * share >= recentRequests
                 && (recentErrors >= MIN_ERRORS || 2 * recentErrors >= recentRequests);
+    }
+
+    /** Returns whether the last requests have all failed, however long ago. */
+    boolean haveLastFailed() {
+        return errorsInARow >= MIN_ERRORS;
     }
 }

@@ -77,7 +77,9 @@ final class TrafficCheck {
                 ended.add(Finding.id(Kind.ORIGIN_FAILING, address.toString()));
                 continue;
             }
-            if (outage != null || recent.isAtLeastOneIn(CALLS_PER_ERROR)) {
+            if (outage != null
+                    || recent.haveLastFailed()
+                    || recent.isAtLeastOneIn(CALLS_PER_ERROR)) {
                 String name = "Origin " + address.hostAndPort();
                 String message =
                         outage == null

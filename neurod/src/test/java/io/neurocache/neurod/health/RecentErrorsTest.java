@@ -50,4 +50,18 @@ class RecentErrorsTest {
         assertFalse(isFailing(1_000, 19));
         assertTrue(isFailing(0, 1));
     }
+
+    @Test
+    void errorsInARowCountUntilARequestSucceeds() {
+        isFailing(0, 0);
+        isFailing(2, 2);
+        assertFalse(recent.haveLastFailed());
+        isFailing(1, 1);
+        for (int second = 0; second < 600; second++) {
+            isFailing(0, 0);
+        }
+        assertTrue(recent.haveLastFailed());
+        isFailing(1, 0);
+        assertFalse(recent.haveLastFailed());
+    }
 }

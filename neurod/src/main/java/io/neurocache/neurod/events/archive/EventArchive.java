@@ -132,7 +132,7 @@ public final class EventArchive {
                 store.report(next, now);
             }
         }
-        over.forEach((id, last) -> store.report(last.ended(now), now));
+        over.forEach((id, last) -> store.report(last.ended(Math.max(now, last.until())), now));
         open.keySet().removeAll(over.keySet());
     }
 

@@ -27,6 +27,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Carries events from their publishers to the journal and from there to readers, on one thread.
@@ -193,18 +194,19 @@ public final class EventBus implements EventLog {
 
     // The event bus thread.
 
-    // Top of the thread: an error here must not stop the node, which can serve without events.
+    // Top of the thread: an error here must not end health checks and notifications.
     @SuppressWarnings("CatchingUnchecked")
     private void run(LongConsumer ticker) {
-        try {
-            while (!isClosed) {
+        Level level = Level.ERROR;
+        while (!isClosed && !Thread.currentThread().isInterrupted()) {
+            try {
                 runOnce(ticker);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            } catch (RuntimeException e) {
+                LOG.atLevel(level).setCause(e).log("internal error, some events are lost");
+                level = Level.DEBUG;
             }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException e) {
-            LOG.error("event thread failed, /wire is no longer updated", e);
-            isStopping = true;
         }
         readers.forEach(LiveReader::end);
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -488,5 +489,16 @@ class EventBusTest {
             eventBus.publish(VOTE);
         }
         assertEquals(5, eventBus.dropped());
+    }
+
+    @Test
+    void ticksContinueAfterOneHasThrown() throws InterruptedException {
+        CountDownLatch ticked = new CountDownLatch(1);
+        inTick.add(() -> {
+            throw new IllegalStateException("a bug in a check");
+        });
+        inTick.add(ticked::countDown);
+
+        assertTrue(ticked.await(20, TimeUnit.SECONDS));
     }
 }
