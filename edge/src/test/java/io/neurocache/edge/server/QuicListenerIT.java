@@ -12,13 +12,17 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.handler.codec.quic.QuicChannelOption;
+import io.neurocache.edge.exchange.ResponseListener;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -33,12 +37,15 @@ final class QuicListenerIT {
     private final Set<String> threads = ConcurrentHashMap.newKeySet();
 
     private TestServer server(int loops) throws IOException {
+        return server(loops, _ -> threads.add(Thread.currentThread().getName()));
+    }
+
+    private static TestServer server(int loops, ResponseListener listener) throws IOException {
         return new TestServer(
                 IoThreads.start(IoThreads.Transport.BEST, loops),
                 options ->
                         options.withIdentity(TestIdentity.shared().certificate())
-                                .withResponseListener(
-                                        _ -> threads.add(Thread.currentThread().getName())));
+                                .withResponseListener(listener));
     }
 
     @Test
@@ -50,6 +57,28 @@ final class QuicListenerIT {
             }
         }
         assertEquals(Set.of("edge-io-0", "edge-io-1"), threads);
+    }
+
+    @Test
+    void withEpollTheKernelSplitsPackets() throws Exception {
+        var segments = new CompletableFuture<Integer>();
+        ResponseListener listener =
+                response ->
+                        segments.complete(
+                                ((BaseExchange) response)
+                                        .connection()
+                                        .config()
+                                        .getOption(
+                                                QuicChannelOption
+                                                        .SEGMENTED_DATAGRAM_PACKET_ALLOCATOR)
+                                        .maxNumSegments());
+        try (TestServer server = server(1, listener)) {
+            assumeTrue(
+                    server.threads.epoll()
+                            && EpollDatagramChannel.isSegmentedDatagramPacketSupported());
+            get(server.secure("/"));
+            assertTrue(segments.get(1, TimeUnit.MINUTES) > 1);
+        }
     }
 
     @Test

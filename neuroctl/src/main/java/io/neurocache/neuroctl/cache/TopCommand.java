@@ -69,7 +69,7 @@ public final class TopCommand implements Action.OnEdge {
 
     @Option(
             names = {"-w", "--watch"},
-            description = "Refresh every 3 seconds.")
+            description = "Refresh every 3 seconds until Ctrl-C.")
     boolean isWatching;
 
     @Override

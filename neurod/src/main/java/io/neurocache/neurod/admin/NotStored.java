@@ -2,6 +2,7 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.AccessRules;
+import io.neurocache.edge.config.CookieFilter;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.http.UrlPath;
@@ -199,6 +200,10 @@ final class NotStored {
         Route route = report.route();
         if (route != null && route.find(RouteKey.SET_COOKIE) == StorePolicy.SetCookie.STRIP) {
             return Change.of("strip does not apply to a request that may have credentials.");
+        }
+        CookieFilter passed = route == null ? null : route.cookieFilter();
+        if (passed != null && !passed.names().isEmpty()) {
+            return Change.of("If all visitors get the same page, stop setting the cookie there.");
         }
         String path = UrlPath.of(report.request().target()).literal();
         if (route == null
