@@ -16,27 +16,15 @@ import java.nio.charset.StandardCharsets;
 /**
  * Handles requests on a public listener. Only the hosts of sites are served, all paths belong to
  * them, and http is redirected to https.
+ *
+ * @param httpsPort the port to redirect to; 0 for the one that the client used
  */
-final class SiteHandler implements ExchangeHandler {
+record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges)
+        implements ExchangeHandler {
     /** Certificate authorities request these paths over http (RFC 8555 §8.3). */
     private static final String CHALLENGES = "/.well-known/acme-challenge/";
 
     static final int HTTPS_PORT = 443;
-
-    private final EdgeHandler pages;
-    private final int httpsPort;
-    private final ChallengeSource challenges;
-
-    /**
-     * Creates a handler.
-     *
-     * @param httpsPort the port to redirect to; 0 for the one that the client used
-     */
-    SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges) {
-        this.pages = pages;
-        this.httpsPort = httpsPort;
-        this.challenges = challenges;
-    }
 
     /**
      * Removes the field of peers, which only use the node's own listener, and a token of this node

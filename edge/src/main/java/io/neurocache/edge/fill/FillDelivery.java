@@ -12,33 +12,15 @@ import java.util.function.Consumer;
  * Gives the result of a fill to the requests that wait for it. The initiator gets it in any case.
  * The others look the object up again if a purge has covered the result in the meantime, because
  * they may have arrived after that purge, or if it is not for them.
+ *
+ * @param reason why the object is fetched, for {@code Cache-Status}
+ * @param startNanos when the fill started, by the monotonic clock
  */
-final class FillDelivery {
-    private final WaitingRequests waiting;
-    private final PurgeGuard purgeGuard;
-    private final CacheStatus.Reason reason;
-    private final long startNanos;
-
-    /**
-     * Creates one for a fill that starts now.
-     *
-     * @param reason why the object is fetched, for {@code Cache-Status}
-     */
-    FillDelivery(
-            WaitingRequests waiting,
-            PurgeGuard purgeGuard,
-            CacheStatus.Reason reason,
-            long startNanos) {
-        this.startNanos = startNanos;
-        this.waiting = waiting;
-        this.purgeGuard = purgeGuard;
-        this.reason = reason;
-    }
-
-    /** Returns when the fill started, by the monotonic clock. */
-    long startNanos() {
-        return startNanos;
-    }
+record FillDelivery(
+        WaitingRequests waiting,
+        PurgeGuard purgeGuard,
+        CacheStatus.Reason reason,
+        long startNanos) {
 
     /** Streams a response that is still being received to all waiting requests. */
     void stream(FillResponse response, ResponseSource source) {

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Listens for HTTP/3, with a socket for each event loop if they use epoll. Other systems do not
  * spread datagrams over the sockets of a port.
  */
-final class QuicListener {
+record QuicListener(ServerContext serverContext, IoThreads threads, ChannelGroup connections) {
     private static final Logger LOG = LoggerFactory.getLogger(QuicListener.class);
 
     private static final int RECEIVE_BUFFER_BYTES = 2 << 20;
@@ -53,16 +53,6 @@ final class QuicListener {
     private static final int STREAM_WINDOW_BYTES = 256 << 10;
     private static final int CONTROL_STREAM_WINDOW_BYTES = 16 << 10;
     private static final int CONTROL_STREAMS = 8;
-
-    private final ServerContext serverContext;
-    private final IoThreads threads;
-    private final ChannelGroup connections;
-
-    QuicListener(ServerContext serverContext, IoThreads threads, ChannelGroup connections) {
-        this.serverContext = serverContext;
-        this.threads = threads;
-        this.connections = connections;
-    }
 
     /** Returns the sockets. */
     ChannelGroup bind(InetSocketAddress address) throws IOException {

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.join;
 
+import io.neurocache.base.Check;
 import io.neurocache.cluster.client.Endpoint;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -21,9 +22,7 @@ record Invitation(String authority, String secret, Endpoint server) {
     /** Parses the text, or throws {@link IllegalArgumentException} without quoting the token. */
     static Invitation parse(String text) {
         Matcher parts = FORMAT.matcher(text);
-        if (!parts.matches()) {
-            throw new IllegalArgumentException("an invitation has the form nc1-TOKEN@HOST:PORT");
-        }
+        Check.argument(parts.matches(), "an invitation has the form nc1-TOKEN@HOST:PORT");
         String hex = HexFormat.of().formatHex(Base64.getUrlDecoder().decode(parts.group(1)));
         return new Invitation(
                 hex.substring(0, 2 * BYTES),

@@ -36,10 +36,4 @@ public record MemberAddress(int id, String host, int port, String service, Kind 
     public String raft() {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }
-
-    static String withoutBrackets(String host) {
-        return host.startsWith("[") && host.endsWith("]")
-                ? host.substring(1, host.length() - 1)
-                : host;
-    }
 }

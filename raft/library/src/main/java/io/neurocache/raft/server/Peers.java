@@ -94,7 +94,7 @@ public final class Peers {
             return;
         }
         int colon = memberEndpoints.raft().lastIndexOf(':');
-        String host = MemberAddress.withoutBrackets(memberEndpoints.raft().substring(0, colon));
+        String host = memberEndpoints.raft().substring(0, colon).replaceAll("[\\[\\]]", "");
         int port = Integer.parseInt(memberEndpoints.raft().substring(colon + 1));
         links.computeIfAbsent(id, this::link).connectTo(host, port);
     }

@@ -85,14 +85,11 @@ public final class ByteSink {
     }
 
     public ByteSink number(long value) {
-        if (value == Long.MIN_VALUE) {
-            return ascii("-9223372036854775808");
+        if (value < 0) {
+            return ascii(Long.toString(value));
         }
         ensure(MAX_NUMBER_BYTES);
-        if (value < 0) {
-            array[length++] = '-';
-        }
-        long rest = Math.abs(value);
+        long rest = value;
         int end = length + digits(rest);
         for (int i = end - 1; i >= length; i--) {
             array[i] = (byte) ('0' + rest % 10);

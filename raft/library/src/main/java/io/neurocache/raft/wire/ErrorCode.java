@@ -1,5 +1,6 @@
 package io.neurocache.raft.wire;
 
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The error codes of replies. */
@@ -35,12 +36,7 @@ public enum ErrorCode {
 
     /** Returns the code with this text, or null. */
     public static @Nullable ErrorCode of(String text) {
-        for (ErrorCode code : values()) {
-            if (code.text.equals(text)) {
-                return code;
-            }
-        }
-        return null;
+        return Stream.of(values()).filter(code -> code.text.equals(text)).findFirst().orElse(null);
     }
 
     /** Returns the code as it appears in replies. */
