@@ -1,29 +1,21 @@
 package io.neurocache.neurod;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Version;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.address.HostPort;
-import io.neurocache.edge.config.Listener;
-import io.neurocache.edge.config.Site;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.admin.Greeting;
-import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -209,9 +201,6 @@ public final class Daemon {
                         "see --tls-cert and --tls-key in neurod --help",
                         () -> settings.loadCertificates(settings.origins(), clock));
         try (Node node = start(token, certificates, data)) {
-            if (settings.options().hasSites()) {
-                followArguments(node, data.path().resolve("arguments.yaml"));
-            }
             Reloader reloader =
                     new Reloader(
                             settings, node, certificates, clock, () -> request(Request.UPDATE));
@@ -234,44 +223,6 @@ public final class Daemon {
             node.announceStop();
             var _ = node.edge.drain(SWITCH_DRAIN_TIMEOUT);
             return true;
-        }
-    }
-
-    /**
-     * Lets new arguments replace a trial that the dashboard has changed. Sites that others can
-     * reach, or that admit only some, keep their configuration.
-     */
-    private void followArguments(Node node, Path last) throws InterruptedException {
-        List<Listener> listeners = settings.origins().listeners();
-        boolean isTrial =
-                node.membership.members().size() == 1
-                        && !listeners.isEmpty()
-                        && listeners.stream().allMatch(each -> each.address().isLoopback())
-                        && settings.routes().sites().values().stream()
-                                .noneMatch(Site::needsClientCertificate)
-                        && settings.routes().all().stream()
-                                .noneMatch(each -> each.route().access().isRestricted());
-        try {
-            String text = settings.ownOrigins();
-            boolean isNew = !Files.exists(last) || !Files.readString(last).equals(text);
-            boolean isShared = Files.exists(settings.clusterOrigins());
-            if (isShared && isNew && isTrial) {
-                settings.parseClusterOrigins(text);
-                ClusterConfig.Version current = node.clusterConfig.current();
-                if (!current.text().equals(text)
-                        && node.clusterConfig.apply(text, current.number()).isPresent()) {
-                    LOG.warn("new arguments replace earlier changes: see neuroctl config history");
-                }
-            } else if (isShared) {
-                LOG.warn(
-                        "using the sites of neuroctl config view instead of the arguments; change"
-                                + " them there, or use another --data-dir");
-            }
-            if (isNew) {
-                AtomicFiles.writeSecret(last, text.getBytes(UTF_8));
-            }
-        } catch (ConfigException | IOException e) {
-            LOG.warn("cannot store the sites in the arguments: {}", e.getMessage());
         }
     }
 
@@ -304,8 +255,15 @@ public final class Daemon {
         if (!reloader.isOpen()) {
             LOG.info("serving no sites until the cluster's configuration is active");
         } else if (settings.options().hasSites()) {
-            new Greeting(node.edge, reloader.origins(), System.out).print(shown);
+            new Greeting(node.edge, settings.origins(), System.out).print(shown);
         }
+        if (settings.options().hasSites() && Files.exists(settings.clusterOrigins())) {
+            LOG.warn(
+                    "ignoring the sites in the arguments: this data directory has a configuration"
+                            + " from neuroctl or the dashboard; change it there, or use another"
+                            + " --data-dir");
+        }
+
         if (!settings.listen().isLoopback()) {
             LOG.info("remote writes and admin requests need the token in {}", data.token());
         }

@@ -166,7 +166,9 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         if (!cluster.status().role().equals("leader")) {
             return;
         }
-        boolean isIssued = !store.readAndRenew(CERTIFICATE + host).text().isEmpty();
+        store.readAndRenew(ACCOUNT);
+        String certificate = store.readAndRenew(CERTIFICATE + host).text();
+        boolean isIssued = !certificate.isEmpty();
         Stored stored = store.readAndRenew(PLAN + host);
         RenewalPlan plan = RenewalPlan.parse(stored.text());
         String authority = acme.directory().toString();
@@ -176,9 +178,14 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
             if (store.replace(PLAN + host, stored.content(), next.text())) {
                 order(acme, host, next, isIssued && plan.directory().equals(authority));
             }
-        } else if (isIssued && plan.failures() == 0) {
+        } else if (isIssued && plan.failures() == 0 && isInFile(host, certificate)) {
             followRenewalInfo(acme, host, stored, plan);
         }
+    }
+
+    private boolean isInFile(String host, String certificate) throws IOException {
+        Path file = Acme.file(directory, host);
+        return Files.exists(file) && Files.readString(file).equals(certificate);
     }
 
     private boolean copy(String host, Stored stored) throws IOException {
@@ -194,7 +201,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         } else if (!stored.text().isEmpty()) {
             Path file = Acme.file(directory, host);
             Files.createDirectories(file.resolveSibling("."), AtomicFiles.mode("rwx------"));
-            if (!Files.exists(file) || !Files.readString(file).equals(stored.text())) {
+            if (!isInFile(host, stored.text())) {
                 AtomicFiles.writeSecret(file, stored.text().getBytes(US_ASCII));
                 isNew = true;
             }

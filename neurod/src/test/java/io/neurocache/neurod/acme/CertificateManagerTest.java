@@ -1,5 +1,6 @@
 package io.neurocache.neurod.acme;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -149,5 +150,20 @@ final class CertificateManagerTest {
         assertEquals("text", store.read("plan/" + HOST).text());
         store.setSecret(SharedSecret.of(List.of(OLD)));
         assertTrue(store.read("plan/" + HOST).isUnreadable());
+    }
+
+    @Test
+    void theLeaderSealsTheAccountAgainWithoutAnOrder() throws Exception {
+        cluster.role = "leader";
+        try (CertificateManager manager = start(OLD)) {
+            await(() -> manager.failed() == 1);
+        }
+        store.setSecret(SharedSecret.of(List.of(NEW)));
+        assertTrue(store.read("account").isUnreadable());
+
+        try (CertificateManager manager = start(NEW, OLD)) {
+            await(() -> !assertDoesNotThrow(() -> store.read("account")).isUnreadable());
+            assertEquals(0, manager.failed());
+        }
     }
 }
