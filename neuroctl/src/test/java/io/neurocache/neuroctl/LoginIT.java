@@ -251,6 +251,14 @@ class LoginIT {
     }
 
     @Test
+    void aTokenOfTheClusterIsEncryptedAlsoOnThisHost() throws Exception {
+        environment.put("NEURO_URL", node("ok").replace("https://", ""));
+        assertEquals(0, run("", "put a 1 --secret-file " + folder.resolve("secret")), err);
+        environment.put("NEURO_TOKEN", token);
+        assertEquals(0, run("", "put a 1"), err);
+    }
+
+    @Test
     void aWriteSkipsFailedNodesAndKeepsItsId() throws Exception {
         String down = node("ok");
         nodes.removeLast().stop(0);

@@ -61,7 +61,7 @@ public final class EdgeClient {
     }
 
     private final Endpoint edge;
-    private final boolean isSecure;
+    private final String scheme;
     private final Settings settings;
     private final int timeoutMillis;
 
@@ -75,12 +75,12 @@ public final class EdgeClient {
      */
     EdgeClient(String address, Settings settings) throws CommandException {
         Matcher parts = ADDRESS.matcher(address.strip());
-        this.isSecure = parts.matches() && "https://".equals(parts.group(1));
+        this.scheme = parts.matches() ? Objects.requireNonNullElse(parts.group(1), "") : "";
         this.settings = settings;
         this.timeoutMillis = (int) settings.timeout().toMillis();
         this.member = "";
         try {
-            String port = isSecure && parts.group(3) == null ? ":443" : "";
+            String port = isSecure() && parts.group(3) == null ? ":443" : "";
             this.edge = Endpoint.parse(parts.matches() ? parts.group(2) + port : address);
         } catch (IllegalArgumentException e) {
             throw CommandException.usage(
@@ -91,7 +91,7 @@ public final class EdgeClient {
 
     private EdgeClient(EdgeClient other, int timeoutMillis, String member) {
         this.edge = other.edge;
-        this.isSecure = other.isSecure;
+        this.scheme = other.scheme;
         this.settings = other.settings;
         this.timeoutMillis = timeoutMillis;
         this.member = member;
@@ -154,6 +154,10 @@ public final class EdgeClient {
         }
     }
 
+    private boolean isSecure() {
+        return scheme.equals("https://");
+    }
+
     /** Returns HOST:PORT. */
     public String address() {
         return member.isEmpty() ? edge.toString() : member;
@@ -161,7 +165,7 @@ public final class EdgeClient {
 
     /** Returns the URL of the edge for a browser. */
     public String url() throws IOException {
-        boolean isPlain = !isSecure && InetAddress.getByName(edge.host()).isLoopbackAddress();
+        boolean isPlain = !isSecure() && InetAddress.getByName(edge.host()).isLoopbackAddress();
         return (isPlain ? "http://" : "https://") + edge;
     }
 
@@ -288,7 +292,9 @@ public final class EdgeClient {
             throw CommandException.usage("the token is not valid", "a token is one word of ASCII");
         }
         boolean hasToken = !token.isEmpty() && !object.isPage();
-        boolean isTls = isSecure || object.scheme().equals("https") || (hasToken && !isLocal);
+        // Any user of this host can listen on the port of a node that is down.
+        boolean needsProof = !isLocal || (scheme.isEmpty() && EdgeTls.isOfCluster(settings, token));
+        boolean isTls = isSecure() || object.scheme().equals("https") || (hasToken && needsProof);
         URL url = new URL(isTls ? "https" : "http", address.getHostAddress(), edge.port(), path);
         HttpURLConnection connection = open(url, timeoutMillis);
         String host = object.isPage() ? object.host() : edge.toString();

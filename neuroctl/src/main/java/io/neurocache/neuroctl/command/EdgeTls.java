@@ -65,6 +65,12 @@ final class EdgeTls extends SSLSocketFactory {
         this.host = host;
     }
 
+    /** Returns whether a token is valid on all nodes. These can then be recognized. */
+    static boolean isOfCluster(Settings settings, String token) throws IOException {
+        return HASH.matcher(token).matches()
+                || settings.secret().filter(each -> each.adminTokens().contains(token)).isPresent();
+    }
+
     /** Returns whom a client with these settings and this token trusts. */
     static Trust trust(Settings settings, String token, boolean isLocal) throws IOException {
         List<String> hashes = new ArrayList<>();
