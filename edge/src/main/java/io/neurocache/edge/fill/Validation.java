@@ -1,13 +1,13 @@
 package io.neurocache.edge.fill;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
-import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheTag;
@@ -139,16 +139,25 @@ final class Validation implements AutoCloseable {
     }
 
     /**
-     * Removes the stored response if a guest gets one in its place that is not stored. Otherwise a
-     * page that was withdrawn or made private would be served for as long as it may be stale.
+     * Removes an expired response if a guest gets one in its place that is not stored. Otherwise a
+     * page that was withdrawn would be served for as long as it may be stale. Clients can provoke a
+     * 403, so it must not cost a fresh response or the slices of a film.
      */
     void notStored(int status) {
-        RequestHead head = request.head();
+        StoredHead old = stale.head();
+        Fields fields = request.storePolicy().keyFields().removeFrom(request.head().fields());
+        boolean isExpired =
+                old.freshness().ttlSeconds(fills.clock.millis()) <= 0
+                        || old.verdict(fills.cluster.activePurges(), request.key())
+                                != Verdict.CURRENT;
+        boolean isGuest =
+                Storability.mayCollapse(request.head())
+                        && Credentials.find(fields) == null
+                        && !fields.contains("Sec-Purpose");
         if ((status < 400 || WITHDRAWN.contains(status))
-                && !request.isPrefetch()
-                && Storability.mayCollapse(head)
-                && Credentials.find(request.storePolicy().keyFields().removeFrom(head.fields()))
-                        == null) {
+                && isExpired
+                && isGuest
+                && !old.isSliced()) {
             fills.store.discard(stale.handle());
         }
     }

@@ -393,6 +393,7 @@ class OutageTest {
         "429, Accept, true",
         "500, Accept, true",
         "200, Cookie, true",
+        "403, Sec-Purpose, true",
         "401, Authorization, true"
     })
     void aPageThatGuestsNoLongerGetIsNotServedStale(int status, String field, boolean isKept)
@@ -414,6 +415,25 @@ class OutageTest {
             assertEquals(
                     isKept ? 200 : 504,
                     rig.get("/a", "Cache-Control", "only-if-cached").statusCode());
+        }
+    }
+
+    @Test
+    void aClientThatTheOriginRefusesRemovesNoFreshPage() throws Exception {
+        String file = "HTTP/1.1 200 OK\r\nLast-Modified: Sat, 01 Jan 2000 00:00:00 GMT\r\n";
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) ->
+                        with.send(
+                                (request.field("If-Modified-Since") == null
+                                                ? file
+                                                : "HTTP/1.1 403 X\r\n")
+                                        + "Content-Length: 1\r\n\r\nx"));
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            rig.get("/a");
+            assertEquals(403, rig.get("/a", "Cache-Control", "no-cache").statusCode());
+
+            assertEquals(200, rig.get("/a", "Cache-Control", "only-if-cached").statusCode());
         }
     }
 
