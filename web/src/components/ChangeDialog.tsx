@@ -37,7 +37,7 @@ function Review({ change, onClose }: { change: Change; onClose: () => void }) {
             {shown?.base === 0 && !isSame && result === null ? (
                 <p className="soft">
                     From then on, also after an undo, all nodes share one origins.yaml and ignore
-                    their own files. <code>neuroctl config view</code> prints it.
+                    their own files and arguments. <code>neuroctl config view</code> prints it.
                 </p>
             ) : null}
             <Command line={change.command} />

@@ -260,8 +260,8 @@ public final class Daemon {
         if (settings.options().hasSites() && Files.exists(settings.clusterOrigins())) {
             LOG.warn(
                     "ignoring the sites in the arguments: this data directory has a configuration"
-                            + " from neuroctl or the dashboard; change it there, or use another"
-                            + " --data-dir");
+                            + " from neuroctl or the dashboard; to replace it by the arguments, run"
+                            + " neuroctl config rollback 0 and restart neurod");
         }
 
         if (!settings.listen().isLoopback()) {

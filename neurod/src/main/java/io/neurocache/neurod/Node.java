@@ -86,7 +86,6 @@ final class Node implements AutoCloseable {
     final CertificateManager certificateManager;
     final ClusterConfig clusterConfig;
     final Joiner joiner;
-    final EdgeMembership membership;
     final ClusterTokens tokens;
 
     final OperatorHandler operators;
@@ -106,6 +105,7 @@ final class Node implements AutoCloseable {
     private final Models models = new Models();
     private final EvictionManager eviction;
     private final PredictionService prediction;
+    private final EdgeMembership membership;
     private final Shields shields;
     private final RingObserver requests;
     private final TrafficSampler traffic = new TrafficSampler(System.nanoTime());

@@ -391,10 +391,6 @@ final class Reloader {
         return listeners != null && !listeners.isEmpty() && !listeners.equals(next.listeners());
     }
 
-    Origins origins() {
-        return origins;
-    }
-
     boolean isOpen() {
         return listeners != null;
     }

@@ -191,30 +191,21 @@ class DocumentationIT {
     }
 
     @Test
-    void onlyOtherArgumentsReplaceChangesAndOnlyInATrial() throws Exception {
+    void changesOutlastOtherArgumentsUntilARollback() throws Exception {
         Path data = folder.resolve("changed");
         String server = "127.0.0.1:" + origin.getAddress().getPort();
-        try (NeurodProcess first = startWith(data, server)) {
-            first.neuroctl(data, 0, "site", "set", "*", "ttl=7h");
-            first.stop();
-        }
-        try (NeurodProcess same = startWith(data, server)) {
-            assertTrue(new String(same.get("/admin/config").body(), UTF_8).contains("ttl: 7h"));
-            same.stop();
+        try (NeurodProcess trial = startWith(data, server)) {
+            trial.neuroctl(data, 0, "site", "set", "*", "ttl=7h");
+            trial.stop();
         }
         try (NeurodProcess other = startWith(data, "shop.example=" + server)) {
-            assertTrue(other.log().contains("sites are served on https://"), other::log);
-            assertTrue(other.log().contains("Site         https://shop.example:"), other::log);
-            assertTrue(
-                    new String(other.get("/admin/config?version=1").body(), UTF_8)
-                            .contains("ttl: 7h"));
-            other.neuroctl(data, 0, "site", "set", "shop.example", "allow=10.0.0.1");
+            other.await(() -> other.log().contains("neuroctl config rollback 0"), "the hint");
+            assertTrue(new String(other.get("/admin/config").body(), UTF_8).contains("ttl: 7h"));
+            assertTrue(other.neuroctl(data, 1, "config", "rollback", "0").contains("restart it"));
             other.stop();
         }
-        try (NeurodProcess restricted = startWith(data, server)) {
-            assertTrue(
-                    restricted.log().contains("Site         https://shop.example:"),
-                    restricted::log);
+        try (NeurodProcess restarted = startWith(data, "shop.example=" + server)) {
+            assertTrue(restarted.log().contains("sites are served on https://"), restarted::log);
         }
     }
 
