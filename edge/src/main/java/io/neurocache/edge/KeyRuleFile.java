@@ -89,7 +89,7 @@ final class KeyRuleFile {
                                                 .flatMap(List::stream))
                         .distinct()
                         .toList();
-        return new Purge(purge.target(), names, purge.isSoft());
+        return names.isEmpty() ? purge : new Purge(purge.target(), names, purge.isSoft());
     }
 
     /** Records ports at which visitors reach the sites. */

@@ -1,5 +1,6 @@
 package io.neurocache.edge;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.address.OriginAddress;
@@ -12,6 +13,7 @@ import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,5 +38,25 @@ class KeyRuleFileTest {
         Purge purge = new KeyRuleFile(folder.resolve("keys")).asStored(Purges.key(name));
 
         assertEquals(stored, String.join(" ", purge.names()));
+    }
+
+    /** The log takes names that no parser has seen, and a node that cannot apply one stops. */
+    @Test
+    void everyNameCanBeApplied(@TempDir Path folder) {
+        Rule rule = Rules.of(Glob.of("**"), List.of(OriginAddress.parse("http://localhost:1")));
+        KeyRuleFile rules = new KeyRuleFile(folder.resolve("keys"));
+        rules.remember(new Routes(List.of(rule.with(RouteKey.SORT_QUERY, true))));
+        List<String> parts = List.of("", "/", "//", "https://", "a", ":", "?", "#", "%", "[", "é");
+        List<String> pairs = parts.stream().flatMap(a -> parts.stream().map(a::concat)).toList();
+        for (int port : List.of(443, 8080)) {
+            rules.rememberPorts(List.of(port));
+            for (String name :
+                    pairs.stream().flatMap(a -> pairs.stream().map(a::concat)).toList()) {
+                for (Purge.Target target : List.of(Purge.Target.KEYS, Purge.Target.PREFIX)) {
+                    assertDoesNotThrow(
+                            () -> rules.asStored(new Purge(target, List.of(name), false)), name);
+                }
+            }
+        }
     }
 }

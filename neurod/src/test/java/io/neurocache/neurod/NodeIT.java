@@ -3,6 +3,7 @@ package io.neurocache.neurod;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +12,9 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.neurocache.edge.coherence.Cluster.Outcome;
+import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.coherence.Purge.Target;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.config.TestSettings;
@@ -27,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -163,6 +168,23 @@ class NodeIT {
                 };
 
         run(starter);
+    }
+
+    @Test
+    void purgesOfNamesThatNoParserHasSeenStopNoNode() throws Exception {
+        List<String> parts = List.of("/", "//", "https://", ":", "?", "#", "%");
+        List<String> names = parts.stream().flatMap(a -> parts.stream().map(a::concat)).toList();
+        run((settings, config, certificates, data, onFailure) -> {
+            Node node = new Node(settings, config, certificates, data, onFailure);
+            for (String name : names) {
+                for (Target target : List.of(Target.KEYS, Target.PREFIX, Target.TAGS)) {
+                    var outcome = new CompletableFuture<Outcome>();
+                    node.cluster.purge(new Purge(target, List.of(name), false), outcome::complete);
+                    assertInstanceOf(Outcome.Committed.class, outcome.join(), name);
+                }
+            }
+            return node;
+        });
     }
 
     /** What prevents a start, and how many parts are open by then. */
