@@ -66,7 +66,7 @@ class HostileTrafficSlowIT {
                 folder.resolve("origins.yaml"),
                 """
                 origins:
-                  - { pattern: "good/**", origin: "%s", error-ttl: 0s }
+                  - { pattern: "good/**", origin: "%s", error-ttl: 0s, response-timeout: 30s }
                   - { pattern: "dead/**", origin: "http://127.0.0.1:1", connect-timeout: 200ms }
                   - { pattern: "**", origin: "%s", response-timeout: 2s }
                 """
