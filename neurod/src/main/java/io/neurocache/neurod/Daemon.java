@@ -12,7 +12,6 @@ import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -257,12 +256,7 @@ public final class Daemon {
         } else if (settings.options().hasSites()) {
             new Greeting(node.edge, settings.origins(), System.out).print(shown);
         }
-        if (settings.options().hasSites() && Files.exists(settings.clusterOrigins())) {
-            LOG.warn(
-                    "ignoring the sites in the arguments: this data directory has a configuration"
-                            + " from neuroctl or the dashboard; to replace it by the arguments, run"
-                            + " neuroctl config rollback 0 and restart neurod");
-        }
+        reloader.warnOfIgnoredSites();
 
         if (!settings.listen().isLoopback()) {
             LOG.info("remote writes and admin requests need the token in {}", data.token());

@@ -305,6 +305,22 @@ final class Reloader {
         return "it ignores the changes in " + ignored;
     }
 
+    /** Logs if the node was started with other sites than those that all nodes use. */
+    void warnOfIgnoredSites() {
+        Path copy = settings.clusterOrigins();
+        try {
+            String own = Files.exists(copy) ? settings.ownOrigins() : "";
+            if (!own.isEmpty()
+                    && !ClusterConfig.Version.parse(Files.readString(copy)).text().equals(own)) {
+                LOG.warn(
+                        "using the sites as changed by neuroctl or the dashboard, not those of the"
+                            + " command line; neuroctl config rollback 0 discards these changes");
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot compare the sites with those of the cluster: {}", e.toString());
+        }
+    }
+
     private boolean isCopyChanged() throws IOException {
         Path copy = settings.clusterOrigins();
         String text = Files.exists(copy) ? Files.readString(copy) : "";

@@ -26,7 +26,7 @@ public final class AccessTokens {
     public enum Scope {
         /** Metrics, events, the dashboard and everything else that only reads. */
         READ,
-        /** Also removing objects from the cache, which their origins can replace. */
+        /** Also removing objects from the cache, including uploads. */
         PURGE,
         /** Everything. */
         ADMIN

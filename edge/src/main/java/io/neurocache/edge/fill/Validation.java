@@ -147,7 +147,7 @@ final class Validation implements AutoCloseable {
         StoredHead old = stale.head();
         Fields fields = request.storePolicy().keyFields().removeFrom(request.head().fields());
         boolean isExpired =
-                old.freshness().ttlSeconds(fills.clock.millis()) <= 0
+                !old.freshness().isFresh(fills.clock.millis())
                         || old.verdict(fills.cluster.activePurges(), request.key())
                                 != Verdict.CURRENT;
         boolean isGuest =

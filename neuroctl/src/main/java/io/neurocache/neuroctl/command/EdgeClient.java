@@ -291,9 +291,11 @@ public final class EdgeClient {
         if (!token.matches("[!-~]*")) {
             throw CommandException.usage("the token is not valid", "a token is one word of ASCII");
         }
-        boolean hasToken = !token.isEmpty() && !object.isPage();
         // Any user of this host can listen on the port of a node that is down.
         boolean needsProof = !isLocal || (scheme.isEmpty() && EdgeTls.isOfCluster(settings, token));
+        // A node that has just joined or left has another CA.
+        boolean isProbe = isLocal && needsProof && path.equals("/health");
+        boolean hasToken = !token.isEmpty() && !object.isPage() && !isProbe;
         boolean isTls = isSecure() || object.scheme().equals("https") || (hasToken && needsProof);
         URL url = new URL(isTls ? "https" : "http", address.getHostAddress(), edge.port(), path);
         HttpURLConnection connection = open(url, timeoutMillis);

@@ -139,8 +139,8 @@ final class EdgeTls extends SSLSocketFactory {
         }
         return CommandException.failed(
                         "the certificate of " + edge + " " + reason + ", so nothing was sent",
-                        "check the address; use a new token of this cluster, or name the CA with"
-                                + " neuroctl login --ca or NEURO_CA_FILE")
+                        "set NEURO_URL to a name in it, use a new token of this cluster, or name"
+                                + " the CA with neuroctl login --ca or NEURO_CA_FILE")
                 .causedBy(e);
     }
 

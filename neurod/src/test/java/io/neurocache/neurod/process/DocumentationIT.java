@@ -206,6 +206,8 @@ class DocumentationIT {
         }
         try (NeurodProcess restarted = startWith(data, "shop.example=" + server)) {
             assertTrue(restarted.log().contains("sites are served on https://"), restarted::log);
+            restarted.stop();
+            assertFalse(restarted.log().contains("rollback"), restarted::log);
         }
     }
 
