@@ -157,10 +157,12 @@ async function lookBack(page, position, leader) {
 }
 
 async function run(page) {
-    const leader = await eventually("a leader", leaderId);
-    const edge = edges.find((_, i) => i + 1 !== leader);
-    for (const key of AWKWARD_KEYS) await purge(page, edge, key);
+    const first = await eventually("a leader", leaderId);
+    for (const key of AWKWARD_KEYS) await purge(page, edges[first % edges.length], key);
     await watchOrigin(page);
+    // A busy machine may have caused an election since.
+    const leader = await eventually("a leader", leaderId);
+    const edge = edges[leader % edges.length];
     await page.goto(`${edge}/ui/cluster`);
     await eventually(
         `${edges.length} nodes`,
