@@ -17,6 +17,7 @@ import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,9 @@ final class Invalidator {
 
     /** Limits the keys of one purge if they are long. */
     private static final int MAX_CHARS = 512 << 10;
+
+    /** The cluster may reject any other name, and with it those of other visitors. */
+    private static final Pattern NAME = Pattern.compile("[!-~]{1,16384}");
 
     private static final int MAX_WAITING_BYTES = 8 << 20;
     private static final int KEY_OVERHEAD_BYTES = 100;
@@ -89,7 +93,7 @@ final class Invalidator {
             isFound |= cache.variants.remove(key);
         }
         // Drained edges have copies, too.
-        if (isFound || !cache.upstreams.peerPorts().isEmpty()) {
+        if ((isFound || !cache.upstreams.peerPorts().isEmpty()) && NAME.matcher(name).matches()) {
             purgeSoon(loop, name);
         } else {
             settle(name);

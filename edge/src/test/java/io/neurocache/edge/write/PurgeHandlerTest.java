@@ -576,6 +576,10 @@ class PurgeHandlerTest {
                                     drained,
                                     PeerSet.Place.DEFAULT,
                                     PeerSet.Shields.NONE));
+            // The cluster would reject a purge with this name.
+            assertTrue(
+                    rig.ask("POST", "localhost", "/page?\205", "Content-Length: 0")
+                            .startsWith("HTTP/1.1 200"));
             rig.send("POST", "/page", "x");
             List<Purge> soon = rig.cluster().submitted();
             rig.passUntil(() -> !soon.isEmpty(), () -> "nothing is purged elsewhere");
