@@ -34,6 +34,8 @@ public sealed interface EdgeRequest extends Request, Request.Write {
             int min = target == Target.ALL ? 0 : 1;
             int max = target == Target.KEYS || target == Target.TAGS ? Limits.MAX_PURGE_NAMES : min;
             names = Limits.checkList(target.text(), names, min, max, Limits::checkPurgeName);
+            long bytes = names.stream().mapToLong(ByteString::length).sum();
+            Limits.checkRange("bytes of all names", bytes, 0, Limits.MAX_PURGE_BYTES);
         }
 
         /** Creates a purge that is applied each time it is sent. */

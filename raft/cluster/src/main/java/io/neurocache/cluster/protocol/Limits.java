@@ -24,6 +24,9 @@ public final class Limits {
     /** The maximum size of a key, prefix or tag in a purge, in bytes of UTF-8. */
     public static final int MAX_PURGE_NAME_BYTES = 16 << 10;
 
+    /** Of all names. Applying them takes twenty times as much of the heap. */
+    static final int MAX_PURGE_BYTES = 3 << 20;
+
     public static final int MAX_PLACED = 2000;
 
     public static final int MAX_SCAN_ITEMS = 10_000;

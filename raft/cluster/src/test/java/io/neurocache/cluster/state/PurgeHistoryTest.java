@@ -9,6 +9,7 @@ import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -85,5 +86,12 @@ class PurgeHistoryTest {
         assertThrows(IllegalArgumentException.class, () -> history.add(purge(5, Target.ALL)));
         history.add(purge(6, Target.ALL));
         assertThrows(IllegalArgumentException.class, () -> history.add(purge(6, Target.ALL)));
+    }
+
+    @Test
+    void theNamesOfAPurgeAreLimitedTogether() {
+        String[] names = Collections.nCopies(200, "k".repeat(16 << 10)).toArray(String[]::new);
+
+        assertThrows(IllegalArgumentException.class, () -> purge(1, Target.KEYS, names));
     }
 }
