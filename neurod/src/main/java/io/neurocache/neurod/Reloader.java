@@ -314,7 +314,8 @@ final class Reloader {
                     && !ClusterConfig.Version.parse(Files.readString(copy)).text().equals(own)) {
                 LOG.warn(
                         "using the sites as changed by neuroctl or the dashboard, not those of the"
-                            + " command line; neuroctl config rollback 0 discards these changes");
+                            + " command line; neuroctl config rollback 0 discards these changes on"
+                            + " all nodes");
             }
         } catch (IOException e) {
             LOG.debug("cannot compare the sites with those of the cluster: {}", e.toString());

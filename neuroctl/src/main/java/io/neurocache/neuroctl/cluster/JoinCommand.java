@@ -120,7 +120,7 @@ public sealed interface JoinCommand extends Action.OnEdge {
         String reason = "";
         while (System.nanoTime() - end < 0) {
             try {
-                EdgeClient.Response health = node.get("/health");
+                EdgeClient.Response health = node.get("/health/ready");
                 reason = Json.parse(health.text()).path("reason").asText();
                 if (health.status() == 200) {
                     return;

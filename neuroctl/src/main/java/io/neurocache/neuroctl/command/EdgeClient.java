@@ -294,7 +294,7 @@ public final class EdgeClient {
         // Any user of this host can listen on the port of a node that is down.
         boolean needsProof = !isLocal || (scheme.isEmpty() && EdgeTls.isOfCluster(settings, token));
         // A node that has just joined or left has another CA.
-        boolean isProbe = isLocal && needsProof && path.equals("/health");
+        boolean isProbe = isLocal && needsProof && path.equals("/health/ready");
         boolean hasToken = !token.isEmpty() && !object.isPage() && !isProbe;
         boolean isTls = isSecure() || object.scheme().equals("https") || (hasToken && needsProof);
         URL url = new URL(isTls ? "https" : "http", address.getHostAddress(), edge.port(), path);
