@@ -9,6 +9,7 @@ import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ModelFile;
 import io.neurocache.predict.replay.Program;
 import io.neurocache.predict.replay.ProgressLine;
+import io.neurocache.predict.trace.Trace;
 import io.neurocache.predict.trace.TraceReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -174,7 +175,11 @@ public final class TrainerMain {
     }
 
     private List<Requests> read(List<Path> paths) throws IOException {
-        return TraceReader.readAll(paths, logFormat, progress).stream().map(Requests::of).toList();
+        List<Requests> logs = new ArrayList<>();
+        for (Trace trace : TraceReader.readAll(paths, logFormat, progress)) {
+            logs.add(Requests.of(trace));
+        }
+        return logs;
     }
 
     private boolean isBetter(Weights trained, Weights start, List<Holdout> holdouts)
