@@ -2,11 +2,11 @@ package io.neurocache.raft.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.CharBuffer;
 
 /**
  * Validates and scans UTF-8, eight bytes at a time for ASCII.
@@ -59,7 +59,9 @@ public final class Utf8 {
             } else if (bytes[i] >= 0) {
                 i++;
             } else {
-                return ByteBufUtil.isText(Unpooled.wrappedBuffer(bytes), i, to - i, UTF_8);
+                ByteBuffer rest = ByteBuffer.wrap(bytes, i, to - i);
+                CharBuffer text = CharBuffer.allocate(rest.remaining());
+                return UTF_8.newDecoder().decode(rest, text, true).isUnderflow();
             }
         }
         return true;
