@@ -8,6 +8,8 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A private key with its certificate chain.
@@ -36,17 +38,21 @@ public record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
     /** Returns the host names and wildcards that the certificate is for, in lower case. */
     public List<String> hosts() {
         try {
-            Collection<List<?>> names = leaf().getSubjectAlternativeNames();
-            return names == null
-                    ? List.of()
-                    : names.stream()
-                            .filter(name -> name.getFirst().equals(DNS_NAME))
-                            .map(name -> name.getLast().toString().toLowerCase(Locale.ROOT))
-                            .toList();
+            return alternativeNames(leaf(), Set.of(DNS_NAME));
         } catch (CertificateParsingException _) {
             // Clients cannot read the names either, so the certificate is for none.
             return List.of();
         }
+    }
+
+    /** Returns the alternative names that have one of some tags (RFC 5280), in lower case. */
+    public static List<String> alternativeNames(X509Certificate certificate, Set<?> tags)
+            throws CertificateParsingException {
+        return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                .flatMap(Collection::stream)
+                .filter(name -> tags.contains(name.getFirst()))
+                .map(name -> name.get(1).toString().toLowerCase(Locale.ROOT))
+                .toList();
     }
 
     /** Returns the fingerprint of the key, by which peers identify this edge. */

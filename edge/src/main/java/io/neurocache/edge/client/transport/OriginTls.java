@@ -16,6 +16,7 @@ import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.OriginSite;
 import io.neurocache.edge.config.TlsSettings;
+import io.neurocache.edge.tls.ServerCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -23,7 +24,6 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -140,7 +140,7 @@ public final class OriginTls {
             }
             return;
         }
-        List<String> names = alternativeNames(leaf);
+        List<String> names = ServerCertificate.alternativeNames(leaf, HOST_TAGS);
         if (names.isEmpty() && contexts(settings).named.contains(leaf)) {
             return;
         }
@@ -158,17 +158,6 @@ public final class OriginTls {
                             + (isConfigured ? sentName : required)
                             + "; see origin-tls");
         }
-    }
-
-    private static List<String> alternativeNames(X509Certificate leaf)
-            throws CertificateParsingException {
-        Collection<List<?>> all = leaf.getSubjectAlternativeNames();
-        return all == null
-                ? List.of()
-                : all.stream()
-                        .filter(name -> HOST_TAGS.contains(name.getFirst()))
-                        .map(name -> name.get(1).toString().toLowerCase(Locale.ROOT))
-                        .toList();
     }
 
     /** Returns whether a host is among some names, where a wildcard matches one label. */
