@@ -3,13 +3,11 @@ package io.neurocache.neuroctl.status;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.neuroctl.status.EdgeMetrics.Problem;
 import io.neurocache.neuroctl.status.Health.Node;
-import io.neurocache.raft.HardState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Compares the problems that nodes report with the statuses of all members. A node keeps reporting
@@ -61,9 +59,7 @@ record CurrentProblems(Health health) {
             case "no-leader" ->
                     health.leader().isEmpty()
                             && !reporter.hasRole(NodeStatus.LOST_DISK)
-                            && reporter.status()
-                                    .filter(s -> s.leader() != HardState.NONE)
-                                    .isEmpty();
+                            && reporter.status().filter(NodeStatus::hasLeader).isEmpty();
             case "node-down" ->
                     !reporter.hasRole(NodeStatus.LOST_DISK)
                             && !health.isOutside(reporter)
@@ -77,11 +73,8 @@ record CurrentProblems(Health health) {
     private Problem reword(Problem problem, Node reporter) {
         if (OWN.contains(kind(problem))) {
             String names =
-                    health.nodes().stream()
-                            .filter(node -> node.edge().problems().contains(problem))
-                            .filter(node -> isCurrent(problem, node))
-                            .map(Node::name)
-                            .collect(Collectors.joining(", "));
+                    health.names(node ->
+                            node.edge().problems().contains(problem) && isCurrent(problem, node));
             String message = names + ": " + problem.message();
             return new Problem(problem.id(), problem.severity(), message, problem.hint());
         }

@@ -8,7 +8,6 @@ import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Output;
-import io.neurocache.raft.HardState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -87,8 +86,7 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
          */
         boolean isBehind(NodeStatus leader) {
             return status.isPresent()
-                    && (status.get().leader() == HardState.NONE
-                            || status.get().applied() < leader.commit());
+                    && (!status.get().hasLeader() || status.get().applied() < leader.commit());
         }
 
         /** Returns the ID of the cluster whose data it has; 0 if that is unknown. */
@@ -406,7 +404,7 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
         return names.isEmpty() ? "" : names + " " + state + ", ";
     }
 
-    private String names(Predicate<Node> filter) {
+    String names(Predicate<Node> filter) {
         return nodes.stream().filter(filter).map(Node::name).collect(Collectors.joining(", "));
     }
 }

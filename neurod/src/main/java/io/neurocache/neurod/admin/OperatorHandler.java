@@ -37,7 +37,6 @@ import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
 import io.neurocache.neurod.join.JoinApi;
 import io.neurocache.neurod.metrics.NodeMetrics;
-import io.neurocache.raft.HardState;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
 import io.neurocache.raft.wire.JsonRecords;
@@ -314,7 +313,7 @@ public final class OperatorHandler implements ExchangeHandler {
     /** Returns the body for a node that serves requests, whatever problems it has. */
     private Health serving(Exchange exchange) {
         List<Problem> problems = metrics.health().problems();
-        if (!hasLeader()) {
+        if (!cluster.status().hasLeader()) {
             return report(DEGRADED, "no leader is known", exchange);
         } else if (problems.isEmpty()) {
             return HEALTHY;
@@ -323,16 +322,11 @@ public final class OperatorHandler implements ExchangeHandler {
         return report(DEGRADED, reason, exchange);
     }
 
-    private boolean hasLeader() {
-        return cluster.status().leader() != HardState.NONE;
-    }
-
     /** Without permission to read, a client only gets the kinds of the problems. */
     private Health report(String status, String reason, Exchange exchange) {
         List<Problem> problems = metrics.health().problems();
-        Checks checks =
-                new Checks(
-                        status.equals(DEGRADED) ? "ok" : status, hasLeader() ? "ok" : "no leader");
+        String raft = cluster.status().hasLeader() ? "ok" : "no leader";
+        Checks checks = new Checks(status.equals(DEGRADED) ? "ok" : status, raft);
         List<String> kinds = problems.stream().map(Problem::kind).distinct().toList();
         return new Health(status, reason, checks, isReader(exchange) ? problems : kinds);
     }

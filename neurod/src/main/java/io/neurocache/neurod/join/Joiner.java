@@ -19,7 +19,6 @@ import io.neurocache.neurod.config.Identity;
 import io.neurocache.neurod.config.Identity.State;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.raft.ByteString;
-import io.neurocache.raft.HardState;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
@@ -114,7 +113,7 @@ public final class Joiner implements AutoCloseable {
     public boolean isSuperseded() {
         NodeStatus own = raft.status();
         return otherClusters.values().stream()
-                .anyMatch(other -> other.supersedes(own.term(), own.leader() != HardState.NONE));
+                .anyMatch(other -> other.supersedes(own.term(), own.hasLeader()));
     }
 
     public String host() {
@@ -268,7 +267,7 @@ public final class Joiner implements AutoCloseable {
     private void stayMember() throws IOException {
         Set<Integer> members = edges.members();
         boolean isAlone = members.size() == 1 && identity.peers().isEmpty();
-        boolean isLost = raft.status().leader() == HardState.NONE || cluster.isRemoved();
+        boolean isLost = !raft.status().hasLeader() || cluster.isRemoved();
         boolean hasChanged = isLost || !members.equals(knownMembers);
         // A comparison contacts all members, so a larger cluster makes fewer.
         boolean isDue = ++rounds % Math.max(1, members.size()) == 0;
@@ -322,7 +321,7 @@ public final class Joiner implements AutoCloseable {
                 NodeStatus status = client.status();
                 clusters.merge(
                         status.clusterId(),
-                        new Cluster(each, status.term(), status.leader() != HardState.NONE),
+                        new Cluster(each, status.term(), status.hasLeader()),
                         (a, b) -> a.hasLeader ? a : b);
             } catch (IOException e) {
                 LOG.debug("no status of {}: {}", each, e.getMessage());

@@ -54,9 +54,13 @@ public record NodeStatus(
         peers = List.copyOf(peers);
     }
 
+    public boolean hasLeader() {
+        return leader != HardState.NONE;
+    }
+
     @JsonGetter("leader")
     @Nullable Integer leaderOrNull() {
-        return leader == HardState.NONE ? null : leader;
+        return hasLeader() ? leader : null;
     }
 
     /**
