@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -45,10 +46,9 @@ public record NamedPattern(Place place, Glob name, @Nullable Glob value)
      */
     static NamedPattern parse(Place place, String text) {
         String[] parts = text.split("=", 2);
-        if (place == Place.HEADER && (!Tokens.isToken(parts[0]) || parts[0].contains("*"))) {
-            throw new IllegalArgumentException(
-                    "must be a field name, or NAME=PATTERN for its value");
-        }
+        Check.argument(
+                place != Place.HEADER || (Tokens.isToken(parts[0]) && !parts[0].contains("*")),
+                "must be a field name, or NAME=PATTERN for its value");
         return new NamedPattern(
                 place, Glob.ofName(parts[0]), parts.length == 1 ? null : Glob.ofText(parts[1]));
     }

@@ -226,8 +226,6 @@ public final class UpstreamRequestBuilder {
     /** Returns a request with the Range of other fields; without one it is for the whole object. */
     static RequestHead withRange(RequestHead whole, Fields other) {
         String range = other.first(RANGE);
-        return range == null
-                ? whole
-                : whole.withFields(whole.fields().toBuilder().set(RANGE, range).build());
+        return range == null ? whole : whole.with(RANGE, range);
     }
 }

@@ -65,12 +65,11 @@ public final class OutputFiles {
             Files.createFile(temporary, newMode);
             fill(temporary, content);
             @Nullable Set<PosixFilePermission> mode = modeToKeep(file, temporary);
-            if (Files.exists(file) && mode == null) {
-                fill(file, out -> Files.copy(temporary, out));
-                return;
-            }
             if (mode != null) {
                 Files.setPosixFilePermissions(temporary, mode);
+            } else if (Files.exists(file)) {
+                fill(file, out -> Files.copy(temporary, out));
+                return;
             }
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {

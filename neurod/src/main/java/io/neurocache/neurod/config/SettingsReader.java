@@ -338,11 +338,10 @@ final class SettingsReader {
             Path file = Values.path(parts.group(1)).resolve(Settings.SLAB_FILE).normalize();
             disks.add(new Disk(file, SLAB_BYTES.apply(parts.group(2)), parts.group(3) != null));
         }
-        if (disks.size() > SlabConfig.MAX_DISKS
-                || disks.stream().map(Disk::file).distinct().count() < disks.size()) {
-            throw new IllegalArgumentException(
-                    "must be at most " + SlabConfig.MAX_DISKS + " different directories");
-        }
+        Check.argument(
+                disks.size() <= SlabConfig.MAX_DISKS
+                        && disks.stream().map(Disk::file).distinct().count() == disks.size(),
+                "must be at most " + SlabConfig.MAX_DISKS + " different directories");
         return disks;
     }
 

@@ -316,10 +316,9 @@ public record SiteEditor(String text) {
     }
 
     private static String quoted(String value) {
-        if (!value.matches("[!-~&&[^\"\\\\]]+")) {
-            throw new IllegalArgumentException(
-                    "\"" + value + "\" is empty, or has a character that is not allowed");
-        }
+        Check.argument(
+                value.matches("[!-~&&[^\"\\\\]]+"),
+                "\"" + value + "\" is empty, or has a character that is not allowed");
         return '"' + value + '"';
     }
 }

@@ -122,8 +122,7 @@ final class YamlMapping implements Mapping {
             String name = SECRET.contains(subject) || SECRET.contains(start) ? start : key;
             addAt(keyNode, "unknown key " + ConfigErrors.quoted(name) + Suggestion.of(key, known));
         } else if (values.containsKey(key)) {
-            int firstLine = keys.getOrDefault(key, keyNode).getStartMark().getLine() + 1;
-            String source = ", first set in line " + firstLine;
+            String source = ", first set in line " + line(key);
             addAt(keyNode, "duplicate key " + ConfigErrors.quoted(key) + source);
         } else {
             keys.put(key, keyNode);
