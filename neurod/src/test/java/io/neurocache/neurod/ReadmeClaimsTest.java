@@ -38,7 +38,7 @@ class ReadmeClaimsTest {
         Set<String> missing = new HashSet<>(groups(TEST, table()));
         assertFalse(missing.isEmpty());
 
-        for (String module : List.of("edge", "neurod", "predict", "slab")) {
+        for (String module : List.of("edge", "neurod", "predict", "predict/replay", "slab")) {
             Path tests = MarkdownFiles.PROJECT.resolve(module).resolve("src/test/java");
             try (Stream<Path> files = Files.walk(tests)) {
                 files.forEach(

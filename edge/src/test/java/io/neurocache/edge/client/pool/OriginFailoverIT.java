@@ -200,6 +200,7 @@ class OriginFailoverIT {
                 };
         try (OriginRig own = OriginRig.with(options);
                 FakeOrigin origin = FakeOrigin.start(script)) {
+            own.pool().configure(List.of(OriginRig.group(origin.address())));
             OriginStats stats = own.pool().stats(origin.address());
             assertEquals(Kind.CLOSED, own.get(origin.address(), "/a").kind());
             assertTrue(stats.outage() != null);

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -191,10 +192,14 @@ class RaftServerIT {
     }
 
     private static Reply sendToLeader(ClusterServer server, List<ByteString> purged) {
+        return sendToLeader(
+                server,
+                id -> new EdgeRequest.Purge(id, EdgeRequest.Purge.Target.KEYS, purged, false));
+    }
+
+    private static Reply sendToLeader(ClusterServer server, LongFunction<EdgeRequest> request) {
         BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
-        server.sendToLeader(
-                id -> new EdgeRequest.Purge(id, EdgeRequest.Purge.Target.KEYS, purged, false),
-                replies::add);
+        server.sendToLeader(request::apply, replies::add);
         Servers.await(() -> !replies.isEmpty(), () -> "no reply");
         return replies.element();
     }
@@ -220,7 +225,10 @@ class RaftServerIT {
                     ErrorCode.INVALID_REQUEST,
                     assertInstanceOf(Reply.Failed.class, invalid).code());
             ByteString long16K = ByteString.utf8("\"".repeat(16 << 10));
-            Reply tooLarge = sendToLeader(server, Collections.nCopies(600, long16K));
+            List<ByteString> names = Collections.nCopies(600, long16K);
+            assertTrue(sendToLeader(server, names).hasCode(ErrorCode.INVALID_REQUEST));
+            Reply tooLarge =
+                    sendToLeader(server, id -> new EdgeRequest.Place(id, 1, 0, List.of(), names));
             assertEquals(
                     ErrorCode.TOO_LARGE, assertInstanceOf(Reply.Failed.class, tooLarge).code());
             servers.put("a", "1");
