@@ -142,6 +142,7 @@ record Autopilot(
         Set<Integer> chosen = new TreeSet<>();
         Comparator<Integer> order =
                 Comparator.<Integer, Boolean>comparing(id -> id != leader)
+                        .thenComparing(id -> !eligible.contains(leader) && is(id, State.AWAY))
                         .thenComparing(this::isFar)
                         .thenComparingLong(id ->
                                 chosen.stream()

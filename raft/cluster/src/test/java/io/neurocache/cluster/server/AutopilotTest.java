@@ -272,4 +272,13 @@ class AutopilotTest {
         see(2, State.BEHIND, 600);
         assertEquals(Optional.empty(), autopilot().without(1));
     }
+
+    @Test
+    void aLeaderThatLeavesPrefersAFarVoterToOneThatIsAway() {
+        cluster(3, 0);
+        see(2, State.AWAY, 1);
+        zones.put(3, "far");
+        peers.put(3, new Peer(State.CAUGHT_UP, Duration.ofMinutes(1), 100_000_000));
+        assertEquals("voters n3; learners n2", autopilot().without(1).orElseThrow().describe());
+    }
 }
