@@ -2,7 +2,9 @@ package io.neurocache.slab;
 
 import io.neurocache.base.Check;
 import io.neurocache.base.InvariantViolation;
+import io.neurocache.slab.ObjectStore.Description;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /**
  * The records that represent objects. Line 1 is in the file, in a slot of 128 bytes. Line 2 is in
@@ -11,7 +13,7 @@ import java.nio.ByteBuffer;
  *
  * <pre>
  * line 1, persistent                             line 2, of this run
- *   0 sequence                                     0 state {generation 24, kind 8, references 32}
+ *   0 sequence                                     0 state {generation 24, flag, kind 7, references 32}
  *   8 key hash 96 | placement 32                   8 retired: chain of slots that commit released
  *  24 body length 40 | meta length 24             16 heir: handle of the object that owns the body
  *  32 stored-at millis 48 | key length 16         24 last access, s | verified at, s
@@ -65,7 +67,6 @@ record Descriptors(
     private static final int VERIFIED = 28;
     private static final int POLICY = 32;
 
-    private static final int LINE_WORDS = 7;
     private static final int HEAD_UNIT_SHIFT = 4;
     private static final long KEPT = Long.MIN_VALUE;
     private static final long FREE = 0;
@@ -73,6 +74,8 @@ record Descriptors(
     private static final long LIVE = 2;
     private static final long UNLINKED = 3;
     private static final int KIND_SHIFT = 32;
+    private static final long KIND_MASK = 0x7f;
+    private static final long DISCARDED = 1L << 39;
     private static final int GENERATION_SHIFT = 40;
     private static final long GENERATION_MASK = (1L << 24) - 1;
     private static final long REFERENCES_MASK = 0xffff_ffffL;
@@ -124,7 +127,7 @@ record Descriptors(
      */
     long open(long offset, long generation) {
         if (head(offset) != 0) {
-            writeHead(offset, 0, 0);
+            writeHead(offset, 0);
         }
         touch(offset, 0);
         long state = resetLine2(offset, generation, WRITING);
@@ -236,6 +239,14 @@ record Descriptors(
         return kind(tables.getLongVolatile(line2(offset(handle)) + STATE)) == LIVE;
     }
 
+    boolean markDiscarded(long handle) {
+        return (tables.getAndSetBits(line2(offset(handle)) + STATE, DISCARDED) & DISCARDED) == 0;
+    }
+
+    boolean isDiscarded(long handle) {
+        return (checkedState(line2(offset(id(handle))) + STATE, handle) & DISCARDED) != 0;
+    }
+
     long references(long handle) {
         return tables.getLongVolatile(line2(offset(handle)) + STATE) & REFERENCES_MASK;
     }
@@ -249,35 +260,36 @@ record Descriptors(
     }
 
     private static long kind(long state) {
-        return state >>> KIND_SHIFT & 0xff;
+        return state >>> KIND_SHIFT & KIND_MASK;
     }
 
     private static long withKind(long state, long kind) {
-        return (state & ~(0xffL << KIND_SHIFT)) | (kind << KIND_SHIFT);
+        return (state & ~(KIND_MASK << KIND_SHIFT)) | (kind << KIND_SHIFT);
     }
 
     // Line 1. The following methods take the offset of a descriptor that the caller keeps alive.
 
-    /** Writes line 1 without the sequence number, the head and the commit word. */
-    void describe(long offset, ObjectStore.Description object, SipHash keyHash, int headCrc) {
+    /** Writes line 1 without the sequence number and the commit word, and the last access. */
+    void describe(long offset, Description object, SipHash keyHash, int headCrc, long headWord) {
         byte[] key = object.key();
-        ByteBuffer line = MappedMemory.fields(COMMIT);
+        ByteBuffer line = MappedMemory.fields(SAVED_ACCESS + Integer.BYTES);
         line.putLong(HASH_LOW, keyHash.low(key));
         line.putInt(HASH_HIGH, ObjectStore.placement(key));
         line.putInt(HASH_HIGH + Integer.BYTES, (int) keyHash.high(key));
         line.putLong(LENGTHS, object.bodyLength() << 24 | object.meta().length);
         line.putLong(TIMES, object.millis() << 16 | key.length);
         line.putInt(CHECKSUMS, headCrc).putInt(CHECKSUMS + Integer.BYTES, object.bodyCrc());
-        mappedMemory.copyIn(line, offset, COMMIT);
+        line.putLong(HEAD, headWord).putInt(SAVED_ACCESS, lastAccessSeconds(offset));
+        mappedMemory.copyIn(line, offset, line.limit());
     }
 
-    void writeHead(long offset, long head, int extents) {
-        mappedMemory.putLong(offset + HEAD, head >>> HEAD_UNIT_SHIFT << 24 | extents);
+    /** Returns the word that gives an object its head slot. A kept object is evicted last. */
+    static long headWord(long head, int extents, boolean isKept) {
+        return (isKept ? KEPT : 0) | head >>> HEAD_UNIT_SHIFT << 24 | extents;
     }
 
-    /** Marks the object as one to evict last. Follows {@link #writeHead}. */
-    void writeKept(long offset) {
-        mappedMemory.putLong(offset + HEAD, mappedMemory.getLong(offset + HEAD) | KEPT);
+    void writeHead(long offset, long headWord) {
+        mappedMemory.putLong(offset + HEAD, headWord);
     }
 
     boolean isKept(long offset) {
@@ -286,8 +298,10 @@ record Descriptors(
 
     /** Writes the commit word. From now on the object survives a crash. */
     void commit(long offset, long sequence) {
-        mappedMemory.putLong(offset + SEQUENCE, sequence);
-        mappedMemory.putLong(offset + COMMIT, code(offset));
+        byte[] words = mappedMemory.copyOut(offset, COMMIT);
+        ByteBuffer.wrap(words).order(ByteOrder.LITTLE_ENDIAN).putLong(SEQUENCE, sequence);
+        ByteBuffer line = MappedMemory.fields(COMMIT + Long.BYTES).put(words).putLong(code(words));
+        mappedMemory.copyIn(line.array(), offset);
     }
 
     /** Returns whether there is a commit word, valid or not. */
@@ -310,7 +324,11 @@ record Descriptors(
     }
 
     private long code(long offset) {
-        long code = commitHash.code(mappedMemory, offset, LINE_WORDS);
+        return code(mappedMemory.copyOut(offset, COMMIT));
+    }
+
+    private long code(byte[] words) {
+        long code = commitHash.code(words);
         return code == 0 ? 1 : code;
     }
 

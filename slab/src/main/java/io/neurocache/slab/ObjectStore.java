@@ -202,12 +202,13 @@ final class ObjectStore {
     }
 
     /**
-     * Writes line 1 without the head offset and commit word, and the head slot without an inline
-     * body.
+     * Writes line 1 without the commit word, and the head slot without an inline body.
+     *
+     * @param headWord see {@link Descriptors#headWord}; 0 while the caller owns the slot
      */
-    void describe(long handle, long head, Description description) {
+    void describe(long handle, long head, Description description, long headWord) {
         int headCrc = headSlots.write(head, Descriptors.id(handle), description);
-        descriptors.describe(descriptors.offset(handle), description, hash, headCrc);
+        descriptors.describe(descriptors.offset(handle), description, hash, headCrc, headWord);
     }
 
     /**
@@ -265,11 +266,9 @@ final class ObjectStore {
                 if (!descriptors.isLive(old)) {
                     return false;
                 }
-                descriptors.writeHead(
-                        descriptor, head, sharesBody ? descriptors.extents(oldDescriptor) : 0);
-                if (descriptors.isKept(oldDescriptor)) {
-                    descriptors.writeKept(descriptor);
-                }
+                int extents = sharesBody ? descriptors.extents(oldDescriptor) : 0;
+                boolean isKept = descriptors.isKept(oldDescriptor);
+                descriptors.writeHead(descriptor, Descriptors.headWord(head, extents, isKept));
                 commitAndPublish(handle);
                 if (keepsKey) {
                     index.replace(low, Descriptors.id(old), Descriptors.id(handle));
@@ -277,7 +276,7 @@ final class ObjectStore {
                     replaced = index.acquire(key, newLow);
                     if (!insert(newLow, handle, replaced)) {
                         descriptors.withdraw(handle);
-                        descriptors.writeHead(descriptor, 0, 0);
+                        descriptors.writeHead(descriptor, 0);
                         return false;
                     }
                     index.remove(low, Descriptors.id(old));

@@ -68,10 +68,10 @@ record Replacement(ObjectStore store, EvictingAllocator space) {
             long end = head + SizeClasses.SLOT_HEADER_BYTES + description.headBytes();
             store.mappedMemory.copyWithin(store.headSlots.runOffset(from, 0), end - length, length);
         }
-        store.describe(handle, head, description);
         descriptors.verifiedAtSeconds(to, descriptors.verifiedAtSeconds(from));
         int used = descriptors.lastAccessSeconds(from);
-        descriptors.lastAccessSeconds(to, used == 0 ? (int) (description.millis() / 1000) : used);
+        descriptors.touch(to, used == 0 ? (int) (description.millis() / 1000) : used);
+        store.describe(handle, head, description, 0);
         return publish(old, handle, head, description);
     }
 

@@ -49,9 +49,9 @@ final class SipHash {
         return hash(key, WIDE, true);
     }
 
-    /** Returns the 64-bit SipHash of {@code words} longs in the mapping, used as a MAC. */
-    long code(MappedMemory mappedMemory, long offset, int words) {
-        return hash(mappedMemory.copyOut(offset, words * Long.BYTES), NARROW, false);
+    /** Returns the 64-bit SipHash, used as a MAC. */
+    long code(byte[] message) {
+        return hash(message, NARROW, false);
     }
 
     private long hash(byte[] key, int variant, boolean high) {

@@ -533,6 +533,15 @@ public final class Slab implements AutoCloseable {
         return store(handle).descriptors.lastAccessSeconds(at(handle));
     }
 
+    /** Sets a flag that lasts until the object is freed; false if it was set. Never waits. */
+    public boolean markDiscarded(long handle) {
+        return store(handle).descriptors.markDiscarded(handle);
+    }
+
+    public boolean isDiscarded(long handle) {
+        return store(handle).descriptors.isDiscarded(handle);
+    }
+
     /** Sets the last access to now. Only {@link #close} writes it to the file. */
     public void touch(long handle) {
         ObjectStore store = store(handle);

@@ -289,15 +289,11 @@ public final class SlabWriter {
     private void describe(long head, byte[] meta, Extent[] table) {
         Description description =
                 new Description(key, meta, table, body.written(), body.checksum(), millis);
-        store.describe(handle, head, description);
         long descriptor = store.descriptors.offset(handle);
-        store.descriptors.writeHead(descriptor, head, table.length);
-        if (isKept) {
-            store.descriptors.writeKept(descriptor);
-        }
         int seconds = (int) (millis / 1000);
         store.descriptors.verifiedAtSeconds(descriptor, seconds);
-        store.descriptors.lastAccessSeconds(descriptor, seconds);
+        store.descriptors.touch(descriptor, seconds);
+        store.describe(handle, head, description, Descriptors.headWord(head, table.length, isKept));
     }
 
     /**

@@ -3,7 +3,6 @@ package io.neurocache.slab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import java.lang.foreign.Arena;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
@@ -24,12 +23,8 @@ class SipHashTest {
 
     @Test
     void shortFormMatchesThePublishedVectors() {
-        try (Arena arena = Arena.ofConfined()) {
-            MappedMemory mappedMemory = new MappedMemory(arena.allocate(64, 8));
-            mappedMemory.putLong(0, 0x0706050403020100L);
-            assertEquals(0x726fdb47dd0e0e31L, twoFour.code(mappedMemory, 0, 0));
-            assertEquals(0x93f5f5799a932462L, twoFour.code(mappedMemory, 0, 1));
-        }
+        assertEquals(0x726fdb47dd0e0e31L, twoFour.code(new byte[0]));
+        assertEquals(0x93f5f5799a932462L, twoFour.code(new byte[] {0, 1, 2, 3, 4, 5, 6, 7}));
     }
 
     @Test

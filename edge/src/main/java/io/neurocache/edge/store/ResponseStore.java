@@ -57,7 +57,6 @@ public final class ResponseStore implements AutoCloseable {
     private final Slab slab;
     private final Pins pins;
     private final Evictor evictor;
-    private final Set<Long> discarded = ConcurrentHashMap.newKeySet();
 
     private ResponseStore(Slab slab, Evictor evictor) {
         this.slab = slab;
@@ -129,19 +128,11 @@ public final class ResponseStore implements AutoCloseable {
 
     /** Hides a referenced object from lookups, and has a disk thread remove it. */
     public void discard(long handle) {
-        if (!slab.isLost(handle) && discarded.add(handle)) {
+        if (!slab.isLost(handle) && slab.markDiscarded(handle)) {
             slab.retain(handle);
             disks().writers(slab.volumeOf(handle))
-                    .execute(() -> {
-                        slab.remove(handle);
-                        discarded.remove(handle);
-                        slab.release(handle);
-                    });
+                    .execute(() -> slab.testAndRelease(handle, slab::remove));
         }
-    }
-
-    private boolean isDiscarded(long handle) {
-        return !discarded.isEmpty() && discarded.contains(handle);
     }
 
     /**
@@ -184,7 +175,7 @@ public final class ResponseStore implements AutoCloseable {
     long ifIntact(long handle) {
         if (handle == Slab.NONE
                 || handle == Slab.COLD
-                || (!isDiscarded(handle) && isIntact(handle))) {
+                || (!slab.isDiscarded(handle) && isIntact(handle))) {
             return handle;
         }
         slab.release(handle);
@@ -227,7 +218,7 @@ public final class ResponseStore implements AutoCloseable {
 
     /** Returns whether a referenced object can still be found by its key. */
     public boolean isCurrent(long handle) {
-        return !isDiscarded(handle) && slab.releaseIfAny(slab.acquireById(slab.id(handle)));
+        return !slab.isDiscarded(handle) && slab.releaseIfAny(slab.acquireById(slab.id(handle)));
     }
 
     /** Records a hit, for the slab and the eviction policy. */

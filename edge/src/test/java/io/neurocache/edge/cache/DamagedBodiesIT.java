@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.CacheInspector.InUse;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
@@ -171,9 +170,6 @@ class DamagedBodiesIT {
         holder = startEdge("holder");
 
         assertEquals(-1, holder.ask("GET", "localhost", path).indexOf("Xhe start"));
-        // A lookup that crosses the removal on the disk thread would be aborted, too.
-        Await.until(
-                () -> holder.edge().inspector().inUse().equals(InUse.NOTHING), () -> "not removed");
         assertEquals(body, holder.get(path).body());
     }
 

@@ -68,6 +68,20 @@ class DiskRacesTest {
     }
 
     @Test
+    void aLookupThatCrossesTheRemovalOfADiscardedObjectMisses() {
+        byte[] key = CacheKey.bytes("a");
+        put(key);
+        long handle = slab.acquire(key);
+        store.discard(handle);
+        channel.runPendingTasks();
+
+        assertFalse(variants.exists(key));
+        assertEquals(Slab.NONE, store.ifIntact(handle));
+        put(key);
+        assertTrue(slab.releaseIfAny(store.acquireIntact(key)), "its successor is served");
+    }
+
+    @Test
     void aVictimIsRemovedByTheThreadsOfItsOwnDisk() {
         Volume other = slab.volumes().getFirst();
         Volume full = slab.volumes().getLast();
