@@ -105,3 +105,14 @@ test("past: a page load limits each request for the past", { fixture: "short" },
         assert(isLimited[pathname], href);
     }
 });
+
+test("past: a later event does not hide the flag of an outage", { fixture: "short" }, async ({
+    page,
+    server,
+}) => {
+    const { from } = lastNight(server);
+    const later = { id: "deploy:2", since: from + 60_000, until: from + 60_000 };
+    server.archive = [...server.archive.slice(-3), { ...server.archive.at(-2), ...later }];
+    await open(page, server, "/?w=7d");
+    await page.waitForSelector(".flag.bad rect", { state: "attached" });
+});

@@ -13,13 +13,13 @@ interface ChartFlagsProps {
 const SIZE = 16;
 const ROOM = 20;
 
-/** Lines at what happened, with a flag where there is room. The latest come first. */
+/** Lines at what happened, with a flag where there is room. The first ones are preferred. */
 export function ChartFlags({ happenings, x, right, bottom }: ChartFlagsProps) {
-    let next = Number.POSITIVE_INFINITY;
+    const taken: number[] = [];
     return happenings.map((happening) => {
         const at = x(happening.t);
-        const isFlagged = next - at > ROOM;
-        if (isFlagged) next = at;
+        const isFlagged = taken.every((other) => Math.abs(other - at) > ROOM);
+        if (isFlagged) taken.push(at);
         const tone = happening.kind === "down" ? " bad" : "";
         return (
             <g key={`${happening.t} ${happening.text}`} className={`flag${tone}`}>

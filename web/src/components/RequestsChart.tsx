@@ -90,7 +90,9 @@ function Plot({ series, happenings, withHits }: RequestsChartProps & { withHits:
     const y = scaleLinear([0, Math.max(...levels)], [HEIGHT - BOTTOM, TOP]);
     const ticks = timeTicks(end - windowMs, end, width - left);
     const label = tickLabel(ticks);
-    const flagged = happenings.filter(({ t }) => t > end - windowMs);
+    const flagged = happenings
+        .filter(({ t }) => t > end - windowMs)
+        .sort((a, b) => Number(b.kind === "down") - Number(a.kind === "down"));
     const point = cursor === null ? undefined : points[cursor];
     const onMove = (event: PointerEvent<HTMLDivElement>) => {
         const at = x.invert(event.clientX - event.currentTarget.getBoundingClientRect().left);

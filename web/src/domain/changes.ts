@@ -46,7 +46,7 @@ export function setLifetime(site: string, path: string, key: LifetimeKey, time: 
 export function rollBack(version: number): Change {
     return {
         title: `Undo version ${version}`,
-        effect: "All nodes use the origins.yaml from before the last change. Stored pages stay until they expire or you purge them.",
+        effect: "All nodes will use the origins.yaml from before the last change. Stored pages stay until they expire or you purge them.",
         query: { version: String(version - 1) },
         base: version,
         command: neuroctl("config", "rollback", String(version - 1)),
