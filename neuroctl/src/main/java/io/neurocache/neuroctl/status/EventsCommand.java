@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -51,8 +50,7 @@ public final class EventsCommand implements Action.OnEdge {
     /** Longer than the pauses between the comments in a quiet stream. */
     private static final int STREAM_TIMEOUT_MILLIS = 40_000;
 
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
-    private static final DateTimeFormatter DAY_AND_TIME =
+    private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
 
     @Option(
@@ -255,9 +253,7 @@ public final class EventsCommand implements Action.OnEdge {
     }
 
     private static String time(long millis) {
-        ZonedDateTime time = Instant.ofEpochMilli(millis).atZone(ZoneId.systemDefault());
-        boolean isToday = time.toLocalDate().equals(LocalDate.now(ZoneId.systemDefault()));
-        return time.format(isToday ? TIME : DAY_AND_TIME);
+        return Instant.ofEpochMilli(millis).atZone(ZoneId.systemDefault()).format(TIME);
     }
 
     private static String text(JsonNode event, String field) {

@@ -3,7 +3,6 @@ package io.neurocache.neurod.health;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.neurod.health.Finding.Kind;
-import io.neurocache.raft.HardState;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,7 +50,7 @@ public final class ClusterCheck {
         if (status.role().equals(NodeStatus.REPAIRING)) {
             findings.add(
                     Kind.REPAIRING.of(
-                            status.leader() == HardState.NONE
+                            !status.hasLeader()
                                     ? "The Raft data is damaged or a copy. Completing it needs a"
                                             + " leader."
                                     : "The Raft data is damaged or a copy. The leader is completing"
@@ -73,13 +72,13 @@ public final class ClusterCheck {
                             "This node was removed from the cluster.",
                             "Stop it. If it was only away for too long, it joins again by"
                                     + " itself."));
-        } else if (status.leader() == HardState.NONE && status.last() == 0) {
+        } else if (!status.hasLeader() && status.last() == 0) {
             findings.add(
                     Kind.NO_LEADER.of(
                             "This node has no data of a cluster yet, so it serves no sites.",
                             "If the cluster is new, start all voters in nodes.yaml. Otherwise add"
                                     + " this node: neuroctl cluster add --help"));
-        } else if (status.leader() == HardState.NONE) {
+        } else if (!status.hasLeader()) {
             findings.add(
                     Kind.NO_LEADER.of(
                             "No leader yet. Pages are served; purges fail.",
@@ -99,7 +98,7 @@ public final class ClusterCheck {
         Set<Integer> lagging = new TreeSet<>(replicaLag.lagging(status, nowNanos));
         boolean isRejected =
                 Set.of(NodeStatus.LOST_DISK, NodeStatus.REMOVED).contains(status.role());
-        boolean mayRemove = status.leader() != HardState.NONE;
+        boolean mayRemove = status.hasLeader();
         for (int id : isRejected ? List.<Integer>of() : absent.unreachable()) {
             lagging.remove(id);
             String rejection = absent.rejections().get(id);

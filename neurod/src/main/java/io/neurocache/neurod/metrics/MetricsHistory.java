@@ -207,7 +207,7 @@ public final class MetricsHistory {
         }
     }
 
-    /** Makes room by dropping a node that has not reported for an hour, if there is one. */
+    /** Drops a node that has not reported for an hour, if there is one. */
     private boolean dropSilent(long second) {
         for (int other : nodes.keySet()) {
             Totals last = totals.get(other);

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the routes of a file, its sites and their presets combine. */
 final class RulesAddUpTest {
-    private static final InetAddress STRANGER = InetAddress.ofLiteral("192.0.2.1");
+    private static final InetAddress OUTSIDE = InetAddress.ofLiteral("192.0.2.1");
 
     private static Routes read(String text) throws ConfigException {
         ConfigErrors errors = new ConfigErrors();
@@ -70,8 +70,8 @@ final class RulesAddUpTest {
         assertEquals(limits, route(routes, "/x.css").access().rateLimits());
         assertEquals(limits, route(routes, "/a/x.css").access().rateLimits());
         assertNotEquals(limits, route(routes, "/old/a").access().rateLimits());
-        assertFalse(route(routes, "/X.CSS").access().permits(STRANGER));
-        assertTrue(route(routes, "/b").access().permits(STRANGER));
+        assertFalse(route(routes, "/X.CSS").access().permits(OUTSIDE));
+        assertTrue(route(routes, "/b").access().permits(OUTSIDE));
         assertEquals(
                 "/new/a",
                 Objects.requireNonNull(route(routes, "/older/a").redirect())
@@ -100,7 +100,7 @@ final class RulesAddUpTest {
                         "{ path: '/admin/**', origin: 'http://admin' }");
 
         Route route = route(routes, "/admin/users.csv", "Cookie", "session=1");
-        assertFalse(route.access().permits(STRANGER));
+        assertFalse(route.access().permits(OUTSIDE));
         assertFalse(route.isCached());
         assertEquals("admin", route.origins().getFirst().host());
         assertEquals(Fields.of("X-B", "site", "X-A", "file"), route.responseFields(200).added());
@@ -127,11 +127,11 @@ final class RulesAddUpTest {
                         "{ path: '*.css', lift: [allow, rate-limit, ttl], rate-limit: 9/s }");
 
         Route style = route(routes, "/a.css");
-        assertTrue(style.access().permits(STRANGER));
+        assertTrue(style.access().permits(OUTSIDE));
         assertEquals("[9/1s]", style.access().rateLimits().toString());
         assertEquals(StorePolicy.ESTIMATED, style.storePolicy().ttlSeconds());
         for (String target : List.of("/private/a.css", "/a.CSS", "/a;.css", "/a.php/a.css")) {
-            assertFalse(route(routes, target).access().permits(STRANGER), target);
+            assertFalse(route(routes, target).access().permits(OUTSIDE), target);
         }
     }
 
@@ -166,7 +166,7 @@ final class RulesAddUpTest {
         assertEquals("", api.get(RouteKey.HEALTH));
         assertEquals(List.of(), api.get(RouteKey.WEIGHTS));
         assertNull(api.rewrite());
-        assertFalse(api.access().permits(STRANGER));
+        assertFalse(api.access().permits(OUTSIDE));
         assertEquals("secret", route(routes, "/img/a").requestFields().added().first("X-Key"));
     }
 
@@ -237,7 +237,7 @@ final class RulesAddUpTest {
                         """);
 
         Route route = routes.match("", UrlPath.of("private/a"), request("/cache/private/a"));
-        assertFalse(Objects.requireNonNull(route).access().permits(STRANGER));
+        assertFalse(Objects.requireNonNull(route).access().permits(OUTSIDE));
     }
 
     @ParameterizedTest
@@ -332,7 +332,7 @@ final class RulesAddUpTest {
     void aSiteThatBlocksAClientIsStillKeptWarm() throws Exception {
         Route route = route(site("deny: 192.0.2.1"), "/");
 
-        assertFalse(route.access().permits(STRANGER));
+        assertFalse(route.access().permits(OUTSIDE));
         assertTrue(route.mayPrefetch());
     }
 
@@ -358,6 +358,6 @@ final class RulesAddUpTest {
         Route route =
                 CacheRequest.ofKey(routes, request("/cache//x/admin/a"), "/x/admin/a", 0).route();
 
-        assertFalse(Objects.requireNonNull(route).access().permits(STRANGER));
+        assertFalse(Objects.requireNonNull(route).access().permits(OUTSIDE));
     }
 }
