@@ -282,7 +282,7 @@ public final class Daemon {
             try {
                 if (System.nanoTime() - maintainedNanos >= MAINTENANCE_PERIOD.toNanos()) {
                     maintainedNanos = System.nanoTime();
-                    heap.trimIfIdle();
+                    heap.trim();
                     node.checkpoint();
                 }
                 reloader.update();

@@ -3,16 +3,19 @@ package io.neurocache.neurod;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryUsage;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Returns unused heap to the operating system after a burst of work.
+ * Returns unused heap to the operating system.
  *
  * <p>The serial collector grows the old generation as objects are promoted and shrinks it only in a
- * full collection, which may never happen after a burst. One explicit full collection during an
- * idle period takes 20 to 60 ms and releases the memory. It runs only if the committed size is much
- * larger than the live data of the last idle period. What was live after a collection during a
- * burst says little: requests in progress held most of it.
+ * full collection, which it starts only at the limit of the heap. One explicit full collection
+ * during an idle period takes 20 to 60 ms and releases the memory. It runs only if the committed
+ * size is much larger than the live data of the last idle period. What was live after a collection
+ * during a burst says little: requests in progress held most of it. A node that is never idle
+ * collects too, but for much more garbage.
  *
  * <p>Confined to one thread.
  */
@@ -23,22 +26,27 @@ final class HeapTrim {
     /** At most this many young collections between two calls count as idle. */
     static final long IDLE_COLLECTIONS = 1;
 
+    /** The same as {@link #MIN_BYTES} while requests would wait for the pause. */
+    private static final long MIN_BUSY_BYTES = 64L << 20;
+
     private long lastCollections = Long.MAX_VALUE;
     private long idleLiveBytes;
 
     /** Runs a full collection if it is worthwhile; call it every few seconds. */
     @SuppressWarnings("DoNotCallSystemGC") // the purpose of this class
-    void trimIfIdle() {
+    void trim() {
         long collections = 0;
         for (GarbageCollectorMXBean bean : ManagementFactory.getGarbageCollectorMXBeans()) {
             collections += bean.getCollectionCount();
         }
         long idle = collections - lastCollections;
         lastCollections = collections;
-        long committed = oldGeneration().mapToLong(pool -> pool.getUsage().getCommitted()).sum();
-        if (idle >= 0 && isWorthwhile(committed, idleLiveBytes, idle)) {
+        if (idle >= 0 && isWorthwhile(old(MemoryUsage::getCommitted), idleLiveBytes, idle)) {
             System.gc();
-            idleLiveBytes = liveBytes();
+            // The heap does not shrink below -Xms.
+            idleLiveBytes = Math.max(liveBytes(), old(MemoryUsage::getCommitted) / 2);
+        } else if (old(MemoryUsage::getUsed) > 3 * liveBytes() + MIN_BUSY_BYTES) {
+            System.gc();
         }
     }
 
@@ -55,6 +63,10 @@ final class HeapTrim {
 
     static long liveBytes() {
         return oldGeneration().mapToLong(pool -> pool.getCollectionUsage().getUsed()).sum();
+    }
+
+    private static long old(ToLongFunction<MemoryUsage> bytes) {
+        return oldGeneration().map(MemoryPoolMXBean::getUsage).mapToLong(bytes).sum();
     }
 
     private static Stream<MemoryPoolMXBean> oldGeneration() {

@@ -3,6 +3,7 @@ package io.neurocache.neurod;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ class HeapTrimTest {
     }
 
     @Test
-    void doesNotCollectABusyOrSmallHeap() {
+    void aLittleGarbageIsNotWorthAPause() {
         assertFalse(HeapTrim.isWorthwhile(33 * MIB, 9 * MIB, HeapTrim.IDLE_COLLECTIONS + 1));
         assertFalse(HeapTrim.isWorthwhile(26 * MIB, 9 * MIB, 0));
         assertFalse(HeapTrim.isWorthwhile(8 * MIB, 0, 0));
@@ -35,8 +36,8 @@ class HeapTrimTest {
         System.gc();
         assertTrue(HeapTrim.liveBytes() > inUse.size() * MIB);
         inUse.clear();
-        heapTrim.trimIfIdle();
-        heapTrim.trimIfIdle();
+        heapTrim.trim();
+        heapTrim.trim();
         assertTrue(HeapTrim.liveBytes() < ofOtherTests + 50 * MIB, "there was no collection");
     }
 
@@ -45,5 +46,16 @@ class HeapTrimTest {
         long liveBytes = 40 * MIB;
         long committedAfterShrinking = liveBytes * 5 / 3;
         assertFalse(HeapTrim.isWorthwhile(committedAfterShrinking, liveBytes, 0));
+    }
+
+    @Test
+    void aNodeThatIsNeverIdleDoesNotGrowToTheLimitOfItsHeap() {
+        System.gc();
+        long tooLargeToBeYoung = Runtime.getRuntime().maxMemory() / 3;
+        long bytes = Math.max(tooLargeToBeYoung, 2 * HeapTrim.liveBytes() + 80 * MIB);
+        var garbage = new WeakReference<>(new byte[Math.toIntExact(bytes)]);
+        // The first call never counts as idle.
+        new HeapTrim().trim();
+        assertTrue(garbage.refersTo(null), "there was no collection");
     }
 }
