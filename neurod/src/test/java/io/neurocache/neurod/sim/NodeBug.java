@@ -27,7 +27,7 @@ enum NodeBug implements SimulatedBug {
             "boolean isCurrent = [purgeGuard.isCurrent()];",
             "true"),
     PURGED_RESPONSE_REPLACES_AN_ERROR(
-            1514,
+            5265,
             NodeBug::keepsObjects,
             "edge/fill/FillDelivery.java",
             "[isPurged()] ? WaitingRequest::retry",
@@ -39,7 +39,7 @@ enum NodeBug implements SimulatedBug {
             "purgeGuard.lowerIndex([peer.asOfIndex()]);",
             "Long.MAX_VALUE"),
     LAGGING_PEER_SENDS_COPIES(
-            17928,
+            25751,
             NodeBug::hasLongLeases,
             "edge/cache/Cache.java",
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
@@ -63,7 +63,7 @@ enum NodeBug implements SimulatedBug {
             "return [peer.place().zone().equals(place.zone())];",
             "true"),
     FORGOTTEN_PURGES_ARE_VALIDATED(
-            231583,
+            243053,
             NodeBug::hasShortHistory,
             "edge/store/StoredObjects.java",
             "Purge.Target.ALL, List.of(), [false]",
@@ -101,7 +101,7 @@ enum NodeBug implements SimulatedBug {
             "if ([!purgeGuard.mayPublish()])",
             "false"),
     PENDING_PURGE_IS_IGNORED(
-            696,
+            1046,
             plan -> isStrict(plan) && plan.hasSlowDisks(),
             "edge/store/Variants.java",
             "if ([purges.isEmpty()] ||",
@@ -115,7 +115,7 @@ enum NodeBug implements SimulatedBug {
     SLICES_OUTLIVE_THEIR_HEAD(
             38, NodePlan::hasFilms, "edge/rules/Slices.java", "toHexDigits([generation])", "0L"),
     PURGES_OF_A_SNAPSHOT_ARE_SKIPPED(
-            5439,
+            6880,
             NodeBug::hasRestarts,
             "neurod/cluster/RaftCluster.java",
             "[Math.max(settledIndex, skippedIndex)]",
@@ -151,19 +151,19 @@ enum NodeBug implements SimulatedBug {
             "[each.hold(nowNanos);]",
             ""),
     REQUEST_COUNTS_AS_ACKNOWLEDGEMENT(
-            1277,
+            1478,
             NodeBug::isStrict,
             "cluster/server/LeaseTable.java",
             "holder.acknowledged = [request.applied()];",
             "commitIndex"),
     TIME_AFTER_A_LEASE_IS_IGNORED(
-            210,
+            679,
             NodePlan::servesCutOffForever,
             "cluster/server/LeaseTable.java",
             "nowNanos, [each.logged.staleMillis()]);",
             "0"),
     PURGE_IS_CONFIRMED_AT_COMMIT(
-            4655,
+            19585,
             NodeBug::hasLongLeases,
             "cluster/server/LeaseTable.java",
             "[each.acknowledged < index && all > 0]",
