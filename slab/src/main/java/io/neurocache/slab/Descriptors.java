@@ -301,7 +301,7 @@ record Descriptors(
         byte[] words = mappedMemory.copyOut(offset, COMMIT);
         ByteBuffer.wrap(words).order(ByteOrder.LITTLE_ENDIAN).putLong(SEQUENCE, sequence);
         ByteBuffer line = MappedMemory.fields(COMMIT + Long.BYTES).put(words).putLong(code(words));
-        mappedMemory.copyIn(line.array(), offset);
+        mappedMemory.copyIn(line.rewind(), offset, line.limit());
     }
 
     /** Returns whether there is a commit word, valid or not. */
