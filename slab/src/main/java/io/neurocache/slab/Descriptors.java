@@ -13,7 +13,7 @@ import java.nio.ByteOrder;
  *
  * <pre>
  * line 1, persistent                             line 2, of this run
- *   0 sequence                                     0 state {generation 24, flag, kind 7, references 32}
+ *   0 sequence                                     0 state {generation 24, discarded, kind 7, refs 32}
  *   8 key hash 96 | placement 32                   8 retired: chain of slots that commit released
  *  24 body length 40 | meta length 24             16 heir: handle of the object that owns the body
  *  32 stored-at millis 48 | key length 16         24 last access, s | verified at, s
@@ -269,7 +269,7 @@ record Descriptors(
 
     // Line 1. The following methods take the offset of a descriptor that the caller keeps alive.
 
-    /** Writes line 1 without the sequence number and the commit word, and the last access. */
+    /** Writes the last access, and line 1 except for the sequence number and the commit word. */
     void describe(long offset, Description object, SipHash keyHash, int headCrc, long headWord) {
         byte[] key = object.key();
         ByteBuffer line = MappedMemory.fields(SAVED_ACCESS + Integer.BYTES);
@@ -401,7 +401,16 @@ record Descriptors(
     }
 
     long heir(long offset) {
-        return tables.getLong(line2(offset) + HEIR);
+        return Math.max(Slab.NONE, tables.getLong(line2(offset) + HEIR));
+    }
+
+    /** Returns how many earlier versions may be alive. The word of the heir has it, negated. */
+    long ancestors(long offset) {
+        return Math.max(0, -tables.getLongVolatile(line2(offset) + HEIR));
+    }
+
+    void ancestors(long offset, long count) {
+        tables.casLong(line2(offset) + HEIR, -ancestors(offset), -count);
     }
 
     void heir(long offset, long handle) {

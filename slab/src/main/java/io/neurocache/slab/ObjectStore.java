@@ -149,6 +149,9 @@ final class ObjectStore {
         long descriptor = Descriptors.offset(Descriptors.id(handle));
         Check.invariant(!descriptors.isCommitted(descriptor), "a committed object is freed");
         long heir = descriptors.heir(descriptor);
+        if (heir != Slab.NONE) {
+            descriptors.ancestors(descriptors.offset(heir), 0);
+        }
         long head = descriptors.head(descriptor);
         if (head != 0) {
             if (heir == Slab.NONE && descriptors.extents(descriptor) > 0) {
@@ -263,7 +266,7 @@ final class ObjectStore {
         long replaced = Slab.NONE;
         synchronized (stripes[Math.min(stripeOf(low), stripeOf(newLow))]) {
             synchronized (stripes[Math.max(stripeOf(low), stripeOf(newLow))]) {
-                if (!descriptors.isLive(old)) {
+                if (!descriptors.isLive(old) || descriptors.isDiscarded(old)) {
                     return false;
                 }
                 int extents = sharesBody ? descriptors.extents(oldDescriptor) : 0;
@@ -283,6 +286,7 @@ final class ObjectStore {
                 }
                 if (sharesBody) {
                     descriptors.retain(handle);
+                    descriptors.ancestors(descriptor, descriptors.ancestors(oldDescriptor) + 1);
                     descriptors.heir(oldDescriptor, handle);
                 }
                 descriptors.unlink(old);

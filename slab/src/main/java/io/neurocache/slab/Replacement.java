@@ -30,7 +30,10 @@ record Replacement(ObjectStore store, EvictingAllocator space) {
                 || !descriptors.isLive(old)) {
             return Slab.NONE;
         }
-        if (!store.isDescriptionIntact(old)) {
+        // A reader keeps all later versions alive. They may take as much space as the body.
+        long headBytes = Descriptors.BYTES + (long) descriptors.keyLength(from) + meta.length;
+        if (!store.isDescriptionIntact(old)
+                || descriptors.ancestors(from) * headBytes > descriptors.bodyLength(from)) {
             store.remove(old);
             return Slab.NONE;
         }

@@ -15,25 +15,13 @@ import java.nio.ByteOrder;
  *
  * <p>Immutable; safe from any thread.
  */
-final class SipHash {
+record SipHash(long k0, long k1, int compressions, int finalizations) {
     private static final VarHandle LONGS =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     // What the paper mixes in for a result of 128 bits, and of 64.
     private static final int WIDE = 0xee;
     private static final int NARROW = 0xff;
-
-    private final long k0;
-    private final long k1;
-    private final int compressions;
-    private final int finalizations;
-
-    SipHash(long k0, long k1, int compressions, int finalizations) {
-        this.k0 = k0;
-        this.k1 = k1;
-        this.compressions = compressions;
-        this.finalizations = finalizations;
-    }
 
     static SipHash oneThree(long k0, long k1) {
         return new SipHash(k0, k1, 1, 3);

@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -222,6 +224,34 @@ class SlabTest {
             assertTrue(slab.remove(bytes("k")));
             assertEquals(0, slab.stats().usedBytes());
         }
+    }
+
+    @Test
+    void aSlowReaderKeepsOnlyALimitedNumberOfLaterVersions() {
+        TestSlab.put(slab, "k", body(1, 300_000));
+        assertEquals(1_000, renew(1_000), "without a reader there is no limit");
+        long read = slab.acquire(bytes("k"));
+        assertTrue(renew(1_000) < 300);
+        slab.release(read);
+        assertEquals(0, slab.stats().usedBytes());
+    }
+
+    /** Returns how often it has succeeded. */
+    private long renew(int times) {
+        LongPredicate once = old -> slab.releaseIfAny(slab.replaceMeta(old, new byte[1_000]));
+        return IntStream.range(0, times)
+                .filter(_ -> slab.testAndRelease(slab.acquire(bytes("k")), once))
+                .count();
+    }
+
+    @Test
+    void aDiscardedObjectGetsNoSuccessor() {
+        TestSlab.put(slab, "k", body(1, 1));
+        long old = slab.acquire(bytes("k"));
+        assertTrue(slab.markDiscarded(old));
+        assertEquals(Slab.NONE, slab.replaceMeta(old, bytes("other meta")));
+        assertTrue(slab.testAndRelease(old, slab::remove));
+        assertEquals(0, slab.stats().usedBytes());
     }
 
     @Test
