@@ -214,6 +214,7 @@ final class Http2Connection extends Http2ConnectionHandler {
 
         @Override
         public void onStreamClosed(Http2Stream stream) {
+            lastBusyNanos = System.nanoTime();
             request(stream).closeLater();
         }
 
@@ -323,9 +324,8 @@ final class Http2Connection extends Http2ConnectionHandler {
     }
 
     private void checkIdle(long nowNanos) {
-        if (connection().numActiveStreams() > 0) {
-            lastBusyNanos = nowNanos;
-        } else if (nowNanos - lastBusyNanos > serverContext.timeouts.idle().toNanos()) {
+        if (connection().numActiveStreams() == 0
+                && nowNanos - lastBusyNanos > serverContext.timeouts.idle().toNanos()) {
             var _ = channel.close();
         }
     }

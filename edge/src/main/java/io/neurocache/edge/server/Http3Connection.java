@@ -41,6 +41,12 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     /** How long to wait after GOAWAY for requests that were already in flight. */
     private static final long GOAWAY_GRACE_MILLIS = 100;
 
+    /** A stream closes before its last bytes are acknowledged, and they may have to be repeated. */
+    private static final long TAIL_NANOS = 1_000_000_000;
+
+    /** Times max-streams: the requests until a GOAWAY, as quiche keeps the ID of each. */
+    private static final int REQUESTS_PER_STREAM = 1_000;
+
     private final ServerContext serverContext;
     private final QuicChannel channel;
     private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::sweep);
@@ -88,10 +94,12 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         stream.closeFuture()
                 .addListener(_ -> {
                     activeStreams--;
+                    lastBusyNanos = System.nanoTime();
                     credit.closed(stream.streamId());
                 });
         new Http3RequestStream(client, waste, stream, buffers).start();
-        if (serverContext.drainAnnounced) {
+        long maxRequests = (long) REQUESTS_PER_STREAM * serverContext.limits.streams();
+        if (serverContext.drainAnnounced || nextStreamId / STREAM_ID_STEP >= maxRequests) {
             announceDrain();
         }
     }
@@ -220,9 +228,8 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                 client.count(RejectReason.TOO_SLOW);
                 var _ = channel.close();
             }
-        } else if (activeStreams > 0) {
-            lastBusyNanos = nowNanos;
-        } else if (draining || waited > serverContext.timeouts.idle().toNanos()) {
+        } else if (activeStreams == 0
+                && waited > (draining ? TAIL_NANOS : serverContext.timeouts.idle().toNanos())) {
             end(Http3ErrorCode.H3_NO_ERROR);
         }
     }

@@ -130,6 +130,9 @@ final class Http3RequestStream extends RequestStream {
         if (why != End.UNWANTED) {
             var _ = channel.shutdownOutput(error.code());
             var _ = channel.close();
+        } else if (last != null) {
+            // quiche discards the end of the request, for which Netty would wait.
+            last.addListener(ChannelFutureListener.CLOSE);
         }
     }
 

@@ -40,7 +40,9 @@ record QuicListener(ServerContext serverContext, IoThreads threads, ChannelGroup
     private static final Logger LOG = LoggerFactory.getLogger(QuicListener.class);
 
     private static final int RECEIVE_BUFFER_BYTES = 2 << 20;
-    private static final int MAX_PACKET_BYTES = 1350;
+
+    /** Fits the least MTU of IPv6, which some VPNs have. Segments are never fragmented. */
+    private static final int MAX_PACKET_BYTES = 1232;
 
     /** The kernel takes as many packets at once as fit into the largest datagram. */
     private static final int SEGMENTS = 65_507 / MAX_PACKET_BYTES;
@@ -49,7 +51,9 @@ record QuicListener(ServerContext serverContext, IoThreads threads, ChannelGroup
     private static final WriteBufferWaterMark WATER_MARK =
             new WriteBufferWaterMark(64 << 10, 128 << 10);
 
-    private static final int CONNECTION_WINDOW_BYTES = 1 << 20;
+    /** Uploads that wait may take half of it: then quiche grants no more to other streams. */
+    private static final int CONNECTION_WINDOW_BYTES = 4 << 20;
+
     private static final int STREAM_WINDOW_BYTES = 256 << 10;
     private static final int CONTROL_STREAM_WINDOW_BYTES = 16 << 10;
     private static final int CONTROL_STREAMS = 8;

@@ -11,13 +11,16 @@ import io.netty.handler.codec.http3.DefaultHttp3DataFrame;
 import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
 import io.netty.handler.codec.http3.DefaultHttp3MaxPushIdFrame;
 import io.netty.handler.codec.http3.Http3;
+import io.netty.handler.codec.http3.Http3ClientConnectionHandler;
 import io.netty.handler.codec.http3.Http3HeadersFrame;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.neurocache.edge.server.limits.RejectReason;
+import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.TestOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -114,6 +117,50 @@ final class Http3LimitsIT {
             server.handler.release();
             TestServer.await("its end", () -> server.handler.broken.get() == 1);
             assertEquals(0, server.server.counters().rejected.of(RejectReason.TOO_SLOW));
+        }
+    }
+
+    @Test
+    void aClientIsAskedToReplaceAConnectionAfterManyRequests() throws Exception {
+        ServerLimits twoStreams = new ServerLimits(8192, 8192, 10, 2, 0, 64 << 20);
+        try (TestServer server = server(options -> options.withLimits(twoStreams));
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            var codec = client.connection.pipeline().get(Http3ClientConnectionHandler.class);
+            for (int i = 0; i < 2_000; i++) {
+                assertFalse(codec.isGoAwayReceived());
+                assertTrue(client.get("/next").endsWith("/next"));
+            }
+            TestServer.await("a GOAWAY", codec::isGoAwayReceived);
+        }
+    }
+
+    @Test
+    void uploadsThatWaitDoNotBlockOtherRequests() throws Exception {
+        try (TestServer server = server();
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            for (int i = 1; i <= 6; i++) {
+                var _ = client.upload("/paused");
+                long windows = i * (256L << 10);
+                TestServer.await(
+                        "a full window",
+                        () ->
+                                client.connection
+                                                .collectStats()
+                                                .syncUninterruptibly()
+                                                .getNow()
+                                                .sentBytes()
+                                        > windows);
+            }
+            assertTrue(client.get("/still").endsWith("/still"));
+        }
+    }
+
+    @Test
+    void aRefusedUploadDoesNotDelayTheDrain() throws Exception {
+        try (TestServer server = server();
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            assertTrue(client.upload("/unread").get(20, TimeUnit.SECONDS).endsWith("/unread"));
+            assertTrue(server.server.drain(Duration.ofSeconds(10)));
         }
     }
 

@@ -12,6 +12,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.handler.codec.http3.DefaultHttp3DataFrame;
 import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
@@ -55,6 +56,9 @@ final class Http3RawClient implements AutoCloseable {
     private static final int DEADLINE_SECONDS = 30;
     private static final int CHUNK_BYTES = 64 << 10;
 
+    /** Larger packets are lost, as on a path with an MTU of 1280. */
+    private static final int MAX_PACKET_BYTES = 1232;
+
     final QuicChannel connection;
     private final Channel socket;
     private final URI uri;
@@ -79,7 +83,8 @@ final class Http3RawClient implements AutoCloseable {
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object packet) {
-            if (untilLoss-- != 0 && left > 0) {
+            boolean fits = ((DatagramPacket) packet).content().readableBytes() <= MAX_PACKET_BYTES;
+            if (fits && untilLoss-- != 0 && left > 0) {
                 left--;
                 ctx.fireChannelRead(packet);
             } else {
@@ -191,6 +196,14 @@ final class Http3RawClient implements AutoCloseable {
             }
             return client.response(stream, response);
         }
+    }
+
+    /** Starts to post more than the window of a stream, and never ends. Returns the response. */
+    CompletableFuture<String> upload(String path) throws Exception {
+        Answer response = new Answer();
+        var body = new DefaultHttp3DataFrame(Unpooled.wrappedBuffer(new byte[1 << 20]));
+        var _ = open(request("POST", path, response)).writeAndFlush(body);
+        return response.text;
     }
 
     /** Sends a GET request. Returns the body of the response, followed by its trailers. */

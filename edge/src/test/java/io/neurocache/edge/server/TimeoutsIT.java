@@ -79,6 +79,37 @@ final class TimeoutsIT {
         assertTrue(response.endsWith(" /x"), response);
     }
 
+    /** No sweep sees their streams, which open and close at once. */
+    @Test
+    void connectionsWithShortRequestsAreNotIdle() throws Exception {
+        Duration idle = Duration.ofSeconds(2);
+        start(new ServerTimeouts(LONG, idle, LONG, LONG, LONG));
+        try (Http3RawClient three = Http3RawClient.connect(server.secure("/"), "X25519");
+                Http2Frames two = Http2Frames.connect(server.server.address())) {
+            for (int stream = 1; stream < 40; stream += 2) {
+                long next = System.nanoTime() + idle.toNanos() / 10;
+                two.headers(
+                        stream,
+                        true,
+                        ":method",
+                        "GET",
+                        ":scheme",
+                        "http",
+                        ":authority",
+                        "a",
+                        ":path",
+                        "/x");
+                assertEquals(
+                        Http2Frames.HEADERS,
+                        two.await(Http2Frames.HEADERS, Http2Frames.GOAWAY).type());
+                assertTrue(three.get("/x").endsWith("/x"));
+                TestServer.await("the next request", () -> System.nanoTime() > next);
+            }
+            TestServer.await(
+                    "their ends", () -> server.server.counters().connectionsOpen.sum() == 0);
+        }
+    }
+
     @Test
     void slowRequestBodiesGet408() throws IOException {
         start(new ServerTimeouts(LONG, LONG, LONG, SHORT, LONG));

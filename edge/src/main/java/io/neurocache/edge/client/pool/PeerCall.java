@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * asked.
  */
 final class PeerCall extends PooledCall {
-    /** Their flow-control windows are half of that of the connection. */
+    /** Their flow-control windows may triple before they stall the connection. */
     private static final int MAX_PAUSED_STREAMS = 16;
 
     private final PeerPool pool;

@@ -27,14 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
     private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
-    private static final int MAX_SENT_PACKET_BYTES = 1350;
     private static final int MAX_RECEIVED_PACKET_BYTES = 1500;
 
-    /**
-     * The flow-control window of all responses of a connection. Unread data of a paused call takes
-     * part of it away from the others, so it is many times that of a stream.
-     */
-    private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
+    /** The most that quiche allows. All calls stall once paused ones leave half of it unread. */
+    private static final int CONNECTION_WINDOW_BYTES = 24 << 20;
 
     private static final int STREAM_WINDOW_BYTES = 256 << 10;
     private static final int CONTROL_STREAM_WINDOW_BYTES = 16 << 10;
@@ -75,7 +71,6 @@ record QuicConnector(PeerPool pool, PeerAddress peer) implements Connector {
                 .initialMaxStreamDataUnidirectional(CONTROL_STREAM_WINDOW_BYTES)
                 .initialMaxStreamsBidirectional(0)
                 .initialMaxStreamsUnidirectional(CONTROL_STREAMS)
-                .maxSendUdpPayloadSize(MAX_SENT_PACKET_BYTES)
                 .maxRecvUdpPayloadSize(MAX_RECEIVED_PACKET_BYTES)
                 .activeMigration(false);
     }
