@@ -3,6 +3,7 @@ package io.neurocache.edge.cache;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.coherence.Purge;
@@ -29,6 +30,7 @@ import io.neurocache.edge.upstream.PeerSet.Place;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -155,7 +157,7 @@ class ShieldIT {
         Await.until(() -> Instant.now().isAfter(slowUntil), () -> "too early");
         if (request.target().equals("/events")) {
             with.send("HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n");
-            with.awaitEnd();
+            assertThrows(SocketException.class, with::awaitEnd);
             hasStreamEnded = true;
         } else if (fails) {
             with.send("HTTP/1.1 500 Error\r\nContent-Length: 5\r\n\r\nsorry");

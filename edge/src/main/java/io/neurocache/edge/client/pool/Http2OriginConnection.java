@@ -164,7 +164,9 @@ final class Http2OriginConnection extends SharedConnection {
     int widen(Http2FrameStream stream, int windowBytes) {
         Http2Connection state = codec.connection();
         Http2Stream open = state.stream(stream.id());
-        if (open == null || windowBytes >= MAX_WINDOW_BYTES || !readAhead.tryAcquire(windowBytes)) {
+        // A window never shrinks, so a few large ones must not take all.
+        int maxBytes = Math.min(MAX_WINDOW_BYTES, readAhead.availablePermits() / 6);
+        if (open == null || windowBytes >= maxBytes || !readAhead.tryAcquire(windowBytes)) {
             return 0;
         }
         try {
@@ -187,7 +189,10 @@ final class Http2OriginConnection extends SharedConnection {
 
     @Override
     void probe(long silentNanos) {
-        if (silentPeriods == 1) {
+        if (count(call -> !call.head().isGrpc()) == 0) {
+            // Its servers close a connection after three PINGs without data.
+            silentPeriods = 0;
+        } else if (silentPeriods == 1) {
             var _ = channel.writeAndFlush(new DefaultHttp2PingFrame(0));
         } else {
             long millis = TimeUnit.NANOSECONDS.toMillis(silentNanos);
@@ -211,7 +216,7 @@ final class Http2OriginConnection extends SharedConnection {
         }
     }
 
-    /** Called when a frame of a response has arrived. */
+    /** Called when a frame of a response has arrived, or one of a request body has left. */
     void progressed() {
         controlFrames = 0;
     }

@@ -110,6 +110,7 @@ final class Http2OriginStream extends SharedStream {
     @Override
     void bodyWritten(Future<? super Void> done) {
         super.bodyWritten(done);
+        connection.progressed();
         if (call != null && pendingWrites == MAX_PENDING_WRITES - 1) {
             call.writableAgain();
         }

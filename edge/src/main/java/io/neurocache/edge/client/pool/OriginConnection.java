@@ -191,8 +191,9 @@ final class OriginConnection extends OriginExchange {
     @Override
     void close() {
         silence.stop();
-        if (call != null && framing == ResponseFraming.TUNNEL && channel.isOpen()) {
-            // A regular close would look as if the client had sent everything.
+        boolean isReset = framing == ResponseFraming.TUNNEL ? call != null : phase != Phase.IDLE;
+        if (isReset && phase != Phase.CLOSED && channel.isOpen()) {
+            // After a regular close, a tunnel would look complete, and TIME_WAIT keeps the port.
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
         }
         phase = Phase.CLOSED;

@@ -39,7 +39,8 @@ import javax.net.ssl.SSLException;
  */
 public final class OriginPool implements OriginClient, AutoCloseable {
     /** How much origins may send ahead of slow clients over HTTP/2, besides the initial windows. */
-    private static final int MAX_READ_AHEAD_BYTES = 16 << 20;
+    private static final int MAX_READ_AHEAD_BYTES =
+            Math.clamp(Runtime.getRuntime().maxMemory() / 16, 16 << 20, 1 << 30);
 
     private final Ticker ticker;
     final ConnectionPools connections;

@@ -137,6 +137,85 @@ class Http2OriginIT {
         assertEquals("POST HTTP_2 http site.example /x", call.text());
     }
 
+    private static RecordedCall grpc(OriginRig from, FakeOrigin to) {
+        var head = OriginRig.request("POST", "/x", "Content-Type", "application/grpc");
+        return from.send(OriginRig.group(to.address()), head, -1);
+    }
+
+    /** Servers of gRPC close a connection after three PINGs without data. */
+    @Test
+    void aQuietGrpcCallIsNotProbed() {
+        Duration brief = Duration.ofMillis(50);
+        Duration minute = Duration.ofMinutes(1);
+        var health = new OriginOptions.Health(minute, minute, minute, minute, brief);
+        FakeOrigin.Script script =
+                with -> {
+                    Http2Frames edge = Http2Frames.accept(with.socket());
+                    edge.send(Http2Frames.SETTINGS, 0, 0, new byte[0]);
+                    Http2Frames.Frame first = edge.await(Http2Frames.DATA, Http2Frames.PING);
+                    assertEquals(Http2Frames.DATA, first.type());
+                    edge.headers(first.stream(), true, ":status", "200");
+                    with.awaitEnd();
+                };
+        try (OriginRig own = OriginRig.with(ClientOptions.with(OriginOptions.defaults(), health));
+                FakeOrigin strict = FakeOrigin.start(script)) {
+            RecordedCall call = grpc(own, strict);
+            long end = System.nanoTime() + 10 * brief.toNanos();
+            OriginRig.await("ten periods", () -> System.nanoTime() > end);
+            assertEquals(200, call.sendAll("x").await().status());
+        }
+    }
+
+    /** They also respond to data with a PING, to measure the bandwidth. */
+    @Test
+    void aGrpcOriginMayPingForEachMessage() throws InterruptedException {
+        int messages = 1_100;
+        Semaphore wanted = new Semaphore(0);
+        FakeOrigin.Script script =
+                with -> {
+                    Http2Frames edge = Http2Frames.accept(with.socket());
+                    int stream =
+                            edge
+                                    .send(Http2Frames.SETTINGS, 0, 0, new byte[0])
+                                    .await(Http2Frames.HEADERS)
+                                    .stream();
+                    for (int i = 0; i < messages; i++) {
+                        wanted.release();
+                        edge.await(Http2Frames.DATA);
+                        edge.send(Http2Frames.PING, 0, 0, new byte[8]).await(Http2Frames.PING);
+                    }
+                    edge.headers(stream, true, ":status", "200");
+                    with.awaitEnd();
+                };
+        try (FakeOrigin measuring = FakeOrigin.start(script)) {
+            RecordedCall call = grpc(rig, measuring);
+            for (int i = 0; i < messages; i++) {
+                assertTrue(wanted.tryAcquire(20, TimeUnit.SECONDS), call::toString);
+                call.with(to -> to.sendBody(RecordedCall.buffer("x")));
+            }
+            assertEquals(200, call.await().status());
+        }
+    }
+
+    @Test
+    void downloadsThatSlowDownLeaveReadAheadForOthers() {
+        List<RecordedCall> calls = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            RecordedCall call = rig.call(group(false, Http2.ON));
+            AtomicInteger left = new AtomicInteger(5 << 20);
+            call.onData(data -> {
+                if (left.addAndGet(-data.readableBytes()) < 0) {
+                    call.call().pause();
+                }
+                data.release();
+            });
+            calls.add(call.send(OriginRig.get("/bytes/" + MANY), 0));
+            OriginRig.await("its fast start", () -> left.get() < 0);
+        }
+        assertTrue(rig.pool().readAhead.availablePermits() > 1 << 20);
+        calls.forEach(call -> call.with(OriginCall::cancel));
+    }
+
     @Test
     void anOriginThatDoesNotUnderstandGrpcIsNotFailing() {
         try (FakeOrigin closing = FakeOrigin.start(with -> with.read(new byte[4096]))) {

@@ -19,9 +19,12 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -310,5 +313,27 @@ class OriginFailoverIT {
     /** Returns an address that refuses connections, if the system never assigns its port. */
     private static OriginAddress refusing(int port) {
         return new OriginAddress(false, "127.0.0.1", port, "");
+    }
+
+    /** Otherwise its port would be in TIME_WAIT, and one client could use up all of them. */
+    @Test
+    void aConnectionThatARequestMakesUselessIsReset() throws Exception {
+        CompletableFuture<String> end = new CompletableFuture<>();
+        FakeOrigin.Script script =
+                with -> {
+                    FakeOrigin.once("HTTP/1.1 404 No\r\nContent-Length: 0\r\n\r\n").serve(with);
+                    try {
+                        end.complete("read " + with.socket().getInputStream().read());
+                    } catch (SocketException _) {
+                        end.complete("reset");
+                    }
+                };
+        try (OriginRig own = OriginRig.usual();
+                FakeOrigin origin = FakeOrigin.start(script)) {
+            RecordedCall call =
+                    own.send(OriginRig.group(origin.address()), OriginRig.request("POST", "/"), 1);
+            assertEquals(404, call.sendAll("x").await().status());
+            assertEquals("reset", end.get(20, TimeUnit.SECONDS));
+        }
     }
 }
