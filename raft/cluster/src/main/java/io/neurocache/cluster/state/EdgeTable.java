@@ -64,10 +64,16 @@ public final class EdgeTable {
         }
     }
 
-    /** Drops the edges of members that have left the cluster. */
+    /** Drops the edges of members that have left, except drained ones that may join again. */
     void removeDeparted(Configuration before, Configuration now) {
         version++;
-        edges.keySet().removeIf(member -> before.contains(member) && !now.contains(member));
+        for (KnownEdge edge : known()) {
+            int id = edge.member();
+            boolean mayReturn = id <= now.joins().lastId() && !now.joins().contains(id);
+            if (!now.contains(id) && (edge.isDrained() ? !mayReturn : before.contains(id))) {
+                edges.remove(id);
+            }
+        }
         if (now.all().isEmpty()) {
             // The data becomes that of a new cluster.
             holders.clear();
