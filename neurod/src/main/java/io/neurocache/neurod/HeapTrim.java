@@ -44,7 +44,7 @@ final class HeapTrim {
         if (idle >= 0 && isWorthwhile(old(MemoryUsage::getCommitted), idleLiveBytes, idle)) {
             System.gc();
             // The heap does not shrink below -Xms.
-            idleLiveBytes = Math.max(liveBytes(), old(MemoryUsage::getCommitted) / 2);
+            idleLiveBytes = Math.max(liveBytes(), old(MemoryUsage::getInit) / 2);
         } else if (old(MemoryUsage::getUsed) > 3 * liveBytes() + MIN_BUSY_BYTES) {
             System.gc();
         }

@@ -33,6 +33,7 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
 
     private static final int FULL_BYTES = 256 << 10;
     private static final int MAX_BYTES = 4 << 20;
+    private static final long MAX_BYTES_OF_ALL = Runtime.getRuntime().maxMemory() / 32;
     private static final long MAX_AGE_NANOS = Duration.ofSeconds(1).toNanos();
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -125,7 +126,7 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
         }
         Lines lines = ofEventLoop.get();
         LineBuffer buffer = lines.takeOrCreate();
-        if (buffer.length() < MAX_BYTES) {
+        if (buffer.length() < Math.min(MAX_BYTES, MAX_BYTES_OF_ALL / all.size())) {
             format.append(buffer, response, clock.millis());
         } else {
             dropped.increment();

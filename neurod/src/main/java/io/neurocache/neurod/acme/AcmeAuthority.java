@@ -17,6 +17,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.shredzone.acme4j.AccountBuilder;
 import org.shredzone.acme4j.Authorization;
@@ -222,6 +224,8 @@ final class AcmeAuthority implements AutoCloseable {
     /** Returns the suggested time for a renewal; empty if the authority has no such service. */
     Optional<RenewalWindow> renewalWindow(X509Certificate certificate)
             throws AcmeException, IOException {
+        // The timeout of a request ends with the head of its response.
+        CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES).execute(this::close);
         Optional<String> id = AcmeCertificates.renewalId(certificate);
         String base =
                 session.resourceUrlOptional(Resource.RENEWAL_INFO).map(Object::toString).orElse("");

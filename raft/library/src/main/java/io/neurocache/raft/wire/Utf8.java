@@ -60,8 +60,10 @@ public final class Utf8 {
                 i++;
             } else {
                 ByteBuffer rest = ByteBuffer.wrap(bytes, i, to - i);
-                CharBuffer text = CharBuffer.allocate(rest.remaining());
-                return UTF_8.newDecoder().decode(rest, text, true).isUnderflow();
+                if (UTF_8.newDecoder().decode(rest, CharBuffer.allocate(256), true).isError()) {
+                    return false;
+                }
+                i = rest.position();
             }
         }
         return true;

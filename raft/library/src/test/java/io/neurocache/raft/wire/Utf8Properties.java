@@ -2,11 +2,15 @@ package io.neurocache.raft.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
@@ -67,5 +71,12 @@ class Utf8Properties {
         boolean controls = new String(bytes, UTF_8).codePoints().anyMatch(Character::isISOControl);
 
         assertEquals(controls, Utf8.hasControls(bytes, 0, bytes.length));
+    }
+
+    @Example
+    void aLongTextIsCheckedToItsEnd() {
+        byte[] bytes = "é😀".repeat(5_000).getBytes(StandardCharsets.UTF_8);
+        assertTrue(Utf8.isValid(bytes, 0, bytes.length));
+        assertFalse(Utf8.isValid(bytes, 0, bytes.length - 1));
     }
 }
