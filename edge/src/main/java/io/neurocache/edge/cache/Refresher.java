@@ -482,7 +482,8 @@ public final class Refresher implements CacheRefresher {
      * Stops after one that was not stored.
      */
     private void fetchSlices(CacheRequest request, @Nullable Slices slices, long position) {
-        if (slices == null || position >= Math.min(slices.length(), cache.store.maxBodyBytes())) {
+        if (slices == null
+                || position >= Math.min(slices.length(), cache.store.slab().maxBodyBytes())) {
             prefetchEnded();
             return;
         }

@@ -17,7 +17,7 @@ final class Slicing {
     static Storability.@Nullable Store headOf(
             ActiveFills fills, FillRequest request, Storability.Store store, long length) {
         ResponseHead head = store.head();
-        long slabMax = fills.store.maxBodyBytes();
+        long slabMax = fills.store.slab().maxBodyBytes();
         long max = Math.min(slabMax, fills.context.limits().get(Limit.MAX_BODY));
         // Only a whole body can be compressed, or compared with its digest.
         boolean isBetterWhole =

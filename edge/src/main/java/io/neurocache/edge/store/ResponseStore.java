@@ -304,10 +304,6 @@ public final class ResponseStore implements AutoCloseable {
                 && length <= slab.maxBodyBytes();
     }
 
-    public long maxBodyBytes() {
-        return slab.maxBodyBytes();
-    }
-
     @Override
     public void close() throws IOException {
         if (evictor.disks != null) {

@@ -104,7 +104,8 @@ public final class ObjectApi {
         this.counters = context.counters();
         this.environment = context.environment();
         this.clock = context.clock();
-        this.maxBodyBytes = Math.min(store.maxBodyBytes(), context.limits().get(Limit.MAX_BODY));
+        this.maxBodyBytes =
+                Math.min(store.slab().maxBodyBytes(), context.limits().get(Limit.MAX_BODY));
         this.names = names;
     }
 

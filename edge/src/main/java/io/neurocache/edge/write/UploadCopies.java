@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe from any event loop; each upload is handled on its own.
  */
-final class UploadCopies {
+record UploadCopies(ObjectApi api, EventLoop loop, String key, long version) {
     /** For how long peers that fail are tried again. They may be connecting or starting. */
     private static final Duration RETRY_FOR = Duration.ofSeconds(10);
 
@@ -71,18 +71,6 @@ final class UploadCopies {
 
         /** No peer is known or could be reached, or those that could have no space. */
         record Unreachable() implements Result {}
-    }
-
-    private final ObjectApi api;
-    private final EventLoop loop;
-    private final String key;
-    private final long version;
-
-    UploadCopies(ObjectApi api, EventLoop loop, String key, long version) {
-        this.api = api;
-        this.loop = loop;
-        this.key = key;
-        this.version = version;
     }
 
     /** Asks one peer after the other to copy the upload, which is staged here. */

@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
         footer = {
             "neuroctl events",
             "neuroctl events --since 22:00 --until 06:00",
-            "neuroctl events --types incident --since 30d --json",
+            "neuroctl events --types incident --since 30d --until now --json",
             "neuroctl events --journal --types election,vote"
         })
 public final class EventsCommand implements Action.OnEdge {

@@ -12,21 +12,14 @@ import java.util.Objects;
  * <p>Immutability is by convention, so that a command gets from its frame to the log and to
  * followers without a copy: the caller of {@link #wrap(byte[])} no longer writes to the array, and
  * readers never do. Parts of a command can be views of its array. Safe from any thread.
+ *
+ * @param backing has the bytes from the index {@code offset} on
  */
-public final class ByteString implements Comparable<ByteString> {
+@SuppressWarnings("ArrayRecordComponent") // Compared by content.
+public record ByteString(byte[] backing, int offset, int length) implements Comparable<ByteString> {
     public static final ByteString EMPTY = new ByteString(new byte[0], 0, 0);
 
     private static final int SHOWN_BYTES = 16;
-
-    private final byte[] backing;
-    private final int offset;
-    private final int length;
-
-    private ByteString(byte[] backing, int offset, int length) {
-        this.backing = backing;
-        this.offset = offset;
-        this.length = length;
-    }
 
     /** Wraps an array without a copy. The caller must not write to it any more. */
     public static ByteString wrap(byte[] array) {
@@ -53,28 +46,12 @@ public final class ByteString implements Comparable<ByteString> {
         return new String(backing, offset, length, StandardCharsets.UTF_8);
     }
 
-    public int length() {
-        return length;
-    }
-
     /**
      * Returns the bytes in an array of exactly their length, which must not be written to. This is
      * the wrapped array if the byte string covers all of it, otherwise a copy.
      */
     public byte[] array() {
         return length == backing.length ? backing : Arrays.copyOfRange(backing, offset, end());
-    }
-
-    /**
-     * Returns the wrapped array, which must not be written to. The bytes start at {@link #offset}.
-     */
-    public byte[] backing() {
-        return backing;
-    }
-
-    /** Returns the index of the first byte in {@link #backing}. */
-    public int offset() {
-        return offset;
     }
 
     /** Returns the index after the last byte in {@link #backing}. */
