@@ -371,8 +371,10 @@ def main():
     if len(os.sched_getaffinity(0)) < 2:
         sys.exit("two cores are needed")
     if "NEURO_BENCH_NAMESPACE" not in os.environ:
-        # A clone builds neurod on first use, which needs the network.
-        subprocess.run(["neurod", "--version"], check=True, stdout=sys.stderr)
+        # A clone builds neurod on first use, which needs the network. The AOT cache is as in a package.
+        subprocess.run(["neurod", "--version"], check=True, stdout=sys.stderr,
+                       env=os.environ | {"NEURO_AOT": "never"})
+        subprocess.run(["make-aot-cache"], check=True)
         as_user = ["--map-current-user", "--keep-caps"] if os.geteuid() != 0 else []
         os.execvpe("unshare", ["unshare", "--net", *as_user, sys.executable, *sys.argv],
                    os.environ | {"NEURO_BENCH_NAMESPACE": "1"})
