@@ -199,6 +199,8 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
             closeGracefully();
         } else if (state == State.BUSY && !failed.headSent()) {
             sendError(status, reason);
+        } else if (state == State.BUSY) {
+            failed.abort();
         }
     }
 

@@ -46,6 +46,12 @@ final class Http2RequestStream extends RequestStream {
     }
 
     @Override
+    boolean waitsForSocket() {
+        return !ctx.channel().isWritable()
+                && connection.encoder().flowController().windowSize(stream) > 0;
+    }
+
+    @Override
     void queued(int bytes) {
         queuedBytes += bytes + Integer.signum(bytes) * Http2CodecUtil.FRAME_HEADER_LENGTH;
         if (queuedBytes > HIGH_WATER_BYTES) {

@@ -23,7 +23,6 @@ import io.neurocache.edge.server.limits.QuicStreamCredit;
 import io.neurocache.edge.server.limits.RejectReason;
 import java.net.InetSocketAddress;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,10 +37,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private static final int STREAM_ID_STEP = 4;
     private static final long MAX_STREAM_ID = (1L << 62) - STREAM_ID_STEP;
 
-    /** How long to wait after GOAWAY for requests that were already in flight. */
-    private static final long GOAWAY_GRACE_MILLIS = 100;
-
-    /** A stream closes before its last bytes are acknowledged, and they may have to be repeated. */
+    /** How long a drain waits for requests in flight, and for lost ends of responses. */
     private static final long TAIL_NANOS = 1_000_000_000;
 
     /** Times max-streams: the requests until a GOAWAY, as quiche keeps the ID of each. */
@@ -201,12 +197,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         goAway(nextStreamId);
-        var _ =
-                channel.eventLoop()
-                        .schedule(
-                                () -> checkIdle(System.nanoTime()),
-                                GOAWAY_GRACE_MILLIS,
-                                TimeUnit.MILLISECONDS);
+        lastBusyNanos = System.nanoTime();
     }
 
     @Override

@@ -74,6 +74,11 @@ abstract class RequestStream extends DeadlineCheck {
     /** Returns whether the stream takes more now. If not, {@link #writable} follows. */
     abstract boolean isWritable();
 
+    /** Returns whether only the socket holds it up, whose progress {@link TcpGuard} checks. */
+    boolean waitsForSocket() {
+        return false;
+    }
+
     /** Counts bytes of the body that wait to be sent; negative ones have left. */
     void queued(int bytes) {}
 
@@ -354,6 +359,8 @@ abstract class RequestStream extends DeadlineCheck {
             reset(End.UNWANTED);
         } else if (!current.headSent()) {
             reject(status, reason);
+        } else {
+            cancel(status, reason);
         }
     }
 
@@ -390,7 +397,7 @@ abstract class RequestStream extends DeadlineCheck {
             }
         } else if (current.isCanceled(nowNanos)) {
             reset(End.CANCELLED);
-        } else if (current.stalled(nowNanos)) {
+        } else if (current.stalled(nowNanos) && !waitsForSocket()) {
             cancel(408, "the client stopped reading");
         } else if (current.body.tooSlow(nowNanos)) {
             rejectBody(current, 408, "the request body is too slow");

@@ -2,6 +2,7 @@ package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.neurocache.edge.exchange.BodyAggregator;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.http.Fields;
@@ -76,6 +77,10 @@ public final class EchoHandler implements ExchangeHandler {
             exchange.finish(Fields.EMPTY);
         } else if (target.equals("/sum")) {
             exchange.receiveBody(new Summer(exchange));
+        } else if (target.equals("/duplex")) {
+            exchange.respond(new ResponseHead(200, Fields.EMPTY), Unpooled.EMPTY_BUFFER, true);
+            BodyAggregator.collect(
+                    exchange, 10_000, _ -> exchange.finish(Fields.EMPTY), exchange::abort);
         } else if (target.equals("/paused")) {
             exchange.receiveBody(new Summer(exchange));
             exchange.pauseBody();

@@ -88,17 +88,7 @@ final class TimeoutsIT {
                 Http2Frames two = Http2Frames.connect(server.server.address())) {
             for (int stream = 1; stream < 40; stream += 2) {
                 long next = System.nanoTime() + idle.toNanos() / 10;
-                two.headers(
-                        stream,
-                        true,
-                        ":method",
-                        "GET",
-                        ":scheme",
-                        "http",
-                        ":authority",
-                        "a",
-                        ":path",
-                        "/x");
+                get(two, stream, "/x");
                 assertEquals(
                         Http2Frames.HEADERS,
                         two.await(Http2Frames.HEADERS, Http2Frames.GOAWAY).type());
@@ -202,6 +192,68 @@ final class TimeoutsIT {
                     server.handler.bytesPassed.get() < 8 << 20,
                     "bytes passed to the exchange: " + server.handler.bytesPassed.get());
             assertEquals(1, server.server.counters().rejected.of(RejectReason.TOO_SLOW));
+        }
+    }
+
+    @Test
+    void streamsThatTakeTurnsOnASlowLinkAreNotStalled() throws IOException {
+        start(new ServerTimeouts(LONG, LONG, Duration.ofSeconds(2), LONG, LONG));
+        try (Http2Frames client = Http2Frames.connect(server.server.address())) {
+            client.send(Http2Frames.SETTINGS, 0, 0, new byte[] {0, 4, 1, 0, 0, 0});
+            client.send(Http2Frames.WINDOW_UPDATE, 0, 0, new byte[] {64, 0, 0, 0});
+            for (int stream = 1; stream < 200; stream += 2) {
+                get(client, stream, "/bytes/1000000");
+            }
+            for (int frame = 0; frame < 120; frame++) {
+                long next = System.nanoTime() + 30_000_000;
+                client.await(Http2Frames.DATA);
+                TestServer.await("the next frame", () -> System.nanoTime() > next);
+            }
+            assertEquals(0, server.server.counters().rejected.of(RejectReason.TOO_SLOW));
+            TestServer.await("the end when it stops", () -> server.handler.broken.get() > 0);
+        }
+    }
+
+    @Test
+    void aStreamWithoutAWindowIsStalled() throws IOException {
+        start(new ServerTimeouts(LONG, LONG, SHORT, LONG, LONG));
+        try (Http2Frames client = Http2Frames.connect(server.server.address())) {
+            get(client, 1, "/bytes/1000000");
+            assertEquals(1, client.await(Http2Frames.RST_STREAM).stream());
+        }
+    }
+
+    private static void get(Http2Frames client, int stream, String path) throws IOException {
+        client.headers(
+                stream,
+                true,
+                ":method",
+                "GET",
+                ":scheme",
+                "http",
+                ":authority",
+                "a",
+                ":path",
+                path);
+    }
+
+    @Test
+    void aBodyThatIsTooSlowAbortsAResponseThatHasBegun() throws IOException {
+        start(new ServerTimeouts(LONG, LONG, LONG, SHORT, LONG));
+        server.exchange("POST /duplex HTTP/1.1\r\nHost: a\r\nContent-Length: 9999\r\n\r\nabc");
+        try (Http2Frames client = Http2Frames.connect(server.server.address())) {
+            client.headers(
+                    1,
+                    false,
+                    ":method",
+                    "POST",
+                    ":scheme",
+                    "http",
+                    ":authority",
+                    "a",
+                    ":path",
+                    "/duplex");
+            assertEquals(1, client.await(Http2Frames.RST_STREAM).stream());
         }
     }
 
