@@ -93,6 +93,7 @@ final class OriginConnection extends OriginExchange {
 
     private boolean isChunked;
     private boolean keepAlive;
+    private boolean mayHaveUnreadBody;
     private long idleNanos;
     private long surelyOpenNanos;
     private boolean skipsInterimEnd;
@@ -191,8 +192,7 @@ final class OriginConnection extends OriginExchange {
     @Override
     void close() {
         silence.stop();
-        boolean isReset = framing == ResponseFraming.TUNNEL ? call != null : phase != Phase.IDLE;
-        if (isReset && phase != Phase.CLOSED && channel.isOpen()) {
+        if ((call != null || mayHaveUnreadBody) && phase != Phase.CLOSED && channel.isOpen()) {
             // After a regular close, a tunnel would look complete, and TIME_WAIT keeps the port.
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
         }
@@ -370,7 +370,7 @@ final class OriginConnection extends OriginExchange {
             return;
         }
         // An origin that responds early, redirects or rejects may not have read the body.
-        boolean mayHaveUnreadBody =
+        mayHaveUnreadBody =
                 isReservedFor(PooledCall.WITH_BODY)
                         && (!isRequestComplete() || head.status() >= 300);
         keepAlive = keepAlive && !mayHaveUnreadBody && framing.keepsConnection(head, http10);

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.IoEventLoop;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
@@ -93,7 +94,7 @@ record TcpConnector(
                             .option(
                                     ChannelOption.CONNECT_TIMEOUT_MILLIS,
                                     (int) Math.min(Integer.MAX_VALUE, shareNanos / 1_000_000))
-                            .handler(Handlers.onInit(this::addTls));
+                            .handler(Handlers.onInit(this::setUp));
             if (!origin.isSocket()) {
                 return bootstrap
                         .channelFactory(pool.sockets)
@@ -109,7 +110,11 @@ record TcpConnector(
                             .connect(UnixDomainSocketAddress.of(origin.socket()));
         }
 
-        private void addTls(Channel made) throws SSLException {
+        private void setUp(Channel made) throws SSLException {
+            // Ends quiet calls to a dead origin in two minutes, and keeps NAT entries alive.
+            made.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+            made.config().setOption(EpollChannelOption.TCP_KEEPIDLE, 30);
+            made.config().setOption(EpollChannelOption.TCP_KEEPINTVL, 10);
             if (origin.tls()) {
                 var server = new HostPort(first.serverName, origin.port());
                 SslHandler tls = pool.tls.handler(made.alloc(), server, settings, http2);

@@ -162,6 +162,8 @@ class Http2OriginIT {
             RecordedCall call = grpc(own, strict);
             long end = System.nanoTime() + 10 * brief.toNanos();
             OriginRig.await("ten periods", () -> System.nanoTime() > end);
+            OriginRig.await("the connection", () -> strict.connections() > 0);
+            assertTrue(own.hasKeepAlive(), "the kernel notices a dead origin instead");
             assertEquals(200, call.sendAll("x").await().status());
         }
     }

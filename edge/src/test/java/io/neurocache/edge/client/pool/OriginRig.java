@@ -168,6 +168,10 @@ final class OriginRig implements AutoCloseable {
         return send(group(from), get(target)).await();
     }
 
+    boolean hasKeepAlive() {
+        return Objects.requireNonNull(lastSocket).config().isKeepAlive();
+    }
+
     /** Makes a read of the latest connection fail, in a task of its loop. */
     void failRead(Throwable cause) {
         loop().execute(() ->
