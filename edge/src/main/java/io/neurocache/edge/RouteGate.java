@@ -166,8 +166,7 @@ final class RouteGate implements AutoCloseable {
             proceed(exchange, checked.resultNow(), rest);
         } else {
             exchange.setListener(_ -> drop.run());
-            // Never at once: the result may come while the password of another request is being
-            // queued.
+            // Never at once: the result may come while the password of another request is queued.
             var _ =
                     checked.thenAccept(
                             result -> exchange.execute(() -> proceed(exchange, result, rest)));

@@ -104,8 +104,7 @@ final class Index {
             if (handle != Slab.NONE) {
                 release.accept(handle);
                 if (now == entry) {
-                    // The reference kept the descriptor from being reused, so it has a different
-                    // key.
+                    // The reference kept the descriptor from being reused, so it has another key.
                     return Slab.NONE;
                 }
             }

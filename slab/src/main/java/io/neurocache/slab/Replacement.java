@@ -33,7 +33,7 @@ record Replacement(ObjectStore store, EvictingAllocator space) {
         // A reader keeps all later versions alive. They may take as much space as the body.
         long headBytes = Descriptors.BYTES + (long) descriptors.keyLength(from) + meta.length;
         if (!store.isDescriptionIntact(old)
-                || descriptors.ancestors(from) * headBytes > descriptors.bodyLength(from)) {
+                || (descriptors.ancestors(from) - 1) * headBytes > descriptors.bodyLength(from)) {
             store.remove(old);
             return Slab.NONE;
         }

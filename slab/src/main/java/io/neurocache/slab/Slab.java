@@ -617,7 +617,8 @@ public final class Slab implements AutoCloseable {
 
     /**
      * Replaces the meta bytes of a current object. This creates a new object that takes over the
-     * body. Readers of the old object keep its head and the body.
+     * body. Readers of the old object keep its head, later ones and the body. If those heads may
+     * exceed the body in size, the object is removed instead.
      *
      * @return the new object, which the caller must release as well as the old one; {@link #NONE}
      *     if the old one is no longer current or the slab is full

@@ -204,8 +204,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                     && decideDuringOutage() == HitDecision.SERVE_STALE) {
                 if (!cache.takesStale(exchange, request, head)
                         || !request.staleIfError().mayServeUnreachable(freshness, now)) {
-                    // The peer need not wait for that: it may reach the origin, or serve its own
-                    // copy.
+                    // The peer need not wait: it may reach the origin, or serve its own copy.
                     release(handle);
                     cache.responses.text(exchange, 502, Cache.ORIGIN_FAILED);
                     return;

@@ -239,8 +239,7 @@ final class Responder {
     private boolean respond(int status) {
         boolean bodyFollows = selected.length() != 0 && !exchange.request().method().equals("HEAD");
         if (selected.head().hasCacheStatus() || cacheRequest.differsFromKey()) {
-            // The origin's Cache-Status must precede ours, or URLs may change. So lines are
-            // decoded.
+            // The origin's Cache-Status must precede ours, or URLs may change: decode the lines.
             respondAfter(selected.head().fields(), status, bodyFollows);
         } else {
             ResponseHead head = new ResponseHead(status, fields.build());

@@ -106,8 +106,7 @@ final class RaftEvents {
     }
 
     void leaderChanged(long term, int leader) {
-        // In a new term a further election is an event again, even if this node was a candidate
-        // before.
+        // In a new term an election is an event again, even if this node was a candidate before.
         electionTerm = leader == HardState.NONE ? electionTerm : 0;
         var event = new EventBody.Leader(leader, term, electionTimeout.get().toMillis());
         if (!event.equals(lastLeader)) {

@@ -145,8 +145,7 @@ public final class TraceBuilder {
         if (timed.length > 0) {
             averageTimes();
         }
-        // An object whose body was never logged, because all responses were 304, gets the mean
-        // size.
+        // An object whose body was never logged, as all responses were 304, gets the mean size.
         double mean =
                 Arrays.stream(sizes)
                         .filter(size -> size > 0)

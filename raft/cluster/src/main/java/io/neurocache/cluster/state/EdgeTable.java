@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * every snapshot.
  *
  * <p>A removed member's entry is dropped. As a server may announce its edge before it is a member,
- * there can be more edges than members. Above a limit, the oldest announcement is dropped.
+ * there can be more edges than members. Above a limit, the oldest is dropped, drained first.
  */
 public final class EdgeTable {
     private static final int MAX_EDGES = 2 * Configuration.MAX_MEMBERS;
@@ -57,10 +57,9 @@ public final class EdgeTable {
         version++;
         edges.put(edge.member(), new Announcement(index, edge));
         if (edges.size() > MAX_EDGES) {
-            edges.values()
-                    .remove(
-                            Collections.min(
-                                    edges.values(), Comparator.comparingLong(Announcement::index)));
+            Comparator<Announcement> order = Comparator.comparing(each -> !each.edge.isDrained());
+            var first = Collections.min(edges.values(), order.thenComparing(Announcement::index));
+            edges.remove(first.edge.member());
         }
     }
 

@@ -69,8 +69,7 @@ public final class PortConnection extends FrameConnection {
     private void peerFrame(byte[] bytes, int offset, int length) {
         try {
             peerFrame(PeerReader.read(bytes, offset, length));
-            // Any client can say hello with an id of its choice. And a server may become a member
-            // later.
+            // Any client can say hello with any id. And a server may become a member later.
             if (isPeer() && driver.node().configuration().contains(peer)) {
                 memory().exempt();
             }
