@@ -126,7 +126,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event == ServerContext.Drain.EVENT && state == State.IDLE && !decoder.headStarted()) {
-            closeNow();
+            checkIdle(System.nanoTime());
         } else if (exchange != null && exchange.status() == 101 && isEndOfInput(event)) {
             exchange.body.end(Fields.EMPTY);
         }
@@ -360,14 +360,12 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
             headStarted = !headStarted;
             sinceNanos = nowNanos;
         }
-        long waited = nowNanos - sinceNanos;
-        if (headStarted) {
-            if (waited > serverContext.timeouts.header().toNanos()) {
-                reject(408, "the request head took too long");
-            }
-        } else if (waited
-                > (firstRequest ? serverContext.timeouts.header() : serverContext.timeouts.idle())
-                        .toNanos()) {
+        var timeouts = serverContext.timeouts;
+        var limit = headStarted || firstRequest ? timeouts.header() : timeouts.idle();
+        boolean isLate = nowNanos - sinceNanos > limit.toNanos();
+        if (headStarted && isLate) {
+            reject(408, "the request head took too long");
+        } else if (!headStarted && (isLate || serverContext.draining) && !hasPendingWrites()) {
             closeNow();
         }
     }

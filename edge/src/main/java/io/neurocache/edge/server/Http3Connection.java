@@ -102,16 +102,16 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
 
     /** Sends a GOAWAY that rejects no request (RFC 9114 §5.2), after the first one as in HTTP/2. */
     private void announceDrain() {
-        if (nextStreamId > 0 && !hasSentGoAway) {
-            goAway(MAX_STREAM_ID);
+        if (nextStreamId > 0) {
+            goAway();
         }
     }
 
-    private void goAway(long firstRejected) {
+    private void goAway() {
         QuicStreamChannel control = Http3.getLocalControlStream(channel);
-        if (control != null) {
+        if (control != null && !hasSentGoAway) {
             hasSentGoAway = true;
-            var _ = control.writeAndFlush(new DefaultHttp3GoAwayFrame(firstRejected));
+            var _ = control.writeAndFlush(new DefaultHttp3GoAwayFrame(MAX_STREAM_ID));
         }
     }
 
@@ -196,7 +196,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
             var _ = channel.close();
             return;
         }
-        goAway(nextStreamId);
+        goAway();
         lastBusyNanos = System.nanoTime();
     }
 

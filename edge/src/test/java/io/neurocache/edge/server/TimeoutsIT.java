@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.buffer.Unpooled;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerTimeouts;
 import io.neurocache.edge.testing.Http2Frames;
@@ -211,6 +212,18 @@ final class TimeoutsIT {
             }
             assertEquals(0, server.server.counters().rejected.of(RejectReason.TOO_SLOW));
             TestServer.await("the end when it stops", () -> server.handler.broken.get() > 0);
+        }
+    }
+
+    @Test
+    void aConnectionIsNotIdleWhileItsResponseIsQueued() throws IOException {
+        start(new ServerTimeouts(LONG, SHORT, LONG, LONG, LONG));
+        server.handler.given.add(Unpooled.wrappedBuffer(new byte[3 << 20]));
+        try (RawClient client = new RawClient(server.server.address(), 8192)) {
+            client.send("GET /given HTTP/1.1\r\nHost: a\r\n\r\n");
+            long end = System.nanoTime() + 3 * SHORT.toNanos();
+            TestServer.await("the idle timeout to pass", () -> System.nanoTime() > end);
+            assertTrue(client.readToEnd().endsWith("\r\n0\r\n\r\n"));
         }
     }
 

@@ -111,7 +111,7 @@ record TcpConnector(
         }
 
         private void setUp(Channel made) throws SSLException {
-            // Ends quiet calls to a dead origin in two minutes, and keeps NAT entries alive.
+            // With epoll, this notices a dead origin in two minutes, and keeps NAT entries alive.
             made.config().setOption(ChannelOption.SO_KEEPALIVE, true);
             made.config().setOption(EpollChannelOption.TCP_KEEPIDLE, 30);
             made.config().setOption(EpollChannelOption.TCP_KEEPINTVL, 10);

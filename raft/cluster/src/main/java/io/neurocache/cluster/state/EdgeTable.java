@@ -58,7 +58,7 @@ public final class EdgeTable {
         edges.put(edge.member(), new Announcement(index, edge));
         if (edges.size() > MAX_EDGES) {
             Comparator<Announcement> order = Comparator.comparing(each -> !each.edge.isDrained());
-            var first = Collections.min(edges.values(), order.thenComparing(Announcement::index));
+            var first = Collections.min(list(), order.thenComparingLong(Announcement::index));
             edges.remove(first.edge.member());
         }
     }
