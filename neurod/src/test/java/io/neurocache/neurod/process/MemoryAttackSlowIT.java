@@ -217,7 +217,8 @@ final class MemoryAttackSlowIT {
             node.stop();
             assertEquals(
                     List.of(),
-                    node.complaints().stream().filter(line -> !line.contains(" WARN ")).toList());
+                    node.complaints().stream().filter(line -> !line.contains(" WARN ")).toList(),
+                    () -> String.join("\n", node.complaints()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,15 +20,19 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 /** Which address of a group gets a request. */
@@ -334,6 +339,50 @@ class OriginFailoverIT {
                     own.send(OriginRig.group(origin.address()), OriginRig.request("POST", "/"), 1);
             assertEquals(404, call.sendAll("x").await().status());
             assertEquals("reset", end.get(20, TimeUnit.SECONDS));
+        }
+    }
+
+    /**
+     * A new socket often gets the descriptor of a closed one, for which epoll has reported a
+     * hang-up.
+     */
+    @RepeatedTest(5)
+    void aNewConnectionGetsNoEventsOfItsPredecessor() throws Exception {
+        BlockingQueue<Socket> held = new LinkedBlockingQueue<>();
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) -> {
+                    if (request.target().equals("/held")) {
+                        held.add(with.socket());
+                    } else {
+                        with.send("HTTP/1.1 204 OK\r\n\r\n");
+                    }
+                });
+        Duration minute = Duration.ofMinutes(1);
+        var two = new OriginOptions.Pooling(2, 2, 2, minute, minute, minute);
+        try (OriginRig own = OriginRig.with(ClientOptions.with(OriginOptions.defaults(), two));
+                FakeOrigin origin = FakeOrigin.start(script)) {
+            OriginGroup group = OriginRig.group(origin.address());
+            RecordedCall loser = own.send(group, OriginRig.get("/held"));
+            Socket ofLoser = held.take();
+            RecordedCall winner =
+                    own.call(group)
+                            .onHead(() -> loser.call().cancel())
+                            .send(OriginRig.get("/held"), 0);
+            Socket ofWinner = held.take();
+            RecordedCall waiting = own.send(group, OriginRig.request("POST", "/next"));
+
+            // On the loop, so that one call of epoll reports both.
+            own.loop()
+                    .submit(() -> {
+                        ofWinner.getOutputStream()
+                                .write("HTTP/1.1 200 OK\r\n\r\n".getBytes(US_ASCII));
+                        ofLoser.shutdownOutput();
+                        return ofLoser;
+                    })
+                    .sync();
+
+            assertEquals(204, waiting.await().status(), waiting::toString);
+            winner.with(OriginCall::cancel);
         }
     }
 }
