@@ -356,8 +356,8 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     }
 
     private void checkIdle(long nowNanos) {
-        if (decoder.headStarted() != headStarted) {
-            headStarted = !headStarted;
+        if (decoder.headStarted() != headStarted || (!headStarted && hasPendingWrites())) {
+            headStarted = decoder.headStarted();
             sinceNanos = nowNanos;
         }
         var timeouts = serverContext.timeouts;

@@ -565,11 +565,12 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         if (over || listener == null) {
             return;
         }
-        boolean isAtWork = sending && bodyEnded && !hasResponse();
+        boolean isAtWork = sending && (bodyEnded || bodyBytes == bodyLength) && !hasResponse();
         if (!isAtWork || takeCancellation()) {
             close();
             return;
         }
+        endBody(Fields.EMPTY);
         resume();
         waitsForClient = false;
         // Keeps nothing of the client's request, for which no client is charged anymore.

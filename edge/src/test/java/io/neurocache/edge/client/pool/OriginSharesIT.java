@@ -177,8 +177,9 @@ class OriginSharesIT {
         assertEquals(2, overloaded());
     }
 
-    @Test
-    void canceledRequestsKeepTheirSlotsOnceThereWereMany() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void canceledRequestsKeepTheirSlotsOnceThereWereMany(boolean withholdsItsEnd) {
         AddressLoad load = rig.pool().load(origin.address());
         long later = System.nanoTime() + minute.toNanos();
         int allowed = 0;
@@ -188,7 +189,11 @@ class OriginSharesIT {
         assertEquals(100, allowed);
 
         for (int i = 1; i <= CONNECTIONS; i++) {
-            RecordedCall call = send("restless", "/work");
+            RecordedCall call =
+                    withholdsItsEnd
+                            ? rig.send(group, OriginRig.request("POST", "/work"), 1)
+                                    .with(to -> to.sendBody(RecordedCall.buffer("x")))
+                            : send("restless", "/work");
             awaitArrived(i);
             call.with(OriginCall::cancel);
         }
