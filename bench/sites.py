@@ -3,7 +3,8 @@
 
 A site has TLS, an access log and default settings, and its 64 clients have their own addresses and
 a browser's header fields. A server runs on the first core, clients and origin on the second, all in
-a network namespace of their own. Prints a Markdown table. Takes about 20 minutes.
+a network namespace of their own. Prints Markdown tables, also of the start, the idle cost and
+the latency. Takes about 25 minutes.
 
 On Debian: apt install nginx varnish hitch caddy nghttp2-client ngtcp2-client openssl iproute2
 """
@@ -64,6 +65,9 @@ ROWS = [
     Row("uncacheable, 4 KB", "uncacheable", "4k", 250),
     Row("miss that is stored, 4 KB", "fill", "4k", 100),
 ]
+PACED_PER_SECOND = 3200
+PACED = Row(f"p99 of {PACED_PER_SECOND:,} hits a second, ms", "hit", "1k", 250)
+IDLE_SECONDS = 60
 URL_NUMBERS = itertools.count()
 
 
@@ -107,14 +111,21 @@ class Server:
                 sys.exit(f"{command[0]} did not start:\n{(self.home / 'output').read_text()}")
             time.sleep(0.1)
 
-    def cpu_seconds(self):
-        ticks = 0
-        for stat in Path("/proc").glob("[0-9]*/stat"):
+    def total(self, file, value):
+        """Adds up a value from a file in /proc over all processes."""
+        total = 0
+        for process in Path("/proc").glob("[0-9]*"):
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # It has just ended.
-                fields = stat.read_text().rpartition(")")[2].split()
-                session, user, system = int(fields[3]), int(fields[11]), int(fields[12])
-                ticks += user + system if session in self.groups else 0
+                if os.getsid(int(process.name)) in self.groups:
+                    total += value((process / file).read_text())
+        return total
+
+    def cpu_seconds(self):
+        ticks = self.total("stat", lambda text: sum(map(int, text.rpartition(")")[2].split()[11:13])))
         return ticks / os.sysconf("SC_CLK_TCK")
+
+    def anonymous_mb(self):
+        return self.total("smaps_rollup", lambda text: int(re.search(r"Pss_Anon: *(\d+)", text)[1])) * 1024 / 1e6
 
 
 def stop(process):
@@ -285,6 +296,36 @@ def compare(row, servers, source, rounds):
             for name, each in times.items()}
 
 
+def idle_percents(servers):
+    time.sleep(IDLE_SECONDS)  # The work of the start ends.
+    before = [server.cpu_seconds() for server in servers]
+    time.sleep(IDLE_SECONDS)
+    return [(server.cpu_seconds() - cpu) * 100 / IDLE_SECONDS for server, cpu in zip(servers, before)]
+
+
+def p99_millis(server, source):
+    """Returns the 99th percentile of small hits at a fixed rate. A client waits for each response."""
+    logs = [source.home / f"times-{i}" for i in range(PACED.clients)]
+    clients = []
+    for i, log in enumerate(logs):
+        log.unlink(missing_ok=True)
+        clients.append(subprocess.Popen(
+            ["timeout", "120", "taskset", "-c", str(source.core), *client(PACED, server, i),
+             f"--rps={PACED_PER_SECOND / PACED.clients}", f"--log-file={log}"], stdout=subprocess.DEVNULL))
+    for each in clients:
+        each.wait()
+    # In the first fifth, other clients still start.
+    lines = [line.split() for log in logs for line in log.read_text().splitlines()[PACED.requests // 5:]]
+    if len(lines) != PACED.clients * PACED.requests * 4 // 5 or any(line[1] != "200" for line in lines):
+        sys.exit(f"{server.name}, {PACED.name}: requests failed")
+    return statistics.quantiles([int(line[2]) / 1000 for line in lines], n=100)[-1]
+
+
+def print_head(title, names):
+    print(f"\n| {title} |", " | ".join(names), "|")
+    print("|---" * (len(names) + 1) + "|")
+
+
 def chart(results, names):
     """Returns an SVG with a group of bars for each row. The longest of a group has the full width."""
     parts, y = [], 52
@@ -314,7 +355,8 @@ def chart(results, names):
 
 
 def prepare(work):
-    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    # With the MTU of loopback, some servers would send QUIC packets that fit no real network.
+    subprocess.run(["ip", "link", "set", "lo", "up", "mtu", "1500"], check=True)
     subprocess.run(["ip", "route", "add", "local", "10.0.0.0/24", "dev", "lo"], check=True)
     subprocess.run(
         ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
@@ -332,24 +374,35 @@ def run(options, cleanup):
     first, second, *_ = sorted(os.sched_getaffinity(0))
     source = Server(cleanup, work, ORIGIN_PORT, second)
     origin(source)
-    servers = []
+    servers, starts = [], []
     for port, name in enumerate(["neurocache", *options.peers], 8443):
         servers.append(Server(cleanup, work, port, first))
+        began = time.monotonic()
         SERVERS[name](servers[-1])
+        starts.append(time.monotonic() - began)
+    others = {"first start on one core, s": starts}
+    if re.search(options.rows, "idle"):
+        others["idle in its second minute, % of a core"] = idle_percents(servers)
+        others["anonymous memory then, MB"] = [server.anonymous_mb() for server in servers]
     rows = [row for row in ROWS if re.search(options.rows, row.name)]
     # As on a real site, the JIT compiler has seen every kind of request.
     for row in rows * options.warm_up:
         measure(row, servers[0], source)
 
     names, results = [server.name for server in servers], {}
-    print("| µs per request (÷ NeuroCache) |", " | ".join(names), "|")
-    print("|---" * (len(names) + 1) + "|")
+    print_head("µs per request (÷ NeuroCache)", names)
     for row in rows:
         cells = results[row.name] = compare(row, servers, source, options.rounds)
         texts = ["{:,.0f} ({:.2f})".format(*cells[name]) if name in cells else "" for name in names]
         print("|", row.name, "|", " | ".join(texts), "|", flush=True)
     if options.chart:
         options.chart.write_text(chart(results, names))
+    if re.search(options.rows, PACED.name):
+        rounds = [[p99_millis(server, source) for server in servers] for _ in range(options.rounds)]
+        others[PACED.name] = [statistics.median(each) for each in zip(*rounds)]
+    print_head("", names)
+    for name, values in others.items():
+        print("|", name, "|", " | ".join(f"{value:.1f}" for value in values), "|")
 
 
 def main():
