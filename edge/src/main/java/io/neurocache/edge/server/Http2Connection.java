@@ -37,7 +37,7 @@ final class Http2Connection extends Http2ConnectionHandler {
     static final int STREAM_WINDOW_BYTES = 256 << 10;
 
     /** Windows take no memory: what arrives and has to wait is charged. */
-    private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
+    private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
 
     /** The codec and its two HPACK tables. */
     private static final int CODEC_BYTES = 16 << 10;
