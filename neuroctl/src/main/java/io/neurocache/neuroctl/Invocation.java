@@ -103,25 +103,23 @@ record Invocation(String name, List<String> rest, CommandSpec global) {
             }
             return line;
         } catch (UnmatchedArgumentException e) {
-            throw unmatched(e, line.getCommandSpec());
+            throw unmatched(e);
         } catch (ParameterException e) {
             if (e instanceof MissingParameterException && !line.getUnmatchedArguments().isEmpty()) {
-                throw unmatched(
-                        new UnmatchedArgumentException(line, line.getUnmatchedArguments()),
-                        line.getCommandSpec());
+                throw unmatched(new UnmatchedArgumentException(line, line.getUnmatchedArguments()));
             }
             throw CommandException.usage(reword(e)).causedBy(e);
         }
     }
 
-    private static CommandException unmatched(UnmatchedArgumentException e, CommandSpec spec) {
+    private static CommandException unmatched(UnmatchedArgumentException e) {
         String word = e.getUnmatched().getFirst();
         if (!e.isUnknownOption()) {
             return CommandException.usage("unexpected argument \"" + word + "\"");
         }
         String option = word.split("=", 2)[0];
         List<String> known =
-                spec.optionsMap().keySet().stream()
+                e.getCommandLine().getCommandSpec().optionsMap().keySet().stream()
                         .filter(each -> !NEVER_SUGGESTED.contains(each))
                         .toList();
         return CommandException.usage(

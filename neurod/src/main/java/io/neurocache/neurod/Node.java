@@ -219,7 +219,7 @@ final class Node implements AutoCloseable {
                     new OperatorHandler(
                             metrics, membership, clusterConfig, settings, new JoinApi(joiner));
             edge.listen(
-                    wasConfigured ? settings.routes() : Routes.PENDING,
+                    wasConfigured ? settings.origins().routes() : Routes.PENDING,
                     certificates.own(),
                     operators);
             String localToken = DataDirectory.newToken(new SecureRandom());

@@ -236,13 +236,14 @@ final class DaemonIT {
             apply(running.node, TWO_ROUTES);
             running.awaitReport(1, "");
             assertEquals(2, running.routes());
-            assertEquals(2, settings().routes().list().size(), "the next start uses them");
+            assertEquals(
+                    2, settings().origins().routes().list().size(), "the next start uses them");
 
             apply(running.node, "origins: 5");
             running.awaitReport(
                     2, "origins.yaml:1:10: origins must be a list of routes, not the number \"5\"");
             assertEquals(2, running.routes());
-            assertEquals(2, settings().routes().list().size());
+            assertEquals(2, settings().origins().routes().list().size());
         }
     }
 
@@ -259,7 +260,7 @@ final class DaemonIT {
 
             running.awaitReport(
                     1, "it ignores the changes in " + directory.resolve("origins.yaml"));
-            assertEquals(2, settings().routes().list().size());
+            assertEquals(2, settings().origins().routes().list().size());
         }
     }
 

@@ -106,7 +106,7 @@ final class IdentitySwitchTest {
         assertEquals(3, settings.id());
         assertEquals(3, RaftStorage.nodeId(data.resolve("raft")));
         assertFalse(RaftSettings.isAlone(settings));
-        assertEquals(List.of(), settings.routes().all());
+        assertEquals(List.of(), settings.origins().routes().all());
         assertEquals(SECRET, Files.readString(data.resolve("secret")));
         assertEquals("kept", Files.readString(data.resolve("token")));
         assertNull(settings.join().identity().reset());

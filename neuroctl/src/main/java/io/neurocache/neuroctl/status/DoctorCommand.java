@@ -65,36 +65,28 @@ public final class DoctorCommand implements Action {
 
     private final List<Check> checks = new ArrayList<>();
 
-    /** What is checked, how grave a failure is, and what to do about it. */
+    /** What is checked, and what to do about a failure. */
     private enum Topic {
-        MEMBERS(Result.FAIL, "neuroctl status shows the members"),
-        VERSIONS(Result.WARN, "upgrade the nodes with the older version"),
+        MEMBERS("neuroctl status shows the members"),
+        VERSIONS("upgrade the nodes with the older version"),
         FORMATS(
-                Result.WARN,
                 "it is raised a day after the last node's upgrade, or by neuroctl cluster"
                         + " finalize"),
-        RAFT_PORT(Result.FAIL, "start neurod there, and open the TCP port in its firewall"),
-        HTTP_PORT(Result.WARN, "neuroctl logs --level warn may say more"),
+        RAFT_PORT("start neurod there, and open the TCP port in its firewall"),
+        HTTP_PORT("neuroctl logs --level warn may say more"),
         UDP_PORT(
-                Result.WARN,
                 "open the UDP port in the firewall; without it, browsers and edges do without"
                         + " HTTP/3"),
-        CLOCK(Result.WARN, "synchronize the clocks, for example with chrony"),
-        OPEN_FILES(Result.WARN, "set LimitNOFILE=65536 in the systemd unit, or ulimit -n"),
-        FREE_DISK(Result.WARN, "free some space: a node cannot write its log to a full disk"),
-        FREE_MEMORY(
-                Result.WARN,
-                "use a smaller --slab-size: hits that are not in memory wait for the disk"),
-        CERTIFICATE(
-                Result.WARN,
-                "renew the certificate; neuroctl logs --level warn says why a node did not"),
-        CONFIGURATION(Result.WARN, "neuroctl config apply replaces it on all nodes");
+        CLOCK("synchronize the clocks, for example with chrony"),
+        OPEN_FILES("set LimitNOFILE=65536 in the systemd unit, or ulimit -n"),
+        FREE_DISK("free some space: a node cannot write its log to a full disk"),
+        FREE_MEMORY("use a smaller --slab-size: hits that are not in memory wait for the disk"),
+        CERTIFICATE("renew the certificate; neuroctl logs --level warn says why a node did not"),
+        CONFIGURATION("neuroctl config apply replaces it on all nodes");
 
-        final Result failure;
         final String hint;
 
-        Topic(Result failure, String hint) {
-            this.failure = failure;
+        Topic(String hint) {
             this.hint = hint;
         }
     }
@@ -146,7 +138,9 @@ public final class DoctorCommand implements Action {
 
     private void add(String subject, Topic topic, boolean isOk, String detail) {
         String name = topic.name().toLowerCase(Locale.ROOT).replace('_', ' ');
-        add(subject, name, isOk ? Result.OK : topic.failure, detail, isOk ? "" : topic.hint);
+        boolean isVital = topic == Topic.MEMBERS || topic == Topic.RAFT_PORT;
+        Result result = isOk ? Result.OK : isVital ? Result.FAIL : Result.WARN;
+        add(subject, name, result, detail, isOk ? "" : topic.hint);
     }
 
     private void add(String subject, String name, Result result, String detail, String hint) {

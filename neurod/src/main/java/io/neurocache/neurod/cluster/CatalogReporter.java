@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.SequencedMap;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 
 /**
@@ -67,9 +66,8 @@ public final class CatalogReporter {
     private final int member;
     private final IntSupplier zoneSize;
     private final CacheInspector cache;
-    private final IntSupplier failedDisks;
+    private final EdgeCore edge;
     private final Worker worker;
-    private final LongAdder reported;
 
     /** The hits of each key since the last round. Guarded by this, like the next two. */
     private final Map<String, Integer> hits = new HashMap<>();
@@ -107,9 +105,8 @@ public final class CatalogReporter {
         this.member = member;
         this.zoneSize = zoneSize;
         this.cache = edge.inspector();
-        this.failedDisks = () -> edge.diskFailures().size();
+        this.edge = edge;
         this.worker = edge.inspections();
-        this.reported = edge.counters().catalogReports;
     }
 
     public void start() {
@@ -154,9 +151,9 @@ public final class CatalogReporter {
 
     private void tick() {
         tick++;
-        if (reviewedKey.equals(ByteString.EMPTY) && reviewedFailures < failedDisks.getAsInt()) {
+        if (reviewedKey.equals(ByteString.EMPTY) && reviewedFailures < edge.diskFailures().size()) {
             // Its uploads are gone, and requests wait for them while they are listed.
-            reviewedFailures = failedDisks.getAsInt();
+            reviewedFailures = edge.diskFailures().size();
             reviewTick = tick;
         }
         if (!cluster.isLeased(cluster.appliedIndex())) {
@@ -250,7 +247,7 @@ public final class CatalogReporter {
                 id -> new EdgeRequest.Place(id, member, applied, placed, removed),
                 reply -> {
                     if (reply instanceof Reply.Written) {
-                        reported.add((long) placed.size() + removed.size());
+                        edge.counters().catalogReports.add((long) placed.size() + removed.size());
                     } else {
                         // Without their hits, which may have been counted.
                         batch.keySet().forEach(key -> markDue(key, 0));

@@ -170,10 +170,6 @@ public record Settings(
         return files;
     }
 
-    public Routes routes() {
-        return origins.routes();
-    }
-
     public Path secretFile() {
         return Objects.requireNonNullElse(
                 raftSecurity.secret(), dataDirectory.resolve(SECRET_FILE));
@@ -219,7 +215,7 @@ public record Settings(
         line.append(" raft-listen=").append(raftListen);
         line.append(" raft-security=").append(isRaftPlain() ? "none" : "mtls");
         line.append(" edge-listen=").append(listen);
-        line.append(" routes=").append(routes().all().size());
+        line.append(" routes=").append(origins.routes().all().size());
         line.append(" drain-delay=").append(Units.formatDuration(drainDelay));
         limits.values()
                 .forEach((limit, value) ->

@@ -53,8 +53,8 @@ final class CacheEvents {
     private final Supplier<ObjectNode> metrics;
 
     private final EvictionManager eviction;
-    private final Summary hits;
-    private final Summary misses;
+    private final Summary hits = new Summary(EventBody.Hits::new, Outcome.HITS);
+    private final Summary misses = new Summary(EventBody.Misses::new, Outcome.MISSES);
     private final Consumer<EventBody> publisher;
 
     private int seconds = IDLE_SECONDS;
@@ -74,8 +74,6 @@ final class CacheEvents {
         this.metrics = metrics;
 
         this.eviction = eviction;
-        this.hits = new Summary(EventBody.Hits::new, Outcome.HITS);
-        this.misses = new Summary(EventBody.Misses::new, Outcome.MISSES);
         this.publisher = publisher;
     }
 

@@ -12,7 +12,6 @@ import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.neurod.metrics.Metric.Section;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.warm.OriginStats;
-import io.neurocache.raft.HardState;
 import io.neurocache.raft.server.RaftCounters;
 import io.neurocache.slab.OffHeapTable;
 import java.time.Instant;
@@ -102,14 +101,9 @@ final class Metrics {
     private static void raft(Section raft, Section kv, Section lease) {
         raft.json("role", "Role of this node.", s -> s.raft.role());
         raft.gauge("term", "Current term.", s -> s.raft.term());
-        raft.json(
-                "leader",
-                "ID of the leader.",
-                s -> s.raft.leader() == HardState.NONE ? null : s.raft.leader());
+        raft.json("leader", "ID of the leader.", s -> s.raft.hasLeader() ? s.raft.leader() : null);
         raft.gauge(
-                "has_leader",
-                "1 while the node knows a leader.",
-                s -> s.raft.leader() == HardState.NONE ? 0 : 1);
+                "has_leader", "1 while the node knows a leader.", s -> s.raft.hasLeader() ? 1 : 0);
         raft.gauge(
                 "is_leader",
                 "1 while the node is the leader.",

@@ -123,18 +123,17 @@ public final class MetricsHistory {
     /**
      * Adds a second. To be called by one thread. Once a minute it saves the history.
      *
-     * @param now its numbers since its start
+     * @param now this node's numbers since its start
      * @param byOrigin those of its origins
      * @param statsOfOthers the last /metrics.json of the other nodes
      */
     void sample(
-            int node,
             long[] now,
             Map<String, long[]> byOrigin,
             Map<Integer, ObjectNode> statsOfOthers,
             long nowMillis) {
         long second = nowMillis / 1_000;
-        add(node, second, now, byOrigin);
+        add(self, second, now, byOrigin);
         statsOfOthers.forEach((other, stats) -> {
             // The same numbers again mean that no report has arrived.
             if (!stats.equals(lastStats.put(other, stats))) {

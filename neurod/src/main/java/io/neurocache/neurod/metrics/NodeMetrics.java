@@ -101,7 +101,6 @@ public final class NodeMetrics implements AutoCloseable {
         Sample sample = last.sample;
         ObjectNode stats = last.stats;
         history.sample(
-                sample.raft.node(),
                 MetricsHistory.columns(stats),
                 sample.byOrigin(origin -> MetricsHistory.columns(parts.edge.originStats(origin))),
                 parts.events.projection().statsOfOthers(),

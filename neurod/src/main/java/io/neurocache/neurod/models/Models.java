@@ -1,5 +1,6 @@
 package io.neurocache.neurod.models;
 
+import io.neurocache.base.Sha256;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.predict.forecast.Agent;
@@ -91,7 +92,7 @@ public final class Models implements Agent, AutoCloseable {
     }
 
     private static Choice parse(byte[] file) throws ModelException {
-        return new Choice(ModelFile.name(file).substring(0, NAME_DIGITS), ModelFile.parse(file));
+        return new Choice(Sha256.hex(file).substring(0, NAME_DIGITS), ModelFile.parse(file));
     }
 
     @Override

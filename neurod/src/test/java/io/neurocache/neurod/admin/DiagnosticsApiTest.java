@@ -47,7 +47,7 @@ class DiagnosticsApiTest {
         context.setSequenceNumberGenerator(null);
     }
 
-    private static String text(AdminReply reply) {
+    private static String text(Record reply) {
         return AdminJson.write(reply);
     }
 

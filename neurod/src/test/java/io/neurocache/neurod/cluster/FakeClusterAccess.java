@@ -10,7 +10,6 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -48,10 +47,5 @@ public class FakeClusterAccess implements ClusterAccess {
     @Override
     public NodeStatus status() {
         return new NodeStatus(1, "v", 1, "follower", 1, 0, 0, 0, 0, 0, 0, 0, 0, List.of(), 1, 1);
-    }
-
-    @Override
-    public Map<Integer, String> rejections() {
-        return Map.of();
     }
 }

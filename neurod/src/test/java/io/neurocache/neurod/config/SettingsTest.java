@@ -135,7 +135,7 @@ final class SettingsTest {
         assertEquals(1L << 30, settings.slabBytes());
         assertEquals(256L << 20, settings.limits().get(Limit.MAX_BODY));
         assertEquals(Eviction.PPO, settings.eviction());
-        assertEquals(Routes.NONE, settings.routes());
+        assertEquals(Routes.NONE, settings.origins().routes());
         assertEquals(Duration.ZERO, settings.drainDelay());
         assertEquals(
                 new CertificateSource.Development(

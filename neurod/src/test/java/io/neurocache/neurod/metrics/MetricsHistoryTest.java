@@ -38,7 +38,7 @@ class MetricsHistoryTest {
     /** Counts this many hits and calls to the origin in each of these seconds. */
     private void run(MetricsHistory history, long from, int seconds, int each) {
         for (int i = 0; i < seconds; i++) {
-            history.sample(1, now, Map.of(ORIGIN, calls.clone()), Map.of(), (from + i) * 1_000);
+            history.sample(now, Map.of(ORIGIN, calls.clone()), Map.of(), (from + i) * 1_000);
             now[0] += each;
             calls[0] += each;
         }
@@ -164,7 +164,6 @@ class MetricsHistoryTest {
                     "{\"cache\":{\"bytes_from_cache\":%d},\"outcomes\":{\"hit\":%d,\"origin\":1},\"origins\":[{\"origin\":\"%s\",\"requests\":%d,\"errors\":%d}]}"
                             .formatted(4096 * i, 9 * i, ORIGIN, 70 + 3 * i, i);
             history.sample(
-                    1,
                     now,
                     Map.of(ORIGIN, calls),
                     Map.of(2, JsonRecords.read(ByteString.utf8(stats), ObjectNode.class)),
@@ -188,7 +187,7 @@ class MetricsHistoryTest {
         for (int i = 0; i < 40; i++) {
             long[] total = new long[MetricsHistory.ORIGIN_COLUMNS.size()];
             total[0] = 100L + i;
-            history.sample(1, now, Map.of("http://o" + i / 2, total), Map.of(), START * 1_000);
+            history.sample(now, Map.of("http://o" + i / 2, total), Map.of(), START * 1_000);
         }
         Map<String, Object> read = read(history, period(START, START + 1, 1));
         List<Map<String, Object>> origins = origins(read);

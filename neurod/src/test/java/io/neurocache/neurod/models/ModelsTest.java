@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.Sha256;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.predict.forecast.Agent;
 import io.neurocache.predict.forecast.Histories;
@@ -53,7 +54,7 @@ class ModelsTest {
             assertNotEquals(chance(new RateAgent()), shipped);
             models.activate(value(ownFile()));
             assertNotEquals(shipped, chance(models));
-            assertEquals(ModelFile.name(ownFile()).substring(0, 12), models.name());
+            assertEquals(Sha256.hex(ownFile()).substring(0, 12), models.name());
             models.activate(new Content.Absent());
             assertEquals(shipped, chance(models));
             assertEquals("shipped", models.name());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.Sha256;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -129,7 +130,7 @@ class ClusterConfigSlowIT {
             try (RaftClient client = cluster.client(Duration.ofSeconds(30))) {
                 client.put(ModelNames.ACTIVE_KEY, ByteString.wrap(file));
             }
-            String model = "\"model\":\"" + ModelFile.name(file).substring(0, 12) + "\"";
+            String model = "\"model\":\"" + Sha256.hex(file).substring(0, 12) + "\"";
             for (int i = 0; i < 3; i++) {
                 NeurodProcess node = cluster.node(i);
                 cluster.await(() -> metrics(node).contains(model), () -> "no " + model);

@@ -40,7 +40,7 @@ public final class LearnedPolicy implements Policy {
         objects = new ObjectTable(random);
         trainer = new ValueModelTrainer(config, objects, random);
         corrections = new Corrections(objects, trainer);
-        search = new VictimSearch(config.objective(), objects, trainer, corrections);
+        search = new VictimSearch(objects, trainer, corrections);
     }
 
     @Override

@@ -35,7 +35,7 @@ final class ValueModelTrainer {
     final SurvivalModel model = new SurvivalModel();
     private final OpenSamples samples = new OpenSamples(model, MAX_SAMPLES);
     private final EvictionAge evictionAge;
-    private final Objective objective;
+    final Objective objective;
     private final GroupWeights weights;
 
     /** The number of the last request. */

@@ -59,13 +59,9 @@ final class VictimSearch {
     /** One bit per node: whether it is planned to be evicted. */
     private final OffHeapTable leaving = new OffHeapTable(1);
 
-    VictimSearch(
-            Objective objective,
-            ObjectTable objects,
-            ValueModelTrainer trainer,
-            Corrections corrections) {
+    VictimSearch(ObjectTable objects, ValueModelTrainer trainer, Corrections corrections) {
         this.corrections = corrections;
-        this.objective = objective;
+        this.objective = trainer.objective;
         this.objects = objects;
         this.trainer = trainer;
 

@@ -107,9 +107,4 @@ public record ModelFile(String metadata, float[] weights) {
             throw new ModelException("invalid model file: " + problem);
         }
     }
-
-    /** Returns the name of a file in the cluster: its SHA-256 in hexadecimal. */
-    public static String name(byte[] file) {
-        return Sha256.hex(file);
-    }
 }

@@ -3,7 +3,7 @@
  *
  * <pre>{@code
  * ModelFile file = ModelFile.read(path);
- * System.out.println(ModelFile.name(file.toByteArray()));
+ * System.out.println(Sha256.hex(file.toByteArray()));
  * }</pre>
  *
  * <p>Models arrive from other processes and nodes, so nothing in a file is trusted.

@@ -89,19 +89,11 @@ final class KnownObject {
     /** A segment has no reserve, which would tie up a request for each that is played. */
     private boolean needsReserve = true;
 
-    /** A fetch that is paid for. */
-    static final class Fetch {
-        final Reason reason;
-        final double worth;
-        private final double start;
-        private boolean wasWarmed;
+    /** Whether it counts as warmed even if its fetch finds it in the cache. */
+    private boolean wasWarmed;
 
-        private Fetch(Reason reason, double worth, double start) {
-            this.reason = reason;
-            this.worth = worth;
-            this.start = start;
-        }
-    }
+    /** A fetch that is paid for. */
+    record Fetch(Reason reason, double worth, double start) {}
 
     KnownObject(Request first, OriginBudget origin, long hash, long number) {
         this.key = first.key();
@@ -291,11 +283,10 @@ final class KnownObject {
 
     /** Pays for a fetch. */
     void startFetch(Reason reason, double worth, double now) {
-        Fetch started = new Fetch(reason, worth, now);
-        started.wasWarmed = isWarmed;
+        wasWarmed = isWarmed;
         needsReserve = !isNextSegment;
         warm();
-        fetch = started;
+        fetch = new Fetch(reason, worth, now);
         unusedFetches++;
         origin.withhold(1);
         reserve(now);
@@ -305,6 +296,7 @@ final class KnownObject {
     void fetchedByPeer() {
         if (!isLost) {
             warm();
+            wasWarmed = true;
         }
     }
 
@@ -314,14 +306,11 @@ final class KnownObject {
             isWarmed = true;
             coldExpires = staleAt();
         }
-        if (fetch != null) {
-            fetch.wasWarmed = true;
-        }
     }
 
     /** Accounts for the end of its fetch. */
     void endFetch(Response response, double now) {
-        Fetch ended = fetch();
+        Objects.requireNonNull(fetch, "no fetch");
         fetch = null;
         isNextSegment = false;
         origin.withhold(-1);
@@ -330,7 +319,7 @@ final class KnownObject {
             origin.spend();
             measure(response.waitedSeconds());
         } else if (source == Source.CACHE) {
-            isWarmed &= ended.wasWarmed;
+            isWarmed &= wasWarmed;
         }
         isWarmed &= !isLost || source == Source.ORIGIN;
         if (response.freshSeconds() > 0) {

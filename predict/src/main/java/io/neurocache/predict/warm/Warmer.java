@@ -562,8 +562,8 @@ public final class Warmer {
                 object.endFetch(CANCELED, now);
             } else {
                 running.put(object.key, object);
-                origin.started(fetch.reason);
-                cache.fetch(object.key, object.variant, fetch.reason, fetch.worth);
+                origin.started(fetch.reason());
+                cache.fetch(object.key, object.variant, fetch.reason(), fetch.worth());
             }
         }
     }

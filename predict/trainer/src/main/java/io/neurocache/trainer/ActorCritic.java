@@ -147,7 +147,7 @@ final class ActorCritic {
         double advantage = 0;
         for (Step step : trajectory.steps().reversed()) {
             double surprise = step.reward + DISCOUNT * nextValue - step.value;
-            advantage = surprise + DISCOUNT * trajectory.episode().lambda() * advantage;
+            advantage = surprise + DISCOUNT * trajectory.episode().lambda * advantage;
             step.advantage = advantage;
             nextValue = step.value;
         }

@@ -15,7 +15,10 @@ import java.util.random.RandomGenerator;
 abstract sealed class Episode {
     private static final double MAX_SPAN_SECONDS = 86_400;
 
-    final Visits visits;
+    /** How much later rewards count in the advantage of a choice: the lambda of GAE. */
+final double lambda;
+
+final Visits visits;
     private final List<Forecast> forecasts;
 
     /** The object's last visit before {@link #now}. */
@@ -27,7 +30,7 @@ abstract sealed class Episode {
     /** A log, with the forecast after each of its visits. */
     record World(Visits visits, List<Forecast> forecasts) {}
 
-    private Episode(World world, RandomGenerator random) {
+    private Episode(World world, RandomGenerator random, double lambda) { this.lambda = lambda;
         visits = world.visits();
         forecasts = world.forecasts();
         visit = visits.sample(random);
@@ -45,8 +48,7 @@ abstract sealed class Episode {
     /** Moves to the next choice. The reward is 0. */
     abstract void decline();
 
-    /** Returns how much later rewards count in the advantage of a choice: the lambda of GAE. */
-    abstract double lambda();
+    
 
     final State state() {
         double loadThen = Fact.LOAD.value(visits.facts(visit, visit + 1)[0]);
@@ -71,7 +73,8 @@ abstract sealed class Episode {
         private final double lifetime;
 
         Refresh(World world, RandomGenerator random) {
-            super(world, random);
+// A refresh hardly changes later choices, whose rewards are mostly noise to it.
+super(world, random, /* lambda= */ .3);
             lifetime = span(History.MIN_LIFETIME_SECONDS, random);
             price = logUniform(.03, 3, random);
             expireAfter(now);
@@ -100,11 +103,7 @@ abstract sealed class Episode {
             expireAfter(visits.nextTime(visit));
         }
 
-        /** A refresh hardly changes later choices, whose rewards are mostly noise to it. */
-        @Override
-        double lambda() {
-            return .3;
-        }
+        
 
         private void expireAfter(double fetched) {
             now = fetched + lifetime;
@@ -144,7 +143,7 @@ abstract sealed class Episode {
         private final double horizon;
 
         Keep(World world, RandomGenerator random) {
-            super(world, random);
+            super(world, random, /* lambda= */ .9);
             horizon = span(History.VISIT_SECONDS, random);
             // Far from the first estimate, the choice is too easy to learn from.
             price = Math.exp(observe().logWorth()) * logUniform(.03, 3, random);
@@ -173,10 +172,7 @@ abstract sealed class Episode {
             now = Double.POSITIVE_INFINITY;
         }
 
-        @Override
-        double lambda() {
-            return .9;
-        }
+        
 
         private double step() {
             return Math.max(horizon, now - visits.time(visit));

@@ -52,9 +52,7 @@ record Requests(Trace trace, int[] indexes, double[] times) {
         return new Requests(trace, Arrays.copyOf(indexes, count), Arrays.copyOf(times, count));
     }
 
-    String name() {
-        return trace.name();
-    }
+
 
     int size() {
         return indexes.length;

@@ -75,7 +75,7 @@ final class Training {
         List<World> worlds = new ArrayList<>();
         try (Networks networks = new Networks(weights)) {
             for (Requests log : logs) {
-                progress.accept("forecasting the visits of " + log.name());
+                progress.accept("forecasting the visits of " + log.trace().name());
                 Visits visits = new Visits(log, Variation.NONE);
                 List<long[]> histories =
                         IntStream.range(0, visits.size()).mapToObj(visits::history).toList();

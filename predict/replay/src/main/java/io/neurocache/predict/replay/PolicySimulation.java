@@ -1,7 +1,6 @@
 package io.neurocache.predict.replay;
 
 import io.neurocache.predict.eviction.GroupWeights;
-import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.ShadowCache;
 import io.neurocache.predict.trace.Trace;
 import java.util.function.IntToDoubleFunction;
@@ -15,10 +14,6 @@ import java.util.function.IntToDoubleFunction;
 record PolicySimulation(
         Trace trace, ShadowCache cache, IntToDoubleFunction missCost, int overheadBytes)
         implements Simulation {
-    /** Creates an empty cache that wastes no space. */
-    PolicySimulation(Trace trace, Policy policy, long capacity, IntToDoubleFunction missCost) {
-        this(trace, new ShadowCache(policy, capacity), missCost, 0);
-    }
 
     @Override
     public boolean request(int key) {

@@ -165,7 +165,7 @@ final class SiteReplay implements WarmedCache {
                         options.goal.missCost(
                                 trace.millis(key), prices.fetches(1e6, 1e6 * trace.size(key)));
         if (!isNode) {
-            return new PolicySimulation(trace, eviction, sampled(), cost);
+            return new PolicySimulation(trace, new ShadowCache(eviction, sampled()), cost, 0);
         }
         if (trace.sampling() == 1 && capacity <= MAX_SLAB_BYTES) {
             return new SlabSimulation(trace, eviction, capacity, cost);

@@ -29,7 +29,7 @@ public final class Trace {
     /** Lower times are ticks of the source: 1985, in seconds since the epoch. */
     private static final long EARLIEST_CLOCK = 473_385_600L;
 
-    private final TraceBuilder columns;
+    final TraceBuilder columns;
     private final long footprint;
 
     /** Takes over the builder's arrays, which must not change afterwards. */
@@ -155,29 +155,14 @@ public final class Trace {
     public String leftOut() {
         StringJoiner left = new StringJoiner(", ");
         for (LogEntry.Kind kind : columns.skipped.keySet()) {
-            left.add(String.format(Locale.ROOT, "%,d %s", skippedLines(kind), kind.label()));
+            left.add(String.format(Locale.ROOT, "%,d %s", columns.skipped.get(kind), kind.label()));
         }
-        if (badLines() > 0) {
-            left.add(String.format(Locale.ROOT, "%,d invalid", badLines()));
+        if (columns.badLines > 0) {
+            left.add(String.format(Locale.ROOT, "%,d invalid", columns.badLines));
         }
-        if (isCut()) {
+        if (columns.isCut) {
             left.add("the end of the file, which is damaged or still being written");
         }
         return left.toString();
-    }
-
-    /** Returns the number of log lines of a kind that are not requests of the trace. */
-    public long skippedLines(LogEntry.Kind kind) {
-        return columns.skipped.getOrDefault(kind, 0L);
-    }
-
-    /** Returns the number of invalid lines; only access logs may have some. */
-    public long badLines() {
-        return columns.badLines;
-    }
-
-    /** Returns whether a compressed access log ended early. */
-    public boolean isCut() {
-        return columns.isCut;
     }
 }

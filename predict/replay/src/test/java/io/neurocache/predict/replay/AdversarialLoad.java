@@ -4,6 +4,7 @@ import io.neurocache.predict.accesslog.LogEntry;
 import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
+import io.neurocache.predict.eviction.ShadowCache;
 import io.neurocache.predict.trace.Trace;
 import io.neurocache.predict.trace.TraceBuilder;
 import java.util.SplittableRandom;
@@ -56,7 +57,8 @@ final class AdversarialLoad {
 
     static PolicySimulation simulation(Trace trace, PolicyKind kind, long capacity) {
         PolicyConfig config = new PolicyConfig(capacity, Objective.HITS, 1);
-        return new PolicySimulation(trace, kind.create(config), capacity, _ -> 1);
+        return new PolicySimulation(
+                trace, new ShadowCache(kind.create(config), capacity), _ -> 1, 0);
     }
 
     private static Trace universe(int keys) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
+import io.neurocache.predict.eviction.ShadowCache;
 import io.neurocache.predict.trace.Trace;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,7 +44,9 @@ class LearnedPolicyRegretTest {
     /** Returns the hits per window of the trace. */
     private static long[] hits(Trace trace, PolicyKind kind) {
         PolicyConfig config = new PolicyConfig(CAPACITY, Objective.HITS, 1);
-        Simulation simulation = new PolicySimulation(trace, kind.create(config), CAPACITY, _ -> 1);
+        Simulation simulation =
+                new PolicySimulation(
+                        trace, new ShadowCache(kind.create(config), CAPACITY), _ -> 1, 0);
         long[] hits = new long[REQUESTS / WINDOW];
         for (int i = 0; i < REQUESTS; i++) {
             hits[i / WINDOW] += simulation.request(trace.key(i)) ? 1 : 0;

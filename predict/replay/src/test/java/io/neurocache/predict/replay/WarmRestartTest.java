@@ -8,6 +8,7 @@ import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
+import io.neurocache.predict.eviction.ShadowCache;
 import io.neurocache.predict.eviction.ValueTables;
 import io.neurocache.predict.model.ValueTablesFile;
 import io.neurocache.predict.trace.Trace;
@@ -30,7 +31,8 @@ class WarmRestartTest {
     }
 
     private static BitSet hits(Policy policy, Trace trace) {
-        Simulation cache = new PolicySimulation(trace, policy, CAPACITY, _ -> 1);
+        Simulation cache =
+                new PolicySimulation(trace, new ShadowCache(policy, CAPACITY), _ -> 1, 0);
         BitSet hits = new BitSet();
         for (int i = 0; i < trace.requests(); i++) {
             hits.set(i, cache.request(trace.key(i)));

@@ -48,7 +48,7 @@ class LogFilesTest {
         Path cut = write("access.log.gz", Arrays.copyOf(all, all.length / 2));
         Trace trace = read(cut).getFirst();
         assertTrue(trace.requests() > 5_000 && trace.requests() < 15_000, "" + trace.requests());
-        assertTrue(trace.isCut());
+        assertTrue(trace.columns.isCut);
     }
 
     @Test
@@ -63,7 +63,7 @@ class LogFilesTest {
     @Test
     void aLogWithoutCacheableRequestsSaysWhy() throws IOException {
         Path log = write("a.log", line(1, "/a").replace("GET", "POST") + line(1, "/b") + "x\n");
-        assertEquals(1, read(log).getFirst().skippedLines(LogEntry.Kind.OTHER_METHOD));
+        assertEquals(1L, read(log).getFirst().columns.skipped.get(LogEntry.Kind.OTHER_METHOD));
         Path posts = write("b.log", line(1, "/a").replace("GET", "POST"));
         IOException e = assertThrows(IOException.class, () -> read(posts));
         assertTrue(e.toString().contains("no cacheable request, 1 not GET"), e.toString());
@@ -141,7 +141,7 @@ class LogFilesTest {
         Path log = write("a.log", line(1, "/a") + "x".repeat(300_000) + "\r\n" + line(2, "/b"));
         Trace trace = read(log).getFirst();
         assertEquals(List.of("/a", "/b"), keys(trace));
-        assertEquals(1, trace.badLines());
+        assertEquals(1, trace.columns.badLines);
     }
 
     private static List<Trace> read(Path... files) throws IOException {

@@ -111,8 +111,8 @@ class TraceReaderTest {
         assertEquals(2, clients(trace));
         assertEquals(807_249_601L, trace.time(0));
         assertEquals(10, trace.size(0));
-        assertEquals(1, trace.skippedLines(LogEntry.Kind.OTHER_METHOD));
-        assertEquals(1, trace.skippedLines(LogEntry.Kind.OTHER_STATUS));
+        assertEquals(1L, trace.columns.skipped.get(LogEntry.Kind.OTHER_METHOD));
+        assertEquals(1L, trace.columns.skipped.get(LogEntry.Kind.OTHER_STATUS));
     }
 
     @Test
@@ -163,7 +163,7 @@ class TraceReaderTest {
     void someInvalidLogLinesAreSkippedAndCounted() throws IOException {
         Trace trace = read(LOG + "torn li\n" + LOG);
         assertEquals(4, trace.requests());
-        assertEquals(1, trace.badLines());
+        assertEquals(1, trace.columns.badLines);
     }
 
     @Test

@@ -7,16 +7,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The bodies of responses that neuroctl reads. docs/reference/http.md describes their fields. */
-public sealed interface AdminReply {
+public interface AdminReply {
     /**
      * {@code /admin/session}: what the client may do.
      *
      * @param ca the hash of the cluster's CA
      */
-    record Session(String scope, String ca) implements AdminReply {}
+    record Session(String scope, String ca) {}
 
     /** {@code /admin/origins}: the active routes, in their order. */
-    record Routes(List<Route> routes) implements AdminReply {}
+    record Routes(List<Route> routes) {}
 
     /** A rule of origins.yaml, with the options that it sets, but no secrets. */
     record Rule(
@@ -25,7 +25,7 @@ public sealed interface AdminReply {
     /** A rule with its origins, and the hosts that it applies to; none for any. */
     record Route(@JsonUnwrapped Rule rule, String host, List<String> origins) {}
 
-    record Sites(List<Site> sites) implements AdminReply {}
+    record Sites(List<Site> sites) {}
 
     /**
      * A host, and the state of its certificate as text.
@@ -51,8 +51,7 @@ public sealed interface AdminReply {
             List<TopEntry> clients,
             List<TopEntry> agents,
             List<TopEntry> statuses,
-            List<TopEntry> reasons)
-            implements AdminReply {}
+            List<TopEntry> reasons) {}
 
     /**
      * The totals of a site, which are exact.
@@ -82,7 +81,7 @@ public sealed interface AdminReply {
             long originMs) {}
 
     /** {@code /admin/slab}: how the pages of the slab are divided among size classes. */
-    record Slab(long pageBytes, long pages, List<SizeClass> classes) implements AdminReply {}
+    record Slab(long pageBytes, long pages, List<SizeClass> classes) {}
 
     /** The pages for objects of up to {@code classBytes}. */
     record SizeClass(long classBytes, long pages, long slots, long usedSlots) {}
@@ -106,7 +105,7 @@ public sealed interface AdminReply {
      *
      * @param complete whether the whole catalog was read
      */
-    record Top(List<CachedObject> objects, boolean complete) implements AdminReply {}
+    record Top(List<CachedObject> objects, boolean complete) {}
 
     /**
      * {@code /admin/objects}: stored objects in key order.
@@ -114,8 +113,7 @@ public sealed interface AdminReply {
      * @param more whether further keys follow
      * @param missingNodes those that did not reply, or not with all their objects in time
      */
-    record Listing(List<CachedObject> objects, boolean more, List<Integer> missingNodes)
-            implements AdminReply {}
+    record Listing(List<CachedObject> objects, boolean more, List<Integer> missingNodes) {}
 
     /**
      * {@code /admin/purge}: what a purge would remove.
@@ -127,8 +125,7 @@ public sealed interface AdminReply {
             long bytes,
             List<Integer> edges,
             boolean complete,
-            List<Integer> missingNodes)
-            implements AdminReply {}
+            List<Integer> missingNodes) {}
 
     /** {@code /admin/host}: the limits of the host. Those that are unknown are left out. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -137,24 +134,23 @@ public sealed interface AdminReply {
             @Nullable Long openFiles,
             @Nullable Long maxFiles,
             @Nullable Long diskFreeBytes,
-            @Nullable Long memoryAvailableBytes)
-            implements AdminReply {}
+            @Nullable Long memoryAvailableBytes) {}
 
     /**
      * {@code /admin/logs}: recent lines of the service log.
      *
      * @param last the number of the newest line, for the next request
      */
-    record Logs(long last, List<String> lines) implements AdminReply {}
+    record Logs(long last, List<String> lines) {}
 
     /** {@code /admin/config/history}: the last versions of origins.yaml, latest first. */
-    record ConfigHistory(List<ConfigVersion> versions) implements AdminReply {}
+    record ConfigHistory(List<ConfigVersion> versions) {}
 
     /** A version, and when it was applied, as an ISO time. */
     record ConfigVersion(long version, String applied) {}
 
     /** {@code /admin/findings}: what costs the origins most, the largest first. */
-    record Findings(List<Finding> findings, List<Integer> missingNodes) implements AdminReply {}
+    record Findings(List<Finding> findings, List<Integer> missingNodes) {}
 
     /**
      * A cause of requests to an origin.
@@ -185,10 +181,10 @@ public sealed interface AdminReply {
             String command) {}
 
     /** {@code PUT /admin/config?dry-run=true}: the changed lines, after "- " or "+ ". */
-    record ConfigChecked(List<String> changes) implements AdminReply {}
+    record ConfigChecked(List<String> changes) {}
 
     /** {@code PUT /admin/config}: the new version, and what each node did with it. */
-    record ConfigApplied(long version, List<ConfigOutcome> nodes) implements AdminReply {}
+    record ConfigApplied(long version, List<ConfigOutcome> nodes) {}
 
     /** Why a node does not use a version; the problem is empty if it does. */
     record ConfigOutcome(int node, String problem) {}

@@ -5,6 +5,7 @@ import io.neurocache.cluster.btree.Page.Cell;
 import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,12 +46,6 @@ public final class BPlusTree implements AutoCloseable {
     final Pages pages;
     private int root;
     private long count;
-
-    @FunctionalInterface
-    public interface Visitor {
-        /** Visits one entry. The array belongs to the visitor. Returns false to stop. */
-        boolean visit(ByteString key, byte[] value);
-    }
 
     private BPlusTree(Pages pages, int root, long count) {
         this.pages = pages;
@@ -113,13 +108,16 @@ public final class BPlusTree implements AutoCloseable {
         return value;
     }
 
-    /** Visits the entries from {@code from} on, in order. The visitor must not change the tree. */
-    public void scan(ByteString from, Visitor visitor) {
+    /**
+     * Visits the entries from {@code from} on, in order, until the visitor returns false. It owns
+     * the arrays, and must not change the tree.
+     */
+    public void scan(ByteString from, BiPredicate<ByteString, byte[]> visitor) {
         scan(pages.get(root), from, visitor);
     }
 
     /** Returns false if the visitor has stopped. */
-    private boolean scan(Page page, ByteString from, Visitor visitor) {
+    private boolean scan(Page page, ByteString from, BiPredicate<ByteString, byte[]> visitor) {
         boolean isLeaf = page.isLeaf();
         int found = page.find(from);
         int first = found >= 0 ? found : isLeaf ? -found - 1 : page.childIndex(from);
@@ -127,7 +125,7 @@ public final class BPlusTree implements AutoCloseable {
         for (int i = first; goesOn && i < page.count(); i++) {
             goesOn =
                     isLeaf
-                            ? visitor.visit(page.key(i), value(page, i))
+                            ? visitor.test(page.key(i), value(page, i))
                             : scan(pages.get(page.child(i)), from, visitor);
         }
         return goesOn;
@@ -154,7 +152,7 @@ public final class BPlusTree implements AutoCloseable {
 
         private View() {}
 
-        public void forEach(Visitor visitor) {
+        public void forEach(BiPredicate<ByteString, byte[]> visitor) {
             scan(frozenRoot, ByteString.EMPTY, visitor);
         }
 

@@ -1,7 +1,6 @@
 package io.neurocache.cluster.protocol;
 
 import io.neurocache.raft.ByteString;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -65,8 +64,7 @@ public record TokenList(List<Token> tokens) {
         if (!(stored instanceof Content.Value(ByteString value))) {
             return new TokenList(List.of());
         }
-        String text = new String(value.array(), StandardCharsets.UTF_8);
-        return new TokenList(text.lines().flatMap(Token::parse).toList());
+        return new TokenList(value.text().lines().flatMap(Token::parse).toList());
     }
 
     public ByteString stored() {

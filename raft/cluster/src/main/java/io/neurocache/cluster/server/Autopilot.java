@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides which members vote and which are dropped, as a pure function of what the leader sees.
@@ -202,15 +203,11 @@ record Autopilot(
 
     /** Returns the node at the address of a member. To inherit a vote, it must be stable. */
     private Optional<Integer> successor(int id) {
-        return members.isVoter(id)
-                ? members.learners().stream()
-                        .filter(sameAddress(id))
-                        .filter(this::isStable)
-                        .findAny()
-                : members.all().stream()
-                        .filter(sameAddress(id))
-                        .filter(other -> !is(other, State.AWAY))
-                        .findAny();
+        Stream<Integer> candidates =
+                members.isVoter(id)
+                        ? members.learners().stream().filter(this::isStable)
+                        : members.all().stream().filter(other -> !is(other, State.AWAY));
+        return candidates.filter(sameAddress(id)).findAny();
     }
 
     private Predicate<Integer> sameAddress(int id) {

@@ -69,7 +69,7 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
         }
         inFlight++;
         inFlightBytes += held;
-        PendingRequest pendingRequest = handler.pending(request, this);
+        PendingRequest pendingRequest = new PendingRequest(request, this, handler);
         pendingRequest.heldBytes = held;
         handler.serve(HardState.NONE, pendingRequest, command(copy));
         pauseOrResume();

@@ -8,7 +8,6 @@ import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.ByteString;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -69,10 +68,4 @@ public interface ClusterAccess {
 
     /** Returns this server's current election timeout. It must be running. */
     Duration electionTimeout();
-
-    /**
-     * Returns the members that this server has rejected or was rejected by, with the reason, such
-     * as a lost disk or the data of another cluster. At most a second old; it must be running.
-     */
-    Map<Integer, String> rejections();
 }

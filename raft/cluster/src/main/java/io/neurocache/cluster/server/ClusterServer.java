@@ -201,7 +201,10 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         return handler().status.latest();
     }
 
-    @Override
+    /**
+     * Returns the members that this server has rejected or was rejected by, with the reason, such
+     * as a lost disk or the data of another cluster. At most a second old; it must be running.
+     */
     public Map<Integer, String> rejections() {
         return handler().status.rejections();
     }

@@ -73,14 +73,9 @@ final class LeaderRequests {
         /** How often a server received the request, and may have carried it out or still may. */
         private int attempts;
 
-        Call(
-                Request request,
-                ByteString command,
-                Consumer<Reply> callback,
-                long deadlineNanos,
-                boolean isRetryable) {
+        Call(Request request, Consumer<Reply> callback, long deadlineNanos, boolean isRetryable) {
             this.request = request;
-            this.command = command;
+            this.command = request.encoded();
             this.callback = callback;
             this.deadlineNanos = deadlineNanos;
             this.isRetryable = isRetryable;
@@ -124,12 +119,11 @@ final class LeaderRequests {
             callback.accept(TOO_MANY);
             return;
         }
-        ByteString command = withId.encoded();
-        if (command.length() > Frames.MAX_COMMAND_BYTES) {
+        Call call = new Call(withId, callback, deadlineNanos, isRetryable);
+        if (call.command.length() > Frames.MAX_COMMAND_BYTES) {
             callback.accept(new Reply.Failed(ErrorCode.TOO_LARGE, "the request is too large"));
             return;
         }
-        Call call = new Call(withId, command, callback, deadlineNanos, isRetryable);
         inFlight.put(withId.id(), call);
         bytesInFlight += call.command.length();
         send(call, nowNanos);

@@ -35,15 +35,11 @@ final class PendingRequest implements Confirmation {
     }
 
     /** The handler creates the reply once the cluster has confirmed the request. */
-    PendingRequest(
-            Request request,
-            long receivedNanos,
-            long deadlineNanos,
-            ReplySink sink,
-            RequestHandler handler) {
+    PendingRequest(Request request, ReplySink sink, RequestHandler handler) {
         this.request = request;
-        this.receivedNanos = receivedNanos;
-        this.deadlineNanos = deadlineNanos;
+        this.receivedNanos = handler.driver.nanoTime();
+        this.deadlineNanos =
+                receivedNanos + handler.driver.requestTimeoutNanos(handler.timeoutNanos);
         this.sink = sink;
         this.handler = handler;
     }

@@ -55,23 +55,15 @@ final class ReplicatedState implements StateMachine {
     private final Deque<TreeTable> tables = new ConcurrentLinkedDeque<>();
     private int made;
     private @Nullable KvStateMachine kv;
-    private @Nullable Listener listener;
+    private @Nullable RequestHandler listener;
 
     ReplicatedState(Path directory, long purgeBytes) {
         this.purgeBytes = purgeBytes;
         this.directory = directory;
     }
 
-    @FunctionalInterface
-    interface Listener {
-        /**
-         * Called after each command, with the request of this server that waits for it, or null.
-         */
-        void applied(Entry entry, KvResult result, @Nullable PendingRequest own);
-    }
-
     /** Sets the receiver of results. Call it before the first entry is applied. */
-    void setListener(Listener receiver) {
+    void setListener(RequestHandler receiver) {
         listener = receiver;
     }
 

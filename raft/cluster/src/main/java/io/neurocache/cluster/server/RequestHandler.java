@@ -11,6 +11,7 @@ import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.RequestReader;
 import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.cluster.server.PendingRequest.ReplySink;
 import io.neurocache.cluster.state.KvPurge;
 import io.neurocache.cluster.state.KvResult;
 import io.neurocache.cluster.state.KvStateMachine;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * replies when the cluster has confirmed them. Passes time and changes of the cluster to the {@link
  * CacheCoordinator} and the {@link ClusterListener}.
  */
-final class RequestHandler implements RaftListener, ReplicatedState.Listener {
+final class RequestHandler implements RaftListener {
     /** The size of a chunk for a client; encoded in base64, it is far below the frame limit. */
     static final int SNAPSHOT_PIECE_BYTES = 1 << 20;
 
@@ -52,7 +53,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     private final Membership membership;
     private final ClusterVersion version;
     private final RequestReader reader = new RequestReader();
-    private final long timeoutNanos;
+    final long timeoutNanos;
     private final int maxRequests;
     private int inFlight;
 
@@ -108,12 +109,6 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
             inFlight++;
         }
         return hasRoom;
-    }
-
-    PendingRequest pending(Request request, PendingRequest.ReplySink replies) {
-        long now = driver.nanoTime();
-        return new PendingRequest(
-                request, now, now + driver.requestTimeoutNanos(timeoutNanos), replies, this);
     }
 
     /** Ends a request that was admitted. Redirects to the leader do not count in the metrics. */
@@ -250,12 +245,8 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
 
     /** Serves a request that a server, possibly this one, sent to its leader. */
     private void serve(int from, Request request, ByteString command) {
-        serve(
-                from,
-                pending(
-                        request,
-                        (_, reply) -> sendReply(from, new ReplyFrame(request.id(), reply))),
-                command);
+        ReplySink sink = (_, reply) -> sendReply(from, new ReplyFrame(request.id(), reply));
+        serve(from, new PendingRequest(request, sink, this), command);
     }
 
     private void serveServer(int from, PendingRequest pendingRequest, ByteString command) {
@@ -331,12 +322,13 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     }
 
     void takeSnapshot(Consumer<Reply> callback) {
-        serve(pending(new ServerRequest.Snapshot(0), (_, reply) -> callback.accept(reply)));
+        ReplySink sink = (_, reply) -> callback.accept(reply);
+        serve(new PendingRequest(new ServerRequest.Snapshot(0), sink, this));
     }
 
     /** Proposes an entry of this leader, which does not need to know the result. */
     private void propose(Request request) {
-        driver.propose(request.encoded(), pending(request, (_, _) -> {}));
+        driver.propose(request.encoded(), new PendingRequest(request, (_, _) -> {}, this));
     }
 
     /** Delivers requests to the leader, which may be this server. */
@@ -357,8 +349,8 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         }
     }
 
-    @Override
-    public void applied(Entry entry, KvResult result, @Nullable PendingRequest own) {
+    /** Called after each command, with the request of this server that waits for it, or null. */
+    void applied(Entry entry, KvResult result, @Nullable PendingRequest own) {
         if (own != null && !(result.reply() instanceof Reply.Purged)) {
             own.reply(result.reply());
         }

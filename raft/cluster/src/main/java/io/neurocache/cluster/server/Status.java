@@ -137,16 +137,12 @@ final class Status {
             String raft = known == null ? "" : known.raft();
             String edge = known == null ? "" : known.service();
             KnownEdge announced = edges.get(member);
-            members.add(
-                    announced == null
-                            ? new Reply.Member(member, raft, edge, kind(member), false)
-                            : new Reply.Member(
-                                    member,
-                                    raft,
-                                    edge.isEmpty() ? announced.identity().address() : edge,
-                                    kind(member),
-                                    announced.isDrained(),
-                                    announced.identity().zone()));
+            if (announced != null && edge.isEmpty()) {
+                edge = announced.identity().address();
+            }
+            boolean isDrained = announced != null && announced.isDrained();
+            String zone = announced == null ? "" : announced.identity().zone();
+            members.add(new Reply.Member(member, raft, edge, kind(member), isDrained, zone));
         }
         return members;
     }

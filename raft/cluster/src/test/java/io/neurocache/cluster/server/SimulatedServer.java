@@ -203,7 +203,7 @@ public final class SimulatedServer {
     }
 
     /** Returns the server as the other parts of a node use it. */
-    public ClusterAccess access() {
+    public ClusterServer access() {
         return server;
     }
 
