@@ -57,8 +57,7 @@ abstract class ConnectAttempt {
             timer =
                     owner.loop.schedule(
                             () -> fail(Kind.UNREACHABLE, late), timeoutNanos, TimeUnit.NANOSECONDS);
-            // Among I/O events, a new socket could get those of a closed one with its descriptor.
-            resolve(result -> owner.loop.execute(() -> resolved(result)));
+            resolve(this::resolved);
         }
     }
 

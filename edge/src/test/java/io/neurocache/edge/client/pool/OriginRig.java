@@ -3,11 +3,8 @@ package io.neurocache.edge.client.pool;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.neurocache.edge.address.OriginAddress;
@@ -21,6 +18,8 @@ import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.TlsSettings;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.server.IoThreads;
+import io.neurocache.edge.server.IoThreads.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -48,9 +47,7 @@ final class OriginRig implements AutoCloseable {
     private volatile @Nullable SocketChannel lastSocket;
 
     private OriginRig(OriginOptions options, boolean epoll) {
-        group =
-                new MultiThreadIoEventLoopGroup(
-                        1, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        group = IoThreads.start(epoll ? Transport.BEST : Transport.NIO, 1).group();
         try {
             pool = new OriginPool(group, epoll ? this::epollSocket : this::nioSocket, options);
             pool.prepareTls(Set.of(TlsSettings.DEFAULT));
