@@ -331,13 +331,23 @@ final class Reloader {
 
     void renew() {
         try {
-            ServerCertificates next = loadCertificates(origins);
+            ServerCertificates next = renewed();
             if (!next.equals(certificates)) {
                 replace(origins, next, settings.readSecurity());
                 record("Installed new certificates");
             }
         } catch (IOException e) {
             LOG.warn("cannot renew the certificates, retrying in an hour: {}", e.getMessage());
+        }
+    }
+
+    /** One unusable file must not let the certificates of all other sites expire. */
+    private ServerCertificates renewed() throws IOException {
+        try {
+            return loadCertificates(origins);
+        } catch (IOException e) {
+            LOG.warn("keeping the certificates that were read from files: {}", e.getMessage());
+            return settings.renewCertificates(origins, certificates, clock);
         }
     }
 

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -168,6 +169,36 @@ class NodeIT {
                 };
 
         run(starter);
+    }
+
+    @Test
+    void aLostCertificateFileStopsNoOtherRenewal() throws Exception {
+        run();
+        Path cert = Files.copy(data().resolve("tls/cert.pem"), folder.resolve("cert.pem"));
+        Path key = Files.copy(data().resolve("tls/key.pem"), folder.resolve("key.pem"));
+        String sites =
+                """
+                listen: []
+                sites:
+                  - { hosts: localhost, origin: 'http://app', cert: '%s', key: '%s' }
+                  - { hosts: example.com, origin: 'http://app' }
+                """;
+        set(
+                "--origins",
+                Files.writeString(folder.resolve("origins.yaml"), sites.formatted(cert, key)));
+        Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(13));
+
+        run((settings, config, certificates, data, onFailure) -> {
+            Node node = new Node(settings, config, certificates, data, onFailure);
+            Files.delete(cert);
+            new Reloader(settings, node, certificates, later, () -> {}).renew();
+            var before = Objects.requireNonNull(certificates.sites());
+            var after = Objects.requireNonNull(node.edge.certificates().sites());
+            assertEquals(before.find("localhost"), after.find("localhost"));
+            assertNotEquals(before.find("example.com"), after.find("example.com"));
+            assertNotEquals(certificates.own(), node.edge.certificates().own());
+            return node;
+        });
     }
 
     @Test

@@ -67,20 +67,34 @@ public record Origins(
     public ServerCertificates loadCertificates(
             ServerCertificate own, Path directory, ClusterAuthority authority, Clock clock)
             throws IOException {
+        var sites = certificates.map(files -> files.load(authority, clock));
+        var read =
+                new ServerCertificates(
+                        own, sites, clientAuthorities.map(PemFiles::readAuthorities));
+        return renewCertificates(own, read, directory, authority, clock);
+    }
+
+    /** Does the same with what was read from the operator's files before. */
+    ServerCertificates renewCertificates(
+            ServerCertificate own,
+            ServerCertificates read,
+            Path directory,
+            ClusterAuthority authority,
+            Clock clock)
+            throws IOException {
         if (routes.sites().hosts().isEmpty()) {
             return ServerCertificates.of(own);
         }
-        HostMap<ServerCertificate> fromFiles =
-                certificates.map(files -> files.load(authority, clock));
-        HostMap<List<X509Certificate>> authorities =
-                clientAuthorities.map(PemFiles::readAuthorities);
+        HostMap<ServerCertificate> fromFiles = Objects.requireNonNull(read.sites());
+        HostMap<List<X509Certificate>> authorities = read.clientAuthorities();
         Map<String, ServerCertificate> byHost = new HashMap<>();
         Map<String, List<X509Certificate>> authoritiesByHost = new HashMap<>();
         for (String host : routes.sites().hosts()) {
             boolean needsClient = clientAuthorities.hosts().contains(host);
             authoritiesByHost.put(
                     host, needsClient ? Objects.requireNonNull(authorities.find(host)) : List.of());
-            ServerCertificate configured = fromFiles.findNamed(host);
+            ServerCertificate configured =
+                    certificates.findNamed(host) == null ? null : fromFiles.findNamed(host);
             if (configured == null && acme != null && acme.hosts().contains(host)) {
                 configured = issued(Acme.file(directory, host));
             }

@@ -194,6 +194,16 @@ public record Settings(
         return sites.loadCertificates(own, dataDirectory.resolve(TLS_DIRECTORY), authority, clock);
     }
 
+    /** Does the same, but keeps the certificates that are from the operator's files. */
+    public ServerCertificates renewCertificates(Origins sites, ServerCertificates used, Clock clock)
+            throws IOException {
+        ClusterAuthority authority = SharedSecret.read(secretFile()).authority();
+        boolean isFile = certificates instanceof CertificateSource.Files;
+        ServerCertificate own = isFile ? used.own() : certificates.load(authority, clock);
+        return sites.renewCertificates(
+                own, used, dataDirectory.resolve(TLS_DIRECTORY), authority, clock);
+    }
+
     private boolean isRaftPlain() {
         return raftSecurity.secret() == null
                 && raftSecurity.tls() == null
