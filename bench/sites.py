@@ -13,6 +13,7 @@ import argparse
 import contextlib
 import itertools
 import os
+import random
 import re
 import shutil
 import signal
@@ -23,12 +24,13 @@ import sys
 import tempfile
 import time
 from dataclasses import dataclass
+from functools import partial
 from html import escape
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 ORIGIN_PORT = 9000
-SIZES = {"1k": 1 << 10, "4k": 4 << 10, "64k": 64 << 10, "10m": 10 << 20}
+SIZES = {"1k": 1 << 10, "4k": 4 << 10, "64k": 64 << 10, "1m": 1 << 20, "10m": 10 << 20}
 BROWSER = [
     ":authority: localhost",
     "user-agent: Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0",
@@ -45,24 +47,31 @@ BROWSER = [
 @dataclass(frozen=True)
 class Row:
     name: str
-    kind: str  # hit, uncacheable or fill
+    kind: str  # hit, uncacheable, off (the cache is) or fill
     size: str
     requests: int  # of each client in a round
     protocol: str = "h1"
     streams: int = 1
     clients: int = 64
+    urls: int = 1  # with a Zipf distribution
+    uploads: bool = False
+    reconnects: bool = False
 
 
 ROWS = [
     Row("hit, 1 KB", "hit", "1k", 800),
     Row("hit, 64 KB", "hit", "64k", 250),
     Row("hit, 10 MB", "hit", "10m", 10, clients=16),
+    Row("hit, 4 KB, many URLs", "hit", "4k", 500, urls=100_000),
+    Row("hit, 1 KB, new connection", "hit", "1k", 80, clients=16, reconnects=True),
     Row("HTTP/2 hit, 1 KB, one stream", "hit", "1k", 600, "h2"),
     Row("HTTP/2 hit, 1 KB, ten streams", "hit", "1k", 800, "h2", 10),
     Row("HTTP/2 hit, 64 KB, ten streams", "hit", "64k", 200, "h2", 10),
     Row("HTTP/3 hit, 1 KB, many streams", "hit", "1k", 3000, "h3", clients=8),
     Row("HTTP/3 hit, 64 KB, many streams", "hit", "64k", 400, "h3", clients=8),
     Row("uncacheable, 4 KB", "uncacheable", "4k", 250),
+    Row("cache off, 64 KB", "off", "64k", 100),
+    Row("upload, 1 MB", "off", "1m", 30, clients=16, uploads=True),
     Row("miss that is stored, 4 KB", "fill", "4k", 100),
 ]
 PACED_PER_SECOND = 3200
@@ -89,7 +98,7 @@ class Server:
         self.home.mkdir()
         self.groups = set()
         self.name = ""
-        self.has_cache, self.has_h3 = True, False
+        self.has_cache, self.has_h3, self.has_jit = True, False, False
 
     def file(self, name, text):
         (self.home / name).write_text(text)
@@ -145,7 +154,10 @@ def run_nginx(server, http):
     config = server.file("nginx.conf", f"""
         daemon off; master_process off; pid {home}/pid; {user}
         events {{ worker_connections 4096; }}
-        http {{ {temporary} keepalive_requests 1000000; open_file_cache max=1000; {http} }}""")
+        http {{
+            {temporary} keepalive_requests 1000000; open_file_cache max=1000; client_max_body_size 0;
+            {http}
+        }}""")
     server.run("nginx", "-e", "stderr", "-p", home, "-c", config, port=server.port)
 
 
@@ -157,22 +169,29 @@ def origin(server):
             location /hit/ {{ expires 1d; }}
             location /fill/ {{ expires 1d; }}
             location /uncacheable/ {{ add_header Cache-Control private; }}
+            # Only a proxy reads the whole upload before it responds.
+            location = /off/1m {{
+                client_body_buffer_size 2m; proxy_pass_request_body off; proxy_set_header Content-Length "";
+                proxy_method GET; proxy_pass http://127.0.0.1:{ORIGIN_PORT}/received;
+            }}
+            location = /received {{ access_log off; empty_gif; }}
             access_log {server.home}/access.log combined buffer=64k flush=100ms;
         }}""")
 
 
-def neurocache(server):
-    server.name, server.has_h3 = "NeuroCache", True
+def neurocache(server, name="NeuroCache", command=("neurod",)):
+    server.name, server.has_h3, server.has_jit = name, True, True
     sites = server.file("origins.yaml", f"""
         sites:
           - hosts: localhost
             origin: http://127.0.0.1:{ORIGIN_PORT}
             cert: {server.work}/cert.pem
             key: {server.work}/key.pem
+            routes: [{{ path: "/off/**", cache: off }}]
         listen: [{{ https: "0.0.0.0:{server.port}" }}]""")
-    nodes = server.file(
-        "nodes.yaml", 'nodes: [{ id: 1, raft: "127.0.0.1:7000", edge: "127.0.0.1:8080" }]')
-    server.run("neurod", "--id", 1, "--config", nodes, "--origins", sites,
+    nodes = server.file("nodes.yaml", f"""
+        nodes: [{{ id: 1, raft: "127.0.0.1:{server.port + 100}", edge: "127.0.0.1:{server.port + 200}" }}]""")
+    server.run(*command, "--id", 1, "--config", nodes, "--origins", sites,
                "--data-dir", server.home / "data", "--slab-size", "2g", port=server.port)
 
 
@@ -188,11 +207,10 @@ def nginx(server):
             listen {server.port} ssl http2; {quic}
             ssl_certificate {server.work}/cert.pem; ssl_certificate_key {server.work}/key.pem;
             ssl_protocols TLSv1.3;
-            location / {{
-                proxy_pass http://origin; proxy_cache all;
-                proxy_http_version 1.1; proxy_set_header Connection "";
-                proxy_set_header Host $host; proxy_set_header X-Forwarded-For $remote_addr;
-            }}
+            proxy_http_version 1.1; proxy_set_header Connection ""; proxy_request_buffering off;
+            proxy_set_header Host $host; proxy_set_header X-Forwarded-For $remote_addr;
+            location / {{ proxy_pass http://origin; proxy_cache all; }}
+            location /off/ {{ proxy_pass http://origin; }}
         }}""")
 
 
@@ -200,8 +218,12 @@ def varnish(server):
     """TLS and the access log are programs of their own. All three count."""
     server.name = "Varnish " + version("varnishd", "-V")
     inner, state = server.port + 100, server.home / "state"
+    vcl = server.file("site.vcl", f"""vcl 4.1;
+        backend default {{ .host = "127.0.0.1:{ORIGIN_PORT}"; }}
+        sub vcl_recv {{ if (req.url ~ "^/off/") {{ return (pass); }} }}
+        """)
     server.run("varnishd", "-F", "-j", "none", "-n", state, "-a", f"127.0.0.1:{inner},PROXY",
-               "-b", f"127.0.0.1:{ORIGIN_PORT}", "-s", "malloc,2g", "-p", "feature=+http2",
+               "-f", vcl, "-s", "malloc,2g", "-p", "feature=+http2",
                "-p", "thread_pool_min=400", port=inner)
     server.run("varnishncsa", "-n", state, "-w", server.home / "access.log")
     pem = "".join((server.work / name).read_text() for name in ("key.pem", "cert.pem"))
@@ -226,7 +248,8 @@ def caddy(server):
             }}
             root * {server.work}/files
             file_server /hit/*
-            reverse_proxy /uncacheable/* 127.0.0.1:{ORIGIN_PORT} {{
+            @others not path /hit/*
+            reverse_proxy @others 127.0.0.1:{ORIGIN_PORT} {{
                 transport http {{
                     keepalive_idle_conns_per_host 256
                 }}
@@ -237,7 +260,24 @@ def caddy(server):
                XDG_CONFIG_HOME=home, XDG_DATA_HOME=home)
 
 
-SERVERS = {each.__name__: each for each in (neurocache, nginx, varnish, caddy)}
+PEERS = {each.__name__: each for each in (nginx, varnish, caddy)}
+
+
+def setups(options):
+    """Returns the functions that start the servers. The others are compared with the first."""
+    if options.loops:
+        return [partial(neurocache, name=f"io-threads={count}", command=["neurod", f"--limit=io-threads={count}"])
+                for count in (1, 2)]
+    before = [partial(neurocache, name="before", command=[options.before / "neurod"])] if options.before else []
+    return [neurocache, *before, *(PEERS[name] for name in options.peers)]
+
+
+def queries(row, number):
+    """Returns those of a client. For hits they are the same in each round."""
+    if row.kind == "fill":
+        return [f"?{next(URL_NUMBERS)}" for _ in range(row.requests)]
+    numbers = random.Random(number)
+    return [f"?{int(row.urls ** numbers.random())}" for _ in range(row.requests)] if row.urls > 1 else [""]
 
 
 def client(row, server, number):
@@ -246,11 +286,12 @@ def client(row, server, number):
     if row.protocol == "h3":
         return ["gtlsclient", "--quiet", "--exit-on-all-streams-close", f"--nstreams={row.requests}",
                 address, str(server.port), f"https://localhost{path}"]
-    queries = [f"?{next(URL_NUMBERS)}" for _ in range(row.requests)] if row.kind == "fill" else [""]
     return ["h2load", f"-n{row.requests}", f"-m{row.streams}", "-w24", "-W24",
             "--tls13-ciphers=TLS_AES_128_GCM_SHA256", *(["--h1"] if row.protocol == "h1" else []),
+            *([f"--data={server.work}/files{path}"] if row.uploads else []),
+            *([f"-c{row.requests}", "--rate=1", "--rate-period=20ms"] if row.reconnects else []),
             *(f"--header={field}" for field in BROWSER),
-            *(f"https://{address}:{server.port}{path}{query}" for query in queries)]
+            *(f"https://{address}:{server.port}{path}{query}" for query in queries(row, number))]
 
 
 def bytes_sent():
@@ -277,7 +318,8 @@ def measure(row, server, source):
 
 
 def takes_part(row, server):
-    return (server.has_h3 or row.protocol != "h3") and (server.has_cache or row.kind != "fill")
+    needs_cache = row.kind == "fill" or row.urls > 1
+    return (server.has_h3 or row.protocol != "h3") and (server.has_cache or not needs_cache)
 
 
 def compare(row, servers, source, rounds):
@@ -375,22 +417,23 @@ def run(options, cleanup):
     source = Server(cleanup, work, ORIGIN_PORT, second)
     origin(source)
     servers, starts = [], []
-    for port, name in enumerate(["neurocache", *options.peers], 8443):
-        servers.append(Server(cleanup, work, port, first))
+    for port, setup in enumerate(setups(options), 8443):
+        servers.append(Server(cleanup, work, port, f"{first},{second}" if options.loops else first))
         began = time.monotonic()
-        SERVERS[name](servers[-1])
+        setup(servers[-1])
         starts.append(time.monotonic() - began)
-    others = {"first start on one core, s": starts}
+    others = {"first start, s": starts}
     if re.search(options.rows, "idle"):
         others["idle in its second minute, % of a core"] = idle_percents(servers)
         others["anonymous memory then, MB"] = [server.anonymous_mb() for server in servers]
     rows = [row for row in ROWS if re.search(options.rows, row.name)]
     # As on a real site, the JIT compiler has seen every kind of request.
     for row in rows * options.warm_up:
-        measure(row, servers[0], source)
+        for server in [each for each in servers if each.has_jit]:
+            measure(row, server, source)
 
     names, results = [server.name for server in servers], {}
-    print_head("µs per request (÷ NeuroCache)", names)
+    print_head(f"µs per request (÷ {names[0]})", names)
     for row in rows:
         cells = results[row.name] = compare(row, servers, source, options.rounds)
         texts = ["{:,.0f} ({:.2f})".format(*cells[name]) if name in cells else "" for name in names]
@@ -407,13 +450,15 @@ def run(options, cleanup):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
-    peers = list(SERVERS)[1:]
+    peers = list(PEERS)
     parser.add_argument("--rows", default="", metavar="REGEX", help="the rows to run (all)")
     parser.add_argument("--peers", nargs="*", default=peers, choices=peers, help="(all)")
     parser.add_argument("--rounds", type=int, default=5, help="for each row (5)")
     parser.add_argument("--warm-up", type=int, default=5, metavar="ROUNDS", help="for NeuroCache (5)")
     parser.add_argument("--chart", type=Path, metavar="FILE", help="such as docs/images/cpu.svg")
     parser.add_argument("--bin", default=ROOT / "bin", help="the directory of neurod (this clone's)")
+    parser.add_argument("--before", type=Path, metavar="BIN", help="that of another build, to compare with")
+    parser.add_argument("--loops", action="store_true", help="compares one event loop with two, on both cores")
     options = parser.parse_args()
     os.environ["PATH"] = f"{options.bin}:{os.environ['PATH']}:/usr/sbin"
     programs = {"varnish": ["varnishd", "varnishncsa", "hitch"], "caddy": ["caddy"]}
