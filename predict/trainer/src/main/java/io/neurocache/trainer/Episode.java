@@ -16,9 +16,9 @@ abstract sealed class Episode {
     private static final double MAX_SPAN_SECONDS = 86_400;
 
     /** How much later rewards count in the advantage of a choice: the lambda of GAE. */
-final double lambda;
+    final double lambda;
 
-final Visits visits;
+    final Visits visits;
     private final List<Forecast> forecasts;
 
     /** The object's last visit before {@link #now}. */
@@ -30,7 +30,8 @@ final Visits visits;
     /** A log, with the forecast after each of its visits. */
     record World(Visits visits, List<Forecast> forecasts) {}
 
-    private Episode(World world, RandomGenerator random, double lambda) { this.lambda = lambda;
+    private Episode(World world, RandomGenerator random, double lambda) {
+        this.lambda = lambda;
         visits = world.visits();
         forecasts = world.forecasts();
         visit = visits.sample(random);
@@ -47,8 +48,6 @@ final Visits visits;
 
     /** Moves to the next choice. The reward is 0. */
     abstract void decline();
-
-    
 
     final State state() {
         double loadThen = Fact.LOAD.value(visits.facts(visit, visit + 1)[0]);
@@ -73,8 +72,8 @@ final Visits visits;
         private final double lifetime;
 
         Refresh(World world, RandomGenerator random) {
-// A refresh hardly changes later choices, whose rewards are mostly noise to it.
-super(world, random, /* lambda= */ .3);
+            // A refresh hardly changes later choices, whose rewards are mostly noise to it.
+            super(world, random, /* lambda= */ .3);
             lifetime = span(History.MIN_LIFETIME_SECONDS, random);
             price = logUniform(.03, 3, random);
             expireAfter(now);
@@ -102,8 +101,6 @@ super(world, random, /* lambda= */ .3);
         void decline() {
             expireAfter(visits.nextTime(visit));
         }
-
-        
 
         private void expireAfter(double fetched) {
             now = fetched + lifetime;
@@ -171,8 +168,6 @@ super(world, random, /* lambda= */ .3);
         void decline() {
             now = Double.POSITIVE_INFINITY;
         }
-
-        
 
         private double step() {
             return Math.max(horizon, now - visits.time(visit));

@@ -52,8 +52,6 @@ record Requests(Trace trace, int[] indexes, double[] times) {
         return new Requests(trace, Arrays.copyOf(indexes, count), Arrays.copyOf(times, count));
     }
 
-
-
     int size() {
         return indexes.length;
     }
