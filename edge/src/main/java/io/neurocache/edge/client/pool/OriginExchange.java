@@ -110,7 +110,8 @@ abstract class OriginExchange extends ChannelInboundHandlerAdapter {
 
     /** Returns whether all data was sent and the server waits for more from the caller. */
     boolean waitsForCaller() {
-        return headFlushed && !writeBroken && !bodyEnded && pendingWrites == 0;
+        boolean isAbandoned = call != null && call.isAbandoned();
+        return !isAbandoned && headFlushed && !writeBroken && !bodyEnded && pendingWrites == 0;
     }
 
     @Override

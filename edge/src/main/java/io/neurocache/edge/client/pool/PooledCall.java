@@ -197,6 +197,10 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         return over;
     }
 
+    boolean isAbandoned() {
+        return listener == null;
+    }
+
     /** Returns whether the request has no effect, and may be sent on another connection. */
     boolean isRepeatable() {
         return head.isSafe() && bodyLength == 0 && caller.login() == null && !caller.isPrefetch();
@@ -478,7 +482,7 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
 
     @Override
     public void sendBody(ByteBuf data) {
-        if (over) {
+        if (over || isAbandoned()) {
             data.release();
             return;
         }
@@ -530,7 +534,7 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
     @Override
     public void endBody(Fields bodyTrailers) {
         RequestWriter.checkFields(bodyTrailers);
-        if (over || bodyEnded) {
+        if (over || isAbandoned() || bodyEnded) {
             return;
         }
         if (bodyLength >= 0 && bodyBytes < bodyLength) {
@@ -565,12 +569,12 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         if (over || listener == null) {
             return;
         }
-        boolean isAtWork = sending && (bodyEnded || bodyBytes == bodyLength) && !hasResponse();
+        // Many origins start to work at the head.
+        boolean isAtWork = sending && !hasResponse();
         if (!isAtWork || takeCancellation()) {
             close();
             return;
         }
-        endBody(Fields.EMPTY);
         resume();
         waitsForClient = false;
         // Keeps nothing of the client's request, for which no client is charged anymore.

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -180,13 +181,7 @@ class OriginSharesIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void canceledRequestsKeepTheirSlotsOnceThereWereMany(boolean withholdsItsEnd) {
-        AddressLoad load = rig.pool().load(origin.address());
-        long later = System.nanoTime() + minute.toNanos();
-        int allowed = 0;
-        while (load.takeCancellation(later)) {
-            allowed++;
-        }
-        assertEquals(100, allowed);
+        useUpCancellations();
 
         for (int i = 1; i <= CONNECTIONS; i++) {
             RecordedCall call =
@@ -200,5 +195,32 @@ class OriginSharesIT {
         assertEquals(CONNECTIONS, rig.counters().holding.sum());
         finish.release(CONNECTIONS);
         OriginRig.await("the slots are free", () -> rig.counters().holding.sum() == 0);
+    }
+
+    @Test
+    void aCanceledUploadKeepsItsSlotUntilTheTimeout() {
+        useUpCancellations();
+        group = OriginRig.withShortTimeouts(origin.address());
+        RecordedCall call = send("restless", "/upload");
+        awaitArrived(1);
+        AtomicLong held = new AtomicLong();
+
+        call.with(upload -> {
+            upload.cancel();
+            held.set(rig.counters().holding.sum());
+        });
+
+        assertEquals(1, held.get());
+        OriginRig.await("the slot is free", () -> rig.counters().holding.sum() == 0);
+    }
+
+    private void useUpCancellations() {
+        AddressLoad load = rig.pool().load(origin.address());
+        long later = System.nanoTime() + minute.toNanos();
+        int allowed = 0;
+        while (load.takeCancellation(later)) {
+            allowed++;
+        }
+        assertEquals(100, allowed);
     }
 }
