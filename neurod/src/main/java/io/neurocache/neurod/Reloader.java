@@ -331,7 +331,7 @@ final class Reloader {
 
     void renew() {
         try {
-            ServerCertificates next = renewed();
+            ServerCertificates next = settings.loadCertificates(origins, certificates, clock);
             if (!next.equals(certificates)) {
                 replace(origins, next, settings.readSecurity());
                 record("Installed new certificates");
@@ -341,19 +341,9 @@ final class Reloader {
         }
     }
 
-    /** One unusable file must not let the certificates of all other sites expire. */
-    private ServerCertificates renewed() throws IOException {
-        try {
-            return loadCertificates(origins);
-        } catch (IOException e) {
-            LOG.warn("keeping the certificates that were read from files: {}", e.getMessage());
-            return settings.renewCertificates(origins, certificates, clock);
-        }
-    }
-
     private ServerCertificates loadCertificates(Origins next) throws IOException {
         watch.watch(settings.files(next));
-        return settings.loadCertificates(next, clock);
+        return settings.loadCertificates(next, null, clock);
     }
 
     /**

@@ -176,16 +176,19 @@ class NodeIT {
         run();
         Path cert = Files.copy(data().resolve("tls/cert.pem"), folder.resolve("cert.pem"));
         Path key = Files.copy(data().resolve("tls/key.pem"), folder.resolve("key.pem"));
+        Path renewed = data().resolve("tls/cert.pem");
         String sites =
                 """
                 listen: []
                 sites:
                   - { hosts: localhost, origin: 'http://app', cert: '%s', key: '%s' }
+                  - { hosts: 127.0.0.1, origin: 'http://app', cert: '%s', key: '%2$s' }
                   - { hosts: example.com, origin: 'http://app' }
                 """;
         set(
                 "--origins",
-                Files.writeString(folder.resolve("origins.yaml"), sites.formatted(cert, key)));
+                Files.writeString(
+                        folder.resolve("origins.yaml"), sites.formatted(cert, key, renewed)));
         Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(13));
 
         run((settings, config, certificates, data, onFailure) -> {
@@ -195,6 +198,7 @@ class NodeIT {
             var before = Objects.requireNonNull(certificates.sites());
             var after = Objects.requireNonNull(node.edge.certificates().sites());
             assertEquals(before.find("localhost"), after.find("localhost"));
+            assertNotEquals(before.find("127.0.0.1"), after.find("127.0.0.1"));
             assertNotEquals(before.find("example.com"), after.find("example.com"));
             assertNotEquals(certificates.own(), node.edge.certificates().own());
             return node;

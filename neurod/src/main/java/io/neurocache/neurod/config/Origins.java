@@ -63,21 +63,12 @@ public record Origins(
     /**
      * Loads the certificates of all hosts. Those without files, and those that still wait for their
      * first one by ACME, get a development certificate.
+     *
+     * @param used replaces files that have become unusable; null to throw then
      */
     public ServerCertificates loadCertificates(
-            ServerCertificate own, Path directory, ClusterAuthority authority, Clock clock)
-            throws IOException {
-        var sites = certificates.map(files -> files.load(authority, clock));
-        var read =
-                new ServerCertificates(
-                        own, sites, clientAuthorities.map(PemFiles::readAuthorities));
-        return renewCertificates(own, read, directory, authority, clock);
-    }
-
-    /** Does the same with what was read from the operator's files before. */
-    ServerCertificates renewCertificates(
             ServerCertificate own,
-            ServerCertificates read,
+            @Nullable ServerCertificates used,
             Path directory,
             ClusterAuthority authority,
             Clock clock)
@@ -85,16 +76,23 @@ public record Origins(
         if (routes.sites().hosts().isEmpty()) {
             return ServerCertificates.of(own);
         }
-        HostMap<ServerCertificate> fromFiles = Objects.requireNonNull(read.sites());
-        HostMap<List<X509Certificate>> authorities = read.clientAuthorities();
+        HostMap<ServerCertificate> fromFiles =
+                read(
+                        certificates,
+                        files -> files.load(authority, clock),
+                        used == null ? null : used.sites());
+        HostMap<List<X509Certificate>> authorities =
+                read(
+                        clientAuthorities,
+                        PemFiles::readAuthorities,
+                        used == null ? null : used.clientAuthorities());
         Map<String, ServerCertificate> byHost = new HashMap<>();
         Map<String, List<X509Certificate>> authoritiesByHost = new HashMap<>();
         for (String host : routes.sites().hosts()) {
             boolean needsClient = clientAuthorities.hosts().contains(host);
             authoritiesByHost.put(
                     host, needsClient ? Objects.requireNonNull(authorities.find(host)) : List.of());
-            ServerCertificate configured =
-                    certificates.findNamed(host) == null ? null : fromFiles.findNamed(host);
+            ServerCertificate configured = fromFiles.findNamed(host);
             if (configured == null && acme != null && acme.hosts().contains(host)) {
                 configured = issued(Acme.file(directory, host));
             }
@@ -110,6 +108,32 @@ public record Origins(
             }
         }
         return new ServerCertificates(own, new HostMap<>(byHost), new HostMap<>(authoritiesByHost));
+    }
+
+    private static <F, T> HostMap<T> read(
+            HostMap<F> files,
+            HostMap.Converter<F, T, IOException> reader,
+            @Nullable HostMap<T> used)
+            throws IOException {
+        Map<F, String> hosts = new HashMap<>();
+        files.byHost().forEach((host, file) -> hosts.put(file, host));
+        return files.map(file -> {
+            try {
+                return reader.convert(file);
+            } catch (IOException e) {
+                return keep(used == null ? null : used.byHost().get(hosts.get(file)), e);
+            }
+        });
+    }
+
+    /** Returns what a file had, so that it does not let all other certificates expire. */
+    static <T> T keep(@Nullable T earlier, IOException failure) throws IOException {
+        if (earlier == null) {
+            throw failure;
+        }
+        LoggerFactory.getLogger(Origins.class)
+                .warn("keeping an old certificate: {}", failure.getMessage());
+        return earlier;
     }
 
     /** Says where the certificate that a host uses is from, or that it still waits for one. */

@@ -188,19 +188,16 @@ public record Settings(
     /**
      * Reads the certificates of the node and some sites, and renews those that it issues itself.
      */
-    public ServerCertificates loadCertificates(Origins sites, Clock clock) throws IOException {
+    public ServerCertificates loadCertificates(
+            Origins sites, @Nullable ServerCertificates used, Clock clock) throws IOException {
         ClusterAuthority authority = SharedSecret.read(secretFile()).authority();
-        ServerCertificate own = certificates.load(authority, clock);
-        return sites.loadCertificates(own, dataDirectory.resolve(TLS_DIRECTORY), authority, clock);
-    }
-
-    /** Does the same, but keeps the certificates that are from the operator's files. */
-    public ServerCertificates renewCertificates(Origins sites, ServerCertificates used, Clock clock)
-            throws IOException {
-        ClusterAuthority authority = SharedSecret.read(secretFile()).authority();
-        boolean isFile = certificates instanceof CertificateSource.Files;
-        ServerCertificate own = isFile ? used.own() : certificates.load(authority, clock);
-        return sites.renewCertificates(
+        ServerCertificate own;
+        try {
+            own = certificates.load(authority, clock);
+        } catch (IOException e) {
+            own = Origins.keep(used == null ? null : used.own(), e);
+        }
+        return sites.loadCertificates(
                 own, used, dataDirectory.resolve(TLS_DIRECTORY), authority, clock);
     }
 

@@ -90,6 +90,7 @@ final class DefaultSiteTest {
         var loaded =
                 origins.loadCertificates(
                         own,
+                        null,
                         folder.resolve("tls"),
                         TestCertificates.authority("a"),
                         Clock.systemUTC());
