@@ -130,10 +130,10 @@ function watch(page, server, mayLog) {
 }
 
 const NOTHING = /^$/;
+const VIEWPORT = { width: 1280, height: 800 };
 
 async function newPage(browser, options) {
-    const viewport = { width: 1280, height: 800 };
-    const context = await browser.newContext({ viewport, ...options.context });
+    const context = await browser.newContext({ viewport: VIEWPORT, ...options.context });
     await context.addInitScript(() => {
         globalThis.violations = [];
         document.addEventListener("securitypolicyviolation", (event) => {
@@ -209,6 +209,7 @@ class Worker {
         }
         await page.goto("about:blank");
         page.removeAllListeners();
+        await page.setViewportSize(options.context?.viewport ?? VIEWPORT);
         await page.emulateMedia({ colorScheme: null });
         await page.context().clearCookies();
         this.idle.set(key, page);
