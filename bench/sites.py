@@ -53,7 +53,7 @@ class Row:
     protocol: str = "h1"
     streams: int = 1
     clients: int = 64
-    urls: int = 1  # with a Zipf distribution
+    urls: int = 1  # from which the clients draw with a Zipf distribution
     uploads: bool = False
     reconnects: bool = False
 
@@ -62,7 +62,7 @@ ROWS = [
     Row("hit, 1 KB", "hit", "1k", 800),
     Row("hit, 64 KB", "hit", "64k", 250),
     Row("hit, 10 MB", "hit", "10m", 10, clients=16),
-    Row("hit, 4 KB, many URLs", "hit", "4k", 500, urls=100_000),
+    Row("hit, 4 KB, 11,000 URLs", "hit", "4k", 500, urls=100_000),
     Row("hit, 1 KB, new connection", "hit", "1k", 80, clients=16, reconnects=True),
     Row("HTTP/2 hit, 1 KB, one stream", "hit", "1k", 600, "h2"),
     Row("HTTP/2 hit, 1 KB, ten streams", "hit", "1k", 800, "h2", 10),
@@ -389,7 +389,7 @@ def chart(results, names):
         "@media (prefers-color-scheme: dark) { svg { --page: #0d1117; --text: #e6edf3; --soft: #a5adb8; } }",
         "text { font: 13px system-ui, sans-serif; fill: var(--text); }",
         ".soft { font-size: 12px; fill: var(--soft); } .title { font-size: 15px; font-weight: 600; }",
-        ".c0 { fill: #1f87d0; } .c1 { fill: #6e7681; } .c2 { fill: #8c959f; } .c3 { fill: #afb8c1; }",
+        ".c0 { fill: #1f87d0; } .c1 { fill: #6e7681; } .c2 { fill: #8c959f; } .c3, .c4 { fill: #afb8c1; }",
         "</style>",
         '<rect width="100%" height="100%" rx="8" style="fill: var(--page)"/>',
         f'<text x="16" y="28" class="title">{title}</text>',
@@ -422,13 +422,13 @@ def run(options, cleanup):
         began = time.monotonic()
         setup(servers[-1])
         starts.append(time.monotonic() - began)
-    others = {"first start, s": starts}
+    others = {"first start until it listens, s": starts}
     if re.search(options.rows, "idle"):
         others["idle in its second minute, % of a core"] = idle_percents(servers)
         others["anonymous memory then, MB"] = [server.anonymous_mb() for server in servers]
     rows = [row for row in ROWS if re.search(options.rows, row.name)]
     # As on a real site, the JIT compiler has seen every kind of request.
-    for row in rows * options.warm_up:
+    for row in (rows or ROWS[:1]) * options.warm_up:
         for server in [each for each in servers if each.has_jit]:
             measure(row, server, source)
 
@@ -470,9 +470,10 @@ def main():
         sys.exit("two cores are needed")
     if "NEURO_BENCH_NAMESPACE" not in os.environ:
         # A clone builds neurod on first use, which needs the network. The AOT cache is as in a package.
-        subprocess.run(["neurod", "--version"], check=True, stdout=sys.stderr,
-                       env=os.environ | {"NEURO_AOT": "never"})
-        subprocess.run(["make-aot-cache"], check=True)
+        for directory in filter(None, [options.bin, options.before]):
+            subprocess.run([f"{directory}/neurod", "--version"], check=True, stdout=sys.stderr,
+                           env=os.environ | {"NEURO_AOT": "never"})
+            subprocess.run([f"{directory}/make-aot-cache"], check=True)
         as_user = ["--map-current-user", "--keep-caps"] if os.geteuid() != 0 else []
         os.execvpe("unshare", ["unshare", "--net", *as_user, sys.executable, *sys.argv],
                    os.environ | {"NEURO_BENCH_NAMESPACE": "1"})
