@@ -24,8 +24,13 @@ import org.jspecify.annotations.Nullable;
  * one chunk to the growing file, which the writer does not touch until the chunk is done.
  */
 final class SpareSegments implements Closeable {
-    /** How many released segments to keep. Others are deleted. */
-    private static final int MAX_READY = 2;
+    /** More segments than a snapshot usually releases. Others are deleted, which stalls the log. */
+    private static final int MAX_READY = 6;
+
+    /** Only this many are kept on a disk with space for fewer than {@link #AMPLE_SEGMENTS}. */
+    private static final int MIN_READY = 2;
+
+    private static final long AMPLE_SEGMENTS = 64;
 
     /** The size of a chunk, which limits how long it keeps the disk busy. */
     static final int PIECE_BYTES = 256 << 10;
@@ -187,7 +192,7 @@ final class SpareSegments implements Closeable {
      * its old name must have its old content.
      */
     void recycle(Path segment) throws IOException {
-        if (ready.size() >= MAX_READY) {
+        if (!wantsMore()) {
             disk.delete(segment);
             return;
         }
@@ -196,12 +201,17 @@ final class SpareSegments implements Closeable {
         offer(spare);
     }
 
+    private boolean wantsMore() throws IOException {
+        long space = disk.usableBytes(segments.directory()) / config.segmentBytes();
+        return ready.size() < (space < AMPLE_SEGMENTS ? MIN_READY : MAX_READY);
+    }
+
     private void offer(Path spare) throws IOException {
         long size;
         try (Disk.DiskFile file = disk.open(spare, Disk.Access.READ)) {
             size = file.size();
         }
-        if (size == config.segmentBytes() && ready.size() < MAX_READY) {
+        if (size == config.segmentBytes() && wantsMore()) {
             ready.add(spare);
         } else {
             disk.delete(spare);

@@ -23,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RaftStorageTest {
     @TempDir private Path directory;
@@ -170,6 +172,22 @@ class RaftStorageTest {
             assertEquals(1600, storage.log().lastIndex());
             assertEquals(entries(1, 501, 600, 100), storage.entries().subList(0, 100));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 6", "50, 2"})
+    void moreSegmentsAreKeptForReuseOnALargeDisk(long diskSegments, int kept) throws IOException {
+        MemoryDisk disk = new MemoryDisk();
+        disk.setCapacity(diskSegments * TestStorage.SEGMENT_BYTES);
+        try (TestStorage storage = TestStorage.open(disk, directory)) {
+            storage.append(entries(1, 1, 2000, 100));
+            writeSnapshot(storage, new SnapshotMeta(2000, 1, Configuration.of(List.of(1))));
+            storage.storage().compact(2000);
+            storage.append(entries(1, 2001, 2001, 1));
+        }
+        // Deletes a spare that was being prepared meanwhile.
+        TestStorage.open(disk, directory).close();
+        assertEquals(kept, new Segments(disk, directory, TestStorage.config()).spares().size());
     }
 
     @Test
