@@ -47,19 +47,10 @@ final class AddressLoad {
         return active.get();
     }
 
-    /**
-     * Counts a new request. Returns false if there are too many.
-     *
-     * @param max the maximum number; 0 for no limit
-     */
-    boolean start(int max) {
-        int now = active.incrementAndGet();
-        if (max > 0 && now > max) {
-            active.decrementAndGet();
-            return false;
-        }
+    /** Counts a new request without a maximum. It takes no place of those that have one. */
+    void start() {
+        active.incrementAndGet();
         credit.updateAndGet(old -> Math.min(MAX_CREDIT, old + PER_REQUEST));
-        return true;
     }
 
     /**
@@ -68,15 +59,15 @@ final class AddressLoad {
      */
     boolean start(PooledCall call, int max) {
         synchronized (limited) {
-            if (!start(max)) {
+            if (limited.size() >= max) {
                 PooledCall loser = limited.excess(call.client(), max, _ -> true);
                 if (loser == null) {
                     return false;
                 }
                 limited.remove(loser);
                 loser.revokeLater();
-                start(0);
             }
+            start();
             limited.add(call);
             return true;
         }

@@ -98,7 +98,9 @@ final class FailoverCall extends PooledCall {
                 pool.load(address.withoutPath()).limited(nanoTime());
             }
             AddressLoad next = pool.load(address);
-            if (isCounted() && !(max == 0 ? next.start(0) : next.start(this, max))) {
+            if (max == 0) {
+                next.start();
+            } else if (!next.start(this, max)) {
                 String detail = "it already has " + max + " requests (max-requests)";
                 servers.removeIf(other -> other.origin.equals(server.origin));
                 reject(Kind.OVERLOADED, detail);
@@ -285,17 +287,10 @@ final class FailoverCall extends PooledCall {
         }
         if (load != null && maxRequests() > 0) {
             load.end(this);
-        } else if (load != null && isCounted()) {
+        } else if (load != null) {
             load.end();
         }
         load = null;
-    }
-
-    /**
-     * A prefetch without a limit must not use up the one that another route has for the address.
-     */
-    private boolean isCounted() {
-        return maxRequests() > 0 || !caller.isPrefetch();
     }
 
     @Override

@@ -569,8 +569,8 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         if (over || listener == null) {
             return;
         }
-        // Many origins start to work at the head.
-        boolean isAtWork = sending && !hasResponse();
+        // An origin that is not told of a canceled upload would wait for the rest.
+        boolean isAtWork = sending && (bodyEnded || bodyBytes == bodyLength) && !hasResponse();
         if (!isAtWork || takeCancellation()) {
             close();
             return;

@@ -39,6 +39,10 @@ final class Slots {
         }
     }
 
+    int size() {
+        return calls.size();
+    }
+
     int heldBy(Object client) {
         return byClient.getOrDefault(client, 0);
     }

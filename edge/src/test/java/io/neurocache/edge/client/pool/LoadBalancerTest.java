@@ -1,8 +1,6 @@
 package io.neurocache.edge.client.pool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.Caller;
@@ -52,9 +50,9 @@ class LoadBalancerTest {
     @Test
     void theAddressWithTheFewestRequestsComesFirst() {
         OriginGroup group = group(Balance.LEAST_REQUESTS, List.of(), A, B, C);
-        balancer.load(A).start(0);
-        balancer.load(A).start(0);
-        balancer.load(B).start(0);
+        balancer.load(A).start();
+        balancer.load(A).start();
+        balancer.load(B).start();
         RequestHead get = OriginRig.get("/");
         assertEquals(List.of(C, B, A), balancer.order(group, get, Caller.EDGE));
         balancer.load(A).end();
@@ -95,20 +93,10 @@ class LoadBalancerTest {
         AddressLoad load = new AddressLoad();
         int repeated = 0;
         for (int i = 0; i < 1000; i++) {
-            assertTrue(load.start(0));
+            load.start();
             load.end();
             repeated += load.takeRepetition() ? 1 : 0;
         }
         assertEquals(210, repeated, 2);
-    }
-
-    @Test
-    void anAddressTakesNoMoreThanItsLimit() {
-        AddressLoad load = new AddressLoad();
-        assertTrue(load.start(2));
-        assertTrue(load.start(2));
-        assertFalse(load.start(2));
-        load.end();
-        assertTrue(load.start(2));
     }
 }

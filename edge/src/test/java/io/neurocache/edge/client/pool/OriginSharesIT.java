@@ -157,8 +157,13 @@ class OriginSharesIT {
         }
     }
 
-    @Test
-    void maxRequestsIsSharedToo() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 8})
+    void maxRequestsIsSharedToo(int callsWithoutLimit) {
+        for (int i = 0; i < callsWithoutLimit; i++) {
+            send("greedy", "/upload");
+        }
+        awaitArrived(callsWithoutLimit);
         OriginRules rules =
                 new OriginRules(
                         OriginRules.Balance.FIRST,
@@ -197,11 +202,14 @@ class OriginSharesIT {
         OriginRig.await("the slots are free", () -> rig.counters().holding.sum() == 0);
     }
 
-    @Test
-    void aCanceledUploadKeepsItsSlotUntilTheTimeout() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyACompleteUploadKeepsItsSlotUntilTheTimeout(boolean isComplete) {
         useUpCancellations();
         group = OriginRig.withShortTimeouts(origin.address());
-        RecordedCall call = send("restless", "/upload");
+        RecordedCall call =
+                rig.send(group, OriginRig.request("POST", "/work"), isComplete ? 1 : 2)
+                        .with(to -> to.sendBody(RecordedCall.buffer("x")));
         awaitArrived(1);
         AtomicLong held = new AtomicLong();
 
@@ -210,7 +218,7 @@ class OriginSharesIT {
             held.set(rig.counters().holding.sum());
         });
 
-        assertEquals(1, held.get());
+        assertEquals(isComplete ? 1 : 0, held.get());
         OriginRig.await("the slot is free", () -> rig.counters().holding.sum() == 0);
     }
 
