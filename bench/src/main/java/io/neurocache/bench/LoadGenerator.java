@@ -40,7 +40,7 @@ import picocli.CommandLine.ParameterException;
 public final class LoadGenerator {
     private static final long SEED = 20_261_127;
     private static final int CONNECT_SECONDS = 30;
-    private static final long TICK_MICROS = 200;
+    private static final long TICK_MICROS = 1_000;
     private static final int MAX_WARMUP_SECONDS = 60;
     private static final long GRACE_SECONDS = 20;
     private static final int OUT_BYTES = 16 << 10;
