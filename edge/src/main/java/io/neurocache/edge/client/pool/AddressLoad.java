@@ -47,7 +47,7 @@ final class AddressLoad {
         return active.get();
     }
 
-    /** Counts a new request without a maximum. It takes no place of those that have one. */
+    /** Counts a new request, but not against a maximum. */
     void start() {
         active.incrementAndGet();
         credit.updateAndGet(old -> Math.min(MAX_CREDIT, old + PER_REQUEST));

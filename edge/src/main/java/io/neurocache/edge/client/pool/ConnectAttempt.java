@@ -57,7 +57,8 @@ abstract class ConnectAttempt {
             timer =
                     owner.loop.schedule(
                             () -> fail(Kind.UNREACHABLE, late), timeoutNanos, TimeUnit.NANOSECONDS);
-            resolve(this::resolved);
+            // A failure starts the next waiting call, so a cached one would recurse for each.
+            resolve(result -> owner.loop.execute(() -> resolved(result)));
         }
     }
 
