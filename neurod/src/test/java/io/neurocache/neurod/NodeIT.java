@@ -184,11 +184,9 @@ class NodeIT {
                   - { hosts: localhost, origin: 'http://app', cert: '%s', key: '%s' }
                   - { hosts: 127.0.0.1, origin: 'http://app', cert: '%s', key: '%2$s' }
                   - { hosts: example.com, origin: 'http://app' }
-                """;
-        set(
-                "--origins",
-                Files.writeString(
-                        folder.resolve("origins.yaml"), sites.formatted(cert, key, renewed)));
+                """
+                        .formatted(cert, key, renewed);
+        set("--origins", Files.writeString(folder.resolve("origins.yaml"), sites));
         Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(13));
 
         run((settings, config, certificates, data, onFailure) -> {

@@ -24,6 +24,7 @@ final class RegisteredEpoll implements IoHandler {
      * Drops events that were polled before the registration. They are those of a closed socket with
      * the same descriptor, such as its hang-up.
      */
+    @SuppressWarnings("try") // Netty declares that close throws any exception.
     private record Handle(EpollIoHandle of, BooleanSupplier wasPolled) implements EpollIoHandle {
         @Override
         public void handle(IoRegistration registration, IoEvent event) {

@@ -54,7 +54,7 @@ final class Status {
         return latest;
     }
 
-    /** See {@link ClusterAccess#rejections}. */
+    /** See {@link ClusterServer#rejections}. */
     Map<Integer, String> rejections() {
         return rejections;
     }
