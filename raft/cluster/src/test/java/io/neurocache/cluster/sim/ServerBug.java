@@ -11,8 +11,7 @@ enum ServerBug implements SimulatedBug {
             ServerPlan::isJoining,
             new Place(
                     "cluster/state/EdgeTable.java",
-                    "[edges.keySet().removeIf(member -> before.contains(member) &&"
-                            + " !now.contains(member));]",
+                    "[edges.remove(id);]",
                     "edges.keySet().retainAll(now.all()); holders.keySet().retainAll(now.all());")),
     VOTER_DROPPED_DURING_ITS_RESTART(
             ServerPlan.FIRST_JOINING_SEED + 4,
