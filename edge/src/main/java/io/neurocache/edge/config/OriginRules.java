@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * How a route uses its origins.
  *
  * @param weights the share of each origin, from 1 to {@link #MAX_WEIGHT}; empty if all are equal
- * @param maxRequests how many requests one origin may have at a time; 0 for no limit
+ * @param maxRequests how many requests one origin may have at a time; 0 exempts the route
  * @param headTimeout how long a client may wait for a response header if there is nothing else to
  *     try: no other origin, and no stale response. Not less than the response timeout
  * @param s3 how to sign requests to private S3-compatible buckets; null if the origins are others

@@ -569,7 +569,7 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         if (over || listener == null) {
             return;
         }
-        // An origin that is not told of a canceled upload would wait for the rest.
+        // An incomplete upload is always canceled, or the origin would wait for the rest.
         boolean isAtWork = sending && (bodyEnded || bodyBytes == bodyLength) && !hasResponse();
         if (!isAtWork || takeCancellation()) {
             close();

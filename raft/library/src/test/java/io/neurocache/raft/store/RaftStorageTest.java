@@ -185,7 +185,7 @@ class RaftStorageTest {
             storage.storage().compact(2000);
             storage.append(entries(1, 2001, 2001, 1));
         }
-        // Deletes a spare that was being prepared meanwhile.
+        // Deletes a spare that was still being prepared.
         TestStorage.open(disk, directory).close();
         assertEquals(kept, new Segments(disk, directory, TestStorage.config()).spares().size());
     }
