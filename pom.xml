@@ -18,6 +18,7 @@
   <modules>
     <module>slab/base</module>
     <module>slab</module>
+    <module>edge/loops</module>
     <module>raft/library</module>
     <module>raft/cluster</module>
     <module>edge</module>
@@ -139,6 +140,11 @@
       <dependency>
         <groupId>io.neurocache</groupId>
         <artifactId>base</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.neurocache</groupId>
+        <artifactId>loops</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

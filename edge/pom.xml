@@ -15,6 +15,10 @@
       <artifactId>slab</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.neurocache</groupId>
+      <artifactId>loops</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>
@@ -77,19 +81,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- Native parts, loaded where the platform has them: epoll, QUIC (quiche), TLS (BoringSSL). -->
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
+    <!-- Native parts, loaded where the platform has them: QUIC (quiche), TLS (BoringSSL). -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-native-quic</artifactId>

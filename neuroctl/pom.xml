@@ -76,6 +76,7 @@
               <includeScope>runtime</includeScope>
               <!-- The raft module brings them for its servers; its client needs neither. -->
               <excludeGroupIds>io.netty,org.slf4j</excludeGroupIds>
+              <excludeArtifactIds>loops</excludeArtifactIds>
             </configuration>
           </execution>
         </executions>

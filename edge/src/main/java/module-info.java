@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
 module io.neurocache.edge {
     requires static transitive org.jspecify;
     requires transitive io.neurocache.slab;
+    requires io.neurocache.loops;
     requires transitive io.netty.buffer;
     requires transitive io.netty.codec;
     requires io.netty.codec.haproxy;

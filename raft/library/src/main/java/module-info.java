@@ -19,6 +19,7 @@ module io.neurocache.raft {
     requires transitive io.netty.transport;
     requires transitive io.netty.transport.classes.epoll;
     requires transitive io.neurocache.base;
+    requires io.neurocache.loops;
     requires org.slf4j;
     requires static transitive org.jspecify;
 

@@ -3,7 +3,6 @@ package io.neurocache.edge.server;
 import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -16,9 +15,8 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.FastThreadLocalThread;
 import io.neurocache.base.Check;
-import java.util.concurrent.ThreadFactory;
+import io.neurocache.loops.EventLoops;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -45,12 +43,8 @@ public final class IoThreads implements AutoCloseable {
                         ? EpollIoHandler.newFactory(
                                 MAX_EVENTS_PER_ITERATION, DefaultSelectStrategyFactory.INSTANCE)
                         : NioIoHandler.newFactory();
-        IoHandlerFactory used =
-                epoll ? loop -> new RegisteredEpoll(factory.newHandler(loop)) : factory;
         AtomicInteger next = new AtomicInteger();
-        ThreadFactory threads =
-                task -> new FastThreadLocalThread(task, "edge-io-" + next.getAndIncrement());
-        this.group = new MultiThreadIoEventLoopGroup(count, threads, used);
+        this.group = new EventLoops(count, () -> "edge-io-" + next.getAndIncrement(), factory);
     }
 
     /** The I/O mechanism of the event loops. */

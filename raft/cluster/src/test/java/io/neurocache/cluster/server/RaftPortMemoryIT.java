@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -186,6 +187,25 @@ class RaftPortMemoryIT {
                 client.sendRaw(request);
                 assertInstanceOf(Reply.Found.class, client.receiveFrame().reply());
             }
+        }
+    }
+
+    /** Repeated, because it depends on what the event loop is doing when its shutdown begins. */
+    @RepeatedTest(5)
+    void aStopClosesAConnectionWithUnreadReplies() throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), servers.port(1))) {
+            socket.setSoTimeout(20_000);
+            byte[] one = padded(64);
+            ByteBuffer many = ByteBuffer.allocate(20 * one.length);
+            while (many.hasRemaining()) {
+                many.put(one);
+            }
+            socket.getOutputStream().write(many.array());
+            assertTrue(socket.getInputStream().read() >= 0);
+
+            servers.stop(1);
+
+            assertTrue(socket.getInputStream().readAllBytes().length < 20 * MIB);
         }
     }
 }

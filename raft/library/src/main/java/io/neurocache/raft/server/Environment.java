@@ -4,7 +4,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -14,13 +13,12 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.Future;
+import io.neurocache.loops.EventLoops;
 import io.neurocache.raft.store.Disk;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -64,8 +62,9 @@ public record Environment(
 
     public static Environment real() {
         boolean hasEpoll = Epoll.isAvailable();
+        IoHandlerFactory io = hasEpoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         return new Environment(
-                Environment::newLoop,
+                name -> new EventLoops(1, () -> name, io),
                 new ReflectiveChannelFactory<>(
                         hasEpoll ? EpollSocketChannel.class : NioSocketChannel.class),
                 new ReflectiveChannelFactory<>(
@@ -80,13 +79,5 @@ public record Environment(
                 System::nanoTime,
                 () -> RandomGeneratorFactory.of("L64X128MixRandom").create(),
                 (future, seconds) -> future.awaitUninterruptibly(seconds, TimeUnit.SECONDS));
-    }
-
-    private static EventLoopGroup newLoop(String name) {
-        IoHandlerFactory io =
-                Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        // Netty's own factory would add a number to the name.
-        ThreadFactory threads = task -> new FastThreadLocalThread(task, name);
-        return new MultiThreadIoEventLoopGroup(1, threads, io);
     }
 }

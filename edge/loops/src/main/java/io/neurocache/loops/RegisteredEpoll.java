@@ -1,4 +1,4 @@
-package io.neurocache.edge.server;
+package io.neurocache.loops;
 
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoHandle;
@@ -7,17 +7,22 @@ import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoHandle;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.unix.FileDescriptor;
 import java.util.function.BooleanSupplier;
 
-/** Corrects two faults in how Netty 4.2.18 registers channels. Confined to its event loop. */
+/** Corrects two bugs in how Netty 4.2.18 registers channels. Confined to its event loop. */
 final class RegisteredEpoll implements IoHandler {
     private final IoHandler epoll;
     private long polls;
 
-    RegisteredEpoll(IoHandler epoll) {
+    private RegisteredEpoll(IoHandler epoll) {
         this.epoll = epoll;
+    }
+
+    static IoHandler wrap(IoHandler io) {
+        return io instanceof EpollIoHandler ? new RegisteredEpoll(io) : io;
     }
 
     /**
