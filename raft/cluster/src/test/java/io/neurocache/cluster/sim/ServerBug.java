@@ -11,10 +11,10 @@ enum ServerBug implements SimulatedBug {
             ServerPlan::isJoining,
             new Place(
                     "cluster/state/EdgeTable.java",
-                    "[edges.remove(id);]",
-                    "edges.keySet().retainAll(now.all()); holders.keySet().retainAll(now.all());")),
+                    "if ([now.all().isEmpty()])",
+                    "holders.keySet().retainAll(now.all()) && holders.isEmpty()")),
     VOTER_DROPPED_DURING_ITS_RESTART(
-            ServerPlan.FIRST_JOINING_SEED + 4,
+            ServerPlan.FIRST_JOINING_SEED + 27,
             ServerPlan::isJoining,
             new Place(
                     "cluster/server/Autopilot.java",
@@ -122,7 +122,7 @@ enum ServerBug implements SimulatedBug {
                     "if ([member.hasLostEntries(prev, reply.round())]) {",
                     "false")),
     DAMAGED_COPY_OF_THE_KEYS(
-            49,
+            88,
             ServerBug::restoresOneOfThree,
             new Place(
                     "cluster/server/ReplicatedState.java",
