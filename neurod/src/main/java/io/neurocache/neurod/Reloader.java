@@ -333,7 +333,7 @@ final class Reloader {
         try {
             ServerCertificates next = settings.loadCertificates(origins, certificates, clock);
             if (!next.equals(certificates)) {
-                replace(origins, next, settings.readSecurity());
+                replace(origins, next, settings.renewSecurity(node.raft.security()));
                 record("Installed new certificates");
             }
         } catch (IOException e) {

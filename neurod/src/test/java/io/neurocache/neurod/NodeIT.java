@@ -18,6 +18,8 @@ import io.neurocache.edge.coherence.Purge.Target;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.config.TestSettings;
+import io.neurocache.raft.auth.TestAuthority;
+import io.neurocache.raft.auth.TlsFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -169,6 +171,25 @@ class NodeIT {
                 };
 
         run(starter);
+    }
+
+    @Test
+    void aLostCertificateOfTheRaftPortStopsNoRenewal() throws Exception {
+        TlsFiles files = new TestAuthority(folder).member("n1");
+        set("--raft-tls-cert", files.certificate());
+        set("--raft-tls-key", files.key());
+        set("--raft-tls-ca", files.authority());
+        Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(13));
+
+        run((settings, config, certificates, data, onFailure) -> {
+            Node node = new Node(settings, config, certificates, data, onFailure);
+            var security = node.raft.security();
+            Files.delete(files.certificate());
+            new Reloader(settings, node, certificates, later, () -> {}).renew();
+            assertNotEquals(certificates.own(), node.edge.certificates().own());
+            assertEquals(security, node.raft.security());
+            return node;
+        });
     }
 
     @Test

@@ -185,6 +185,15 @@ public record Settings(
         return isRaftPlain() ? new PortSecurity(secret, null) : PortSecurity.ofNode(secret);
     }
 
+    /** Like {@link #readSecurity}, but keeps the one in use if a file has become unusable. */
+    public PortSecurity renewSecurity(PortSecurity used) throws IOException {
+        try {
+            return readSecurity();
+        } catch (IOException e) {
+            return Origins.keep(used, e);
+        }
+    }
+
     /**
      * Reads the certificates of the node and some sites, and renews those that it issues itself.
      */
