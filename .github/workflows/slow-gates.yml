@@ -37,8 +37,8 @@ jobs:
         with:
           name: ${{ matrix.name }}
           path: |
-            */target/site/jacoco/
-            */target/spotbugsXml.xml
-            */target/pit-reports/
+            **/target/site/jacoco/
+            **/target/spotbugsXml.xml
+            **/target/pit-reports/
             target/bom.*
           if-no-files-found: ignore
