@@ -11,13 +11,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.handler.codec.quic.QuicChannelOption;
 import io.neurocache.edge.exchange.ResponseListener;
+import io.neurocache.loops.EventLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -130,7 +130,7 @@ final class QuicListenerIT {
 
         final AtomicInteger retries = new AtomicInteger();
         private final EventLoopGroup loop =
-                new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+                new EventLoops(1, () -> "router", NioIoHandler.newFactory());
         private final InetSocketAddress server;
         private final Channel inside;
         private volatile Channel outside;

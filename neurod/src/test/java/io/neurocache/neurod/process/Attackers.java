@@ -34,6 +34,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
+import io.neurocache.loops.EventLoops;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -55,7 +56,7 @@ final class Attackers implements AutoCloseable {
     private static final int QUIC_IDLE_SECONDS = 30;
 
     private final MultiThreadIoEventLoopGroup group =
-            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+            new EventLoops(1, () -> "attackers", NioIoHandler.newFactory());
     private final SslContext tls;
 
     private final InetSocketAddress server;
