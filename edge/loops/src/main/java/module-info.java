@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** The event loops of the edge and of Raft. */
+/** The event loops and small handlers that the edge and Raft share. */
 @NullMarked
 module io.neurocache.loops {
     requires static transitive org.jspecify;

@@ -37,7 +37,6 @@ class ArchitectureTest {
             table(
                     """
                     http:
-                    channel:
                     glob: http
                     address: http
                     rules: http glob
@@ -51,7 +50,7 @@ class ArchitectureTest {
                     client: http address config tls
                     client.message: http address config exchange client
                     client.transport: address config tls
-                    client.pool: channel http address config tls client client.message client.transport
+                    client.pool: http address config tls client client.message client.transport
                     store: environment http rules coherence config exchange insight
                     upstream: environment http address rules coherence config insight exchange tls client
                     compression: environment http rules coherence insight store
@@ -63,7 +62,7 @@ class ArchitectureTest {
                            client cache
                     server.limits: http config exchange
                     server.codec: http server.limits
-                    server: channel http address config tls exchange server.limits server.codec
+                    server: http address config tls exchange server.limits server.codec
                     """);
 
     private static Map<String, Set<String>> table(String text) {

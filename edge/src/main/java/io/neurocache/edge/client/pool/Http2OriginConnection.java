@@ -28,9 +28,9 @@ import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
-import io.neurocache.edge.channel.Handlers;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.http.ResponseCheck;
+import io.neurocache.loops.Handlers;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 

@@ -3,10 +3,10 @@ package io.neurocache.raft.transport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.neurocache.loops.Handlers;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
@@ -135,7 +135,7 @@ public final class PeerLink {
         this.bootstrap =
                 network.bootstrap()
                         .clone(network.loop())
-                        .handler(initializer())
+                        .handler(Handlers.onInit(this::setUp))
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
     }
@@ -227,19 +227,14 @@ public final class PeerLink {
         reconnect = network.loop().schedule(this::resolve, wait, TimeUnit.MILLISECONDS);
     }
 
-    private ChannelInitializer<Channel> initializer() {
-        return new ChannelInitializer<>() {
-            @Override
-            protected void initChannel(Channel channel) {
-                network.pipelines()
-                        .initClient(
-                                channel,
-                                host,
-                                port,
-                                buffers -> new Connection(channel, buffers),
-                                PeerLink.this::untrusted);
-            }
-        };
+    private void setUp(Channel channel) {
+        network.pipelines()
+                .initClient(
+                        channel,
+                        host,
+                        port,
+                        buffers -> new Connection(channel, buffers),
+                        this::untrusted);
     }
 
     private void untrusted(String reason) {

@@ -22,10 +22,7 @@ final class TlsHandler extends SslHandler {
     private long bytesLeft = Long.MAX_VALUE;
 
     TlsHandler(SSLEngine engine, Executor tasks) {
-        this(engine, tasks, new AtomicInteger());
-    }
-
-    private TlsHandler(SSLEngine engine, Executor tasks, AtomicInteger openTasks) {
+        var openTasks = new AtomicInteger();
         super(
                 engine,
                 task -> {

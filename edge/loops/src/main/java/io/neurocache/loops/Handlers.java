@@ -1,4 +1,4 @@
-package io.neurocache.edge.channel;
+package io.neurocache.loops;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
