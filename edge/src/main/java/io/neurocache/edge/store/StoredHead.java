@@ -105,23 +105,10 @@ public final class StoredHead {
         UPLOAD
     }
 
-    /** Encodes a head without compressed copies. The tags are taken from the fields. */
-    public static byte[] encode(
-            Provenance provenance,
-            long routeIdentity,
-            int status,
-            Freshness freshness,
-            long asOfIndex,
-            Fields fields) {
+    /** Encodes the head of an upload, as of a log index. */
+    public static byte[] encodeUpload(Freshness freshness, long index, Fields fields, long[] tags) {
         return encode(
-                provenance,
-                routeIdentity,
-                status,
-                freshness,
-                asOfIndex,
-                fields,
-                CompressedCopies.NONE,
-                TagHashes.of(fields));
+                Provenance.UPLOAD, 0, 200, freshness, index, fields, CompressedCopies.NONE, tags);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Cluster.Outcome;
 import io.neurocache.edge.coherence.ObjectCatalog.Held;
+import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HopByHop;
@@ -204,13 +205,11 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
             return;
         }
         byte[] meta =
-                StoredHead.encode(
-                        StoredHead.Provenance.UPLOAD,
-                        0,
-                        200,
+                StoredHead.encodeUpload(
                         freshness,
                         api.cluster.appliedIndex(),
-                        storedFields);
+                        storedFields,
+                        TagHashes.of(storedFields));
         long expires = Math.max(0, now / 1000 + freshness.ttlSeconds(now));
         whenWritten = () -> copy(expires);
         writer.finish(object -> api.stagedPuts.stage(key, version, object, meta));

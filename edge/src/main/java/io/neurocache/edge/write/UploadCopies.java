@@ -18,7 +18,6 @@ import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.store.BodyWriter;
-import io.neurocache.edge.store.CompressedCopies;
 import io.neurocache.edge.store.StagedPuts.Staged;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.upstream.PeerSet.Peer;
@@ -213,14 +212,10 @@ record UploadCopies(ObjectApi api, EventLoop loop, String key, long version) {
                                 .remove(TagHashes.FIELD)
                                 .build();
                 meta =
-                        StoredHead.encode(
-                                StoredHead.Provenance.UPLOAD,
-                                0,
-                                200,
+                        StoredHead.encodeUpload(
                                 store.freshness(),
                                 api.cluster.appliedIndex(),
                                 fields,
-                                CompressedCopies.NONE,
                                 TagHashes.ofPeer(head.fields()));
                 checksum = info.checksum();
                 writer =

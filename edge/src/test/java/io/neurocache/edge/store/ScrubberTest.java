@@ -177,8 +177,7 @@ class ScrubberTest {
         long handle = store.acquireIntact(bytes("torn"));
         Freshness fresh =
                 Freshness.ofUpload(new ResponseHead(200, Fields.EMPTY), new ResponseTimes(0, 0));
-        byte[] head =
-                StoredHead.encode(StoredHead.Provenance.UPLOAD, 0, 200, fresh, 0, Fields.EMPTY);
+        byte[] head = StoredHead.encodeUpload(fresh, 0, Fields.EMPTY, new long[0]);
         BodyReader reader = new StoredBody(store, handle, StoredHead.of(head));
         ByteBuf start = reader.read(0, 1000);
         assertNotNull(start, "a range does not wait for the rest of the object");

@@ -10,6 +10,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.edge.coherence.Cluster.PendingNode;
 import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.EdgeCounters;
@@ -262,7 +263,7 @@ class StagedPutsTest {
         Fields fields = Fields.of("Cache-Tag", "t");
         Freshness freshness =
                 Freshness.ofUpload(new ResponseHead(200, fields), new ResponseTimes(0, 0));
-        return StoredHead.encode(StoredHead.Provenance.UPLOAD, 0, 200, freshness, 0, fields);
+        return StoredHead.encodeUpload(freshness, 0, fields, TagHashes.of(fields));
     }
 
     private void commit(long version) {

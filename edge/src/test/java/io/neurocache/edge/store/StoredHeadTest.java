@@ -43,7 +43,16 @@ class StoredHeadTest {
     private static final int FRESHNESS_BYTES = 42;
 
     private static byte[] encode(long asOfIndex, String... fields) {
-        return StoredHead.encode(Provenance.ORIGIN, 7, 203, FRESH, asOfIndex, Fields.of(fields));
+        Fields all = Fields.of(fields);
+        return StoredHead.encode(
+                Provenance.ORIGIN,
+                7,
+                203,
+                FRESH,
+                asOfIndex,
+                all,
+                CompressedCopies.NONE,
+                TagHashes.of(all));
     }
 
     private static @Nullable StoredHead read(byte[] meta) {
@@ -89,7 +98,7 @@ class StoredHeadTest {
     @Test
     void anEncodedHeadIsDecoded() {
         Fields fields = Fields.of("Surrogate-Key", "s t", "Cache-Status", "Other; hit");
-        byte[] meta = StoredHead.encode(Provenance.UPLOAD, 0, 200, FRESH, Long.MAX_VALUE, fields);
+        byte[] meta = StoredHead.encodeUpload(FRESH, Long.MAX_VALUE, fields, TagHashes.of(fields));
         StoredHead head = StoredHead.of(meta);
 
         assertEquals(Provenance.UPLOAD, head.provenance());

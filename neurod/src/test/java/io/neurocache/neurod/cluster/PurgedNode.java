@@ -12,10 +12,12 @@ import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.LocalCache;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
+import io.neurocache.edge.store.CompressedCopies;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredHead.Provenance;
@@ -103,7 +105,16 @@ final class PurgedNode implements LocalCache, AutoCloseable {
 
     void store(String key, String tag, Provenance provenance) {
         Fields fields = Fields.of("Cache-Tag", tag);
-        byte[] meta = StoredHead.encode(provenance, 0, 200, FRESH, cluster.appliedIndex(), fields);
+        byte[] meta =
+                StoredHead.encode(
+                        provenance,
+                        0,
+                        200,
+                        FRESH,
+                        cluster.appliedIndex(),
+                        fields,
+                        CompressedCopies.NONE,
+                        TagHashes.of(fields));
         long handle = store.slab().writer(CacheKey.bytes(key), meta, 0).commit();
         assertNotEquals(Slab.NONE, handle);
         store.slab().release(handle);
