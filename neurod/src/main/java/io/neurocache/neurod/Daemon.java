@@ -198,7 +198,7 @@ public final class Daemon {
                 StartException.attempt(
                         "cannot load the certificate",
                         "see --tls-cert and --tls-key in neurod --help",
-                        () -> settings.loadCertificates(settings.origins(), null, clock));
+                        () -> settings.loadCertificates(settings.origins(), clock));
         try (Node node = start(token, certificates, data)) {
             Reloader reloader =
                     new Reloader(

@@ -331,9 +331,12 @@ final class Reloader {
 
     void renew() {
         try {
-            ServerCertificates next = settings.loadCertificates(origins, certificates, clock);
+            PortSecurity security = settings.renewSecurity(node.raft.security());
+            ServerCertificates next =
+                    settings.loadCertificates(
+                            origins, certificates, security.requireSecret(), clock);
             if (!next.equals(certificates)) {
-                replace(origins, next, settings.renewSecurity(node.raft.security()));
+                replace(origins, next, security);
                 record("Installed new certificates");
             }
         } catch (IOException e) {
@@ -343,7 +346,7 @@ final class Reloader {
 
     private ServerCertificates loadCertificates(Origins next) throws IOException {
         watch.watch(settings.files(next));
-        return settings.loadCertificates(next, null, clock);
+        return settings.loadCertificates(next, clock);
     }
 
     /**

@@ -174,7 +174,7 @@ class NodeIT {
     }
 
     @Test
-    void aLostCertificateOfTheRaftPortStopsNoRenewal() throws Exception {
+    void lostFilesOfTheRaftPortStopNoRenewal() throws Exception {
         TlsFiles files = new TestAuthority(folder).member("n1");
         set("--raft-tls-cert", files.certificate());
         set("--raft-tls-key", files.key());
@@ -185,6 +185,7 @@ class NodeIT {
             Node node = new Node(settings, config, certificates, data, onFailure);
             var security = node.raft.security();
             Files.delete(files.certificate());
+            Files.delete(settings.secretFile());
             new Reloader(settings, node, certificates, later, () -> {}).renew();
             assertNotEquals(certificates.own(), node.edge.certificates().own());
             assertEquals(security, node.raft.security());

@@ -197,9 +197,15 @@ public record Settings(
     /**
      * Reads the certificates of the node and some sites, and renews those that it issues itself.
      */
+    public ServerCertificates loadCertificates(Origins sites, Clock clock) throws IOException {
+        return loadCertificates(sites, null, SharedSecret.read(secretFile()), clock);
+    }
+
+    /** Does the same with a given secret. Certificates in use replace unusable files. */
     public ServerCertificates loadCertificates(
-            Origins sites, @Nullable ServerCertificates used, Clock clock) throws IOException {
-        ClusterAuthority authority = SharedSecret.read(secretFile()).authority();
+            Origins sites, @Nullable ServerCertificates used, SharedSecret secret, Clock clock)
+            throws IOException {
+        ClusterAuthority authority = secret.authority();
         ServerCertificate own;
         try {
             own = certificates.load(authority, clock);
