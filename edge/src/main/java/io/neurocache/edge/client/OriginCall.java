@@ -49,7 +49,7 @@ public interface OriginCall {
 
     /**
      * Cancels the request. The listener gets no further calls, and the connection is not reused. If
-     * an origin has had many cancellations, a complete request keeps its slot until it responds.
+     * an origin has had many cancellations, a complete request keeps its slot until the response.
      */
     void cancel();
 }
