@@ -46,7 +46,7 @@ public record OriginFailure(Kind kind, String origin, String detail) {
         MALFORMED,
         /** The body ended before its Content-Length or last chunk. */
         TRUNCATED,
-        /** Too many concurrent calls to this origin. */
+        /** Too many concurrent calls to this origin, or this node cannot create a socket. */
         OVERLOADED,
         /** No holder has served an upload. They may be down, or a write may have replaced it. */
         ABSENT;

@@ -85,6 +85,11 @@ abstract class ConnectAttempt {
         long shareNanos = Math.max(MIN_SHARE_NANOS, leftNanos / (candidates.size() - tried));
         InetAddress target = candidates.get(tried++);
         ChannelFuture opening = open(new InetSocketAddress(target, address.port()), shareNanos);
+        if (opening.cause() != null) {
+            // There is no socket, so Netty would call the listener on another thread.
+            fail(Kind.OVERLOADED, reason(opening.cause()));
+            return;
+        }
         Channel opened = opening.channel();
         socket = opened;
         opening.addListener(done -> {

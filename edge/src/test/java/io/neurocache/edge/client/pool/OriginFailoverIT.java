@@ -2,8 +2,11 @@ package io.neurocache.edge.client.pool;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure.Kind;
@@ -14,12 +17,14 @@ import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginSite;
 import io.neurocache.edge.config.S3Access;
+import io.neurocache.edge.config.TlsSettings;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
@@ -30,7 +35,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -384,5 +391,73 @@ class OriginFailoverIT {
             assertEquals(204, waiting.await().status(), waiting::toString);
             winner.with(OriginCall::cancel);
         }
+    }
+
+    @Test
+    void callsFailWhileNoSocketCanBeCreated() throws Exception {
+        BlockingQueue<Socket> held = new LinkedBlockingQueue<>();
+        Duration minute = Duration.ofMinutes(1);
+        var one = new OriginOptions.Pooling(1, 1, 3, minute, minute, minute);
+        try (OriginRig own = OriginRig.with(ClientOptions.with(OriginOptions.defaults(), one));
+                FakeOrigin origin =
+                        FakeOrigin.start(FakeOrigin.each((_, with) -> held.add(with.socket())))) {
+            OriginGroup group = OriginRig.group(OriginSite.NONE, "", origin.address());
+            RecordedCall first = own.send(group, GET);
+            held.take();
+            List<RecordedCall> waiting =
+                    Stream.generate(() -> own.send(group, GET)).limit(one.maxWaiting()).toList();
+
+            own.setHasDescriptors(false);
+            first.with(OriginCall::cancel);
+
+            for (RecordedCall call : waiting) {
+                assertEquals(Kind.OVERLOADED, call.await().kind());
+                assertEquals("Too many open files", call.failure().detail());
+            }
+            own.setHasDescriptors(true);
+            RecordedCall next = own.send(group, GET);
+            held.take().getOutputStream().write("HTTP/1.1 204 OK\r\n\r\n".getBytes(US_ASCII));
+            assertEquals(204, next.await().status());
+        }
+    }
+
+    /** A failure starts the next waiting call, so an immediate one would recurse. */
+    @Test
+    void aCachedLookupFailureIsReportedInALaterTask() throws Exception {
+        var address = new OriginAddress(false, "nobody.invalid", 80, "");
+        var tcp = new TcpConnector(rig.pool(), address, List.of(), TlsSettings.DEFAULT, false);
+        var owner = new ConnectionPool(rig.pool().connections, rig.loop(), tcp);
+        var detail = new CompletableFuture<String>();
+        var attempt =
+                new ConnectAttempt(owner, null, TimeUnit.HOURS.toNanos(1)) {
+                    @Override
+                    void resolve(Consumer<HostResolver.Result> callback) {
+                        callback.accept(new HostResolver.Unknown("no such name"));
+                    }
+
+                    @Override
+                    ChannelFuture open(InetSocketAddress target, long shareNanos) {
+                        throw new AssertionError(target);
+                    }
+
+                    @Override
+                    void handshake(Channel opened) {
+                        throw new AssertionError(opened);
+                    }
+
+                    @Override
+                    void failed(FailedAttempt failure) {
+                        detail.complete(failure.detail());
+                    }
+                };
+
+        rig.loop()
+                .submit(() -> {
+                    attempt.start();
+                    assertFalse(detail.isDone(), "it failed within start");
+                })
+                .sync();
+
+        assertEquals("no such name", detail.get(20, TimeUnit.SECONDS));
     }
 }

@@ -1,6 +1,7 @@
 package io.neurocache.edge.client.pool;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -45,11 +46,12 @@ final class OriginRig implements AutoCloseable {
     private final EventLoopGroup group;
     private final OriginPool pool;
     private volatile @Nullable SocketChannel lastSocket;
+    private volatile boolean hasDescriptors = true;
 
     private OriginRig(OriginOptions options, boolean epoll) {
         group = IoThreads.start(epoll ? Transport.BEST : Transport.NIO, 1).group();
         try {
-            pool = new OriginPool(group, epoll ? this::epollSocket : this::nioSocket, options);
+            pool = new OriginPool(group, () -> newSocket(epoll), options);
             pool.prepareTls(Set.of(TlsSettings.DEFAULT));
         } catch (SSLException failed) {
             throw new AssertionError(failed);
@@ -195,17 +197,18 @@ final class OriginRig implements AutoCloseable {
         }
     }
 
-    private SocketChannel watched(SocketChannel socket) {
+    /** Sets whether new sockets can be created. */
+    void setHasDescriptors(boolean has) {
+        hasDescriptors = has;
+    }
+
+    private SocketChannel newSocket(boolean epoll) {
+        if (!hasDescriptors) {
+            throw new ChannelException("Too many open files");
+        }
+        SocketChannel socket = epoll ? new EpollSocketChannel() : new NioSocketChannel();
         socket.config().setAllocator(allocator);
         lastSocket = socket;
         return socket;
-    }
-
-    private SocketChannel epollSocket() {
-        return watched(new EpollSocketChannel());
-    }
-
-    private SocketChannel nioSocket() {
-        return watched(new NioSocketChannel());
     }
 }

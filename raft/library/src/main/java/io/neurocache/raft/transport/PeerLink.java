@@ -199,6 +199,11 @@ public final class PeerLink {
             return;
         }
         ChannelFuture attempt = bootstrap.connect(address);
+        if (attempt.cause() != null) {
+            // Without a socket, Netty would call the listener on another thread.
+            connected(attempt);
+            return;
+        }
         connecting = attempt.channel();
         var _ = attempt.addListener(done -> connected(done));
     }
