@@ -123,8 +123,7 @@ final class SimulatedClient implements Exchange {
 
     @Override
     public Visitor visitor() {
-        return new Visitor(
-                remoteAddress().getAddress(), List.of(), request().scheme(), protocol(), "");
+        return new Visitor(remoteAddress().getAddress(), List.of(), request().scheme(), protocol());
     }
 
     @Override

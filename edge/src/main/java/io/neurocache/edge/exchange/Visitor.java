@@ -48,19 +48,15 @@ public record Visitor(
         proxies = List.copyOf(proxies);
     }
 
-    /** Creates the visitor of a request without an ID. */
+    /** Creates the visitor of a request without an ID or a certificate. */
     public Visitor(
-            InetAddress address,
-            List<InetAddress> proxies,
-            String scheme,
-            HttpVersion version,
-            String certifiedHost) {
-        this(address, proxies, scheme, version, new ClientCertificate(certifiedHost, Map.of()), 0);
+            InetAddress address, List<InetAddress> proxies, String scheme, HttpVersion version) {
+        this(address, proxies, scheme, version, ClientCertificate.NONE, 0);
     }
 
     /** Returns the visitor of a request that no client has sent, such as a prefetch. */
     public static Visitor none(String scheme) {
-        return new Visitor(NO_ADDRESS, List.of(), scheme, HttpVersion.HTTP_1_1, "");
+        return new Visitor(NO_ADDRESS, List.of(), scheme, HttpVersion.HTTP_1_1);
     }
 
     /**

@@ -53,8 +53,7 @@ record ClientConnection(
      * @param nanos the time since its first byte, if known
      */
     void recordRejection(RequestHead request, HttpVersion protocol, int status, long nanos) {
-        var connected =
-                new Visitor(address.getAddress(), List.of(), request.scheme(), protocol, "");
+        var connected = new Visitor(address.getAddress(), List.of(), request.scheme(), protocol);
         var record = RequestRecord.ofRejected(server.handler, request, connected, status, nanos);
         server.options.responses().responseEnded(record);
     }

@@ -333,7 +333,7 @@ class AccessControlTest {
     })
     void aTokenThatCrossedANetworkInClearTextIsRejected(
             String from, String scheme, String token, boolean isRejected) throws Exception {
-        Visitor visitor = new Visitor(address(from), List.of(), scheme, HttpVersion.HTTP_1_1, "");
+        Visitor visitor = new Visitor(address(from), List.of(), scheme, HttpVersion.HTTP_1_1);
         RequestHead request = request("a", "Authorization", "Bearer " + token);
         AccessControl.Denial denial = accessControl.checkTransport(request, visitor);
         assertEquals(isRejected, denial != null && denial.message().contains("revoke it"));

@@ -130,8 +130,7 @@ public final class FakeExchange implements Exchange {
 
     @Override
     public Visitor visitor() {
-        return new Visitor(
-                remoteAddress().getAddress(), List.of(), request().scheme(), protocol(), "");
+        return new Visitor(remoteAddress().getAddress(), List.of(), request().scheme(), protocol());
     }
 
     @Override

@@ -57,7 +57,7 @@ final class SimExchange implements Exchange {
         visitor =
                 handler.identify(
                         request,
-                        new Visitor(CLIENT.getAddress(), List.of(), sent.scheme(), protocol(), ""));
+                        new Visitor(CLIENT.getAddress(), List.of(), sent.scheme(), protocol()));
         handler.handle(this);
     }
 

@@ -72,8 +72,7 @@ class TrafficSamplerTest {
                                     InetAddress.ofLiteral(client),
                                     List.of(),
                                     "https",
-                                    HttpVersion.HTTP_2,
-                                    ""),
+                                    HttpVersion.HTTP_2),
                             source)
                     .served(status, route)
                     .measured(1_000, waitMillis * 1_000_000, 9_000_000_000L);
