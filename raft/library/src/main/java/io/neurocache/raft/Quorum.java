@@ -46,21 +46,15 @@ final class Quorum {
         return outgoing.length == 0 ? incoming : Math.min(incoming, reached(outgoing, valueOf));
     }
 
-    /** Uses an insertion sort, because the values are few and nearly equal. */
     private long reached(int[] ids, IntToLongFunction valueOf) {
         if (ids.length == 0) {
             return 0;
         }
         for (int i = 0; i < ids.length; i++) {
-            long value = valueOf.applyAsLong(ids[i]);
-            int at = i;
-            while (at > 0 && sorted[at - 1] < value) {
-                sorted[at] = sorted[at - 1];
-                at--;
-            }
-            sorted[at] = value;
+            sorted[i] = valueOf.applyAsLong(ids[i]);
         }
-        return sorted[ids.length / 2];
+        Arrays.sort(sorted, 0, ids.length);
+        return sorted[(ids.length - 1) / 2];
     }
 
     /** The votes in one election. Only the first vote of each server counts. */

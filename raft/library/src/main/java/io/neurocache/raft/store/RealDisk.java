@@ -34,17 +34,14 @@ final class RealDisk implements Disk {
     private RealDisk() {}
 
     private static Executor newBackground() {
-        ThreadPoolExecutor executor =
-                new ThreadPoolExecutor(
-                        1,
-                        1,
-                        IDLE_SECONDS,
-                        TimeUnit.SECONDS,
-                        new ArrayBlockingQueue<>(MAX_WAITING),
-                        Thread.ofPlatform().daemon().name("raft-spare").factory(),
-                        new ThreadPoolExecutor.CallerRunsPolicy());
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
+        return new ThreadPoolExecutor(
+                0,
+                1,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(MAX_WAITING),
+                Thread.ofPlatform().daemon().name("raft-spare").factory(),
+                new ThreadPoolExecutor.CallerRunsPolicy());
     }
 
     @Override
