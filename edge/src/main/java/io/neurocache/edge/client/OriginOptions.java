@@ -29,8 +29,7 @@ public record OriginOptions(Pooling pooling, Health health, List<Path> authoriti
      *
      * @param maxConnections maximum number of connections, including those being opened, at least
      *     1; further calls wait
-     * @param maxIdle maximum number of idle connections; 0 sends {@code Connection: close} with
-     *     every request
+     * @param maxIdle maximum number of idle connections, at least 1
      * @param maxWaiting maximum number of waiting calls, at least 1; above it the oldest of the
      *     client that has most is {@code OVERLOADED}
      * @param waitTimeout how long a call waits before it is {@code OVERLOADED}
@@ -48,7 +47,7 @@ public record OriginOptions(Pooling pooling, Health health, List<Path> authoriti
             Duration maxAge) {
         public Pooling {
             Check.argument(maxConnections >= 1, "maxConnections must be at least 1");
-            Check.argument(maxIdle >= 0, "maxIdle must not be negative");
+            Check.argument(maxIdle >= 1, "maxIdle must be at least 1");
             Check.argument(maxWaiting >= 1, "maxWaiting must be at least 1");
             Check.argument(waitTimeout.isPositive(), "waitTimeout must be positive");
             Check.argument(idleTimeout.isPositive(), "idleTimeout must be positive");

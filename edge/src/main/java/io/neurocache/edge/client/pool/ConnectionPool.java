@@ -100,10 +100,6 @@ final class ConnectionPool {
         this.queuePlaces = new Budget(limits.maxWaiting());
     }
 
-    boolean keepsConnections() {
-        return limits.maxIdle() > 0;
-    }
-
     boolean hasIdle() {
         return !idle.isEmpty();
     }
@@ -226,7 +222,7 @@ final class ConnectionPool {
 
     /** Returns a connection to the pool, for the next call. */
     void release(OriginConnection connection) {
-        if (closed || !connection.isUsable() || !keepsConnections()) {
+        if (closed || !connection.isUsable()) {
             connection.close();
             return;
         }

@@ -124,8 +124,7 @@ final class OriginConnection extends OriginExchange {
         closesEarly = next.closesEarly();
         // One idle connection is enough to see whether the server still closes them early.
         boolean isSurplus = closesEarly.get() && !next.isRepeatable() && owner.hasIdle();
-        keepAlive =
-                owner.keepsConnections() && next.mayKeepConnection() && (isLogin() || !isSurplus);
+        keepAlive = next.mayKeepConnection() && (isLogin() || !isSurplus);
         ByteBuf bytes = RequestWriter.head(channel.alloc(), head, next.bodyLength(), keepAlive);
         channel.writeAndFlush(bytes)
                 .addListener(done -> {

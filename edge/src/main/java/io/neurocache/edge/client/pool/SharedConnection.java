@@ -121,7 +121,7 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
         if (streams.isEmpty() && isDraining) {
             close("it accepts no more requests");
         } else if (streams.isEmpty()) {
-            silence.start(owner.keepsConnections() ? owner.limits.idleTimeout().toNanos() : 0);
+            silence.start(owner.limits.idleTimeout().toNanos());
         }
     }
 

@@ -80,17 +80,6 @@ class OriginReuseIT {
     }
 
     @Test
-    void withoutIdleConnectionsEveryRequestSendsClose() {
-        try (OriginRig rig = rig(new Pooling(8, 0, 8, LONG, LONG, LONG));
-                FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("x"))) {
-            rig.get(origin.address(), "/");
-            rig.get(origin.address(), "/");
-            assertEquals(2, origin.connections());
-            assertEquals("close", origin.requests().getFirst().field("Connection"));
-        }
-    }
-
-    @Test
     void doesNotReuseOldConnections() {
         try (OriginRig rig = rig(new Pooling(8, 8, 8, LONG, LONG, Duration.ofNanos(1)));
                 FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("x"))) {
