@@ -108,6 +108,7 @@ public final class Edge extends EdgeCore {
                     new OriginPool(
                             threads.group(),
                             new ReflectiveChannelFactory<>(threads.clientChannel()),
+                            MemoryBudget.originSockets(),
                             options),
                     new PeerPool(
                             threads.group(),

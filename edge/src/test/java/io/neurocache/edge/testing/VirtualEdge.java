@@ -168,7 +168,10 @@ public final class VirtualEdge implements AutoCloseable {
         environment = new LoopEnvironment(time.loop(), start, new SplittableRandom(1));
         origins =
                 new OriginPool(
-                        time.loop(), () -> new MemoryChannel(time), OriginOptions.defaults());
+                        time.loop(),
+                        () -> new MemoryChannel(time),
+                        Integer.MAX_VALUE,
+                        OriginOptions.defaults());
         peers =
                 new PeerPool(
                         time.loop(),

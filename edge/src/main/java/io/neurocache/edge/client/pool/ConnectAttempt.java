@@ -81,17 +81,23 @@ abstract class ConnectAttempt {
     }
 
     private void connect() {
+        if (!owner.pools.freeSockets.tryAcquire()) {
+            fail(Kind.OVERLOADED, "this node's limit on open files allows no more connections");
+            return;
+        }
         long leftNanos = Math.max(0, deadlineNanos - owner.nanoTime());
         long shareNanos = Math.max(MIN_SHARE_NANOS, leftNanos / (candidates.size() - tried));
         InetAddress target = candidates.get(tried++);
         ChannelFuture opening = open(new InetSocketAddress(target, address.port()), shareNanos);
         if (opening.cause() != null) {
             // There is no socket, so Netty would call the listener on another thread.
+            owner.pools.freeSockets.release();
             fail(Kind.OVERLOADED, reason(opening.cause()));
             return;
         }
         Channel opened = opening.channel();
         socket = opened;
+        opened.closeFuture().addListener(_ -> owner.pools.freeSockets.release());
         opening.addListener(done -> {
             if (!done.isSuccess()) {
                 next(opened, reason(done.cause()));

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -29,13 +30,19 @@ final class ConnectionPools {
 
     final HostResolver names = new HostResolver();
     final PoolCounters counters = new PoolCounters();
+    final Semaphore freeSockets;
 
     /** Its keys never change. The pools of a loop are in the order of their last use. */
     private final Map<EventLoop, Map<Connector, ConnectionPool>> loops = new HashMap<>();
 
     private volatile boolean isClosed;
 
-    ConnectionPools(EventLoopGroup group, OriginOptions.Pooling pooling, Duration pingAfter) {
+    ConnectionPools(
+            EventLoopGroup group,
+            OriginOptions.Pooling pooling,
+            Duration pingAfter,
+            int maxSockets) {
+        this.freeSockets = new Semaphore(maxSockets);
 
         this.pooling = pooling;
 

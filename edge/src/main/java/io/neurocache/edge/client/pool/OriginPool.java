@@ -72,9 +72,11 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     public OriginPool(
             EventLoopGroup group,
             ChannelFactory<? extends Channel> sockets,
+            int maxSockets,
             OriginOptions options) {
         this.rules = options.health();
-        this.connections = new ConnectionPools(group, options.pooling(), rules.pingAfter());
+        this.connections =
+                new ConnectionPools(group, options.pooling(), rules.pingAfter(), maxSockets);
         this.sockets = sockets;
         this.tls = new OriginTls(options.authorities());
         this.ticker = group.ticker();

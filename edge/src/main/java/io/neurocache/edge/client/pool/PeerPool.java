@@ -15,6 +15,7 @@ import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.client.PoolCounters;
 import io.neurocache.edge.client.transport.PeerTls;
 import io.neurocache.edge.http.RequestHead;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
@@ -54,8 +55,8 @@ public final class PeerPool implements PeerClient, AutoCloseable {
             ChannelFactory<? extends DatagramChannel> sockets,
             PeerOptions options,
             InstantSource clock) {
-        this.connections =
-                new ConnectionPools(group, options.pooling(), options.silence().dividedBy(2));
+        Duration ping = options.silence().dividedBy(2);
+        this.connections = new ConnectionPools(group, options.pooling(), ping, Integer.MAX_VALUE);
         this.options = options;
         this.sockets = sockets;
         this.trust = Quic.isAvailable() ? new PeerTls(clock) : null;

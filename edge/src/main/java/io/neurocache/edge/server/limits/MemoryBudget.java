@@ -109,6 +109,12 @@ public final class MemoryBudget {
         return (files - Math.min(files / 2, RESERVED_FILES)) / 2;
     }
 
+    /** Returns how many sockets may lead to origins: those for clients, and more for fills. */
+    public static int originSockets() {
+        long relays = socketsPerSide();
+        return Math.clamp(relays + Math.min(relays / 2, RESERVED_FILES / 4), 1, Integer.MAX_VALUE);
+    }
+
     private static long loopBytes(long budgetBytes) {
         return budgetBytes / 4 * 3;
     }

@@ -398,7 +398,7 @@ class OriginFailoverIT {
         BlockingQueue<Socket> held = new LinkedBlockingQueue<>();
         Duration minute = Duration.ofMinutes(1);
         var one = new OriginOptions.Pooling(1, 1, 3, minute, minute, minute);
-        try (OriginRig own = OriginRig.with(ClientOptions.with(OriginOptions.defaults(), one));
+        try (OriginRig own = OriginRig.with(ClientOptions.with(OriginOptions.defaults(), one), 2);
                 FakeOrigin origin =
                         FakeOrigin.start(FakeOrigin.each((_, with) -> held.add(with.socket())))) {
             OriginGroup group = OriginRig.group(OriginSite.NONE, "", origin.address());
@@ -459,5 +459,23 @@ class OriginFailoverIT {
                 .sync();
 
         assertEquals("no such name", detail.get(20, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void allOriginsShareALimitOnSockets() throws Exception {
+        BlockingQueue<Socket> held = new LinkedBlockingQueue<>();
+        try (OriginRig own = OriginRig.with(OriginOptions.defaults(), 1);
+                FakeOrigin slow =
+                        FakeOrigin.start(FakeOrigin.each((_, with) -> held.add(with.socket())));
+                FakeOrigin other = FakeOrigin.start(FakeOrigin.ok("other"))) {
+            RecordedCall first = own.send(OriginRig.group(slow.address()), GET);
+            held.take();
+            assertEquals(Kind.OVERLOADED, own.get(other.address(), "/").kind());
+            assertEquals(0, other.connections());
+
+            first.with(OriginCall::cancel);
+
+            assertEquals("other", own.get(other.address(), "/").text());
+        }
     }
 }

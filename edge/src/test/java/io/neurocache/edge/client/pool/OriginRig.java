@@ -48,10 +48,10 @@ final class OriginRig implements AutoCloseable {
     private volatile @Nullable SocketChannel lastSocket;
     private volatile boolean hasDescriptors = true;
 
-    private OriginRig(OriginOptions options, boolean epoll) {
+    private OriginRig(OriginOptions options, boolean epoll, int maxSockets) {
         group = IoThreads.start(epoll ? Transport.BEST : Transport.NIO, 1).group();
         try {
-            pool = new OriginPool(group, () -> newSocket(epoll), options);
+            pool = new OriginPool(group, () -> newSocket(epoll), maxSockets, options);
             pool.prepareTls(Set.of(TlsSettings.DEFAULT));
         } catch (SSLException failed) {
             throw new AssertionError(failed);
@@ -59,15 +59,19 @@ final class OriginRig implements AutoCloseable {
     }
 
     static OriginRig usual() {
-        return new OriginRig(OriginOptions.defaults(), EPOLL);
+        return with(OriginOptions.defaults());
     }
 
     static OriginRig with(OriginOptions options) {
-        return new OriginRig(options, EPOLL);
+        return with(options, Integer.MAX_VALUE);
+    }
+
+    static OriginRig with(OriginOptions options, int maxSockets) {
+        return new OriginRig(options, EPOLL, maxSockets);
     }
 
     static OriginRig nio() {
-        return new OriginRig(OriginOptions.defaults(), false);
+        return new OriginRig(OriginOptions.defaults(), false, Integer.MAX_VALUE);
     }
 
     static RequestHead get(String target) {
