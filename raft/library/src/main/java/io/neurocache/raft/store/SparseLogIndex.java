@@ -1,9 +1,7 @@
 package io.neurocache.raft.store;
 
 import io.neurocache.base.Check;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -57,7 +55,8 @@ final class SparseLogIndex {
         }
     }
 
-    private final List<Run> runs = new ArrayList<>();
+    /** By their first index. */
+    private final NavigableMap<Long, Run> runs = new TreeMap<>();
 
     /** The terms of the entries, by the few indexes at which they change. */
     private final NavigableMap<Long, Long> terms = new TreeMap<>();
@@ -108,10 +107,10 @@ final class SparseLogIndex {
             return;
         }
         Check.invariant(index == lastIndex + 1, "there is a gap before index", index);
-        Run run = runs.isEmpty() ? null : runs.getLast();
+        Run run = runs.isEmpty() ? null : runs.lastEntry().getValue();
         if (run == null || isBroken || run.generation != generation) {
             run = new Run(generation, index);
-            runs.add(run);
+            runs.put(index, run);
         }
         isBroken = false;
         run.add(offset);
@@ -124,11 +123,10 @@ final class SparseLogIndex {
     }
 
     private void truncate(long fromIndex) {
-        while (!runs.isEmpty() && runs.getLast().firstIndex >= fromIndex) {
-            runs.removeLast();
-        }
+        runs.tailMap(fromIndex).clear();
         if (!runs.isEmpty()) {
-            runs.getLast().lastIndex = Math.min(runs.getLast().lastIndex, fromIndex - 1);
+            Run last = runs.lastEntry().getValue();
+            last.lastIndex = Math.min(last.lastIndex, fromIndex - 1);
         }
         isBroken = true;
         terms.tailMap(fromIndex).clear();
@@ -145,7 +143,7 @@ final class SparseLogIndex {
         baseTerm = upTo <= lastIndex ? term(upTo) : term;
         baseIndex = upTo;
         lastIndex = Math.max(lastIndex, upTo);
-        runs.removeIf(run -> run.lastIndex <= upTo);
+        runs.values().removeIf(run -> run.lastIndex <= upTo);
         if (runs.isEmpty()) {
             terms.clear();
         } else {
@@ -157,23 +155,13 @@ final class SparseLogIndex {
     Place place(long index) {
         Check.invariant(
                 index > baseIndex && index <= lastIndex, "there is no entry at index", index);
-        int low = 0;
-        int high = runs.size() - 1;
-        while (low < high) {
-            int middle = (low + high + 1) >>> 1;
-            if (runs.get(middle).firstIndex <= index) {
-                low = middle;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return runs.get(low).place(index);
+        return runs.floorEntry(index).getValue().place(index);
     }
 
     /**
      * Returns the oldest segment with valid entries, or {@code otherwise} if no segment has any.
      */
     int firstGeneration(int otherwise) {
-        return runs.isEmpty() ? otherwise : runs.getFirst().generation;
+        return runs.isEmpty() ? otherwise : runs.firstEntry().getValue().generation;
     }
 }
