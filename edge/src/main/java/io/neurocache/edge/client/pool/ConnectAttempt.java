@@ -81,7 +81,7 @@ abstract class ConnectAttempt {
     }
 
     private void connect() {
-        if (!owner.pools.freeSockets.tryAcquire()) {
+        if (!owner.acquireSocket()) {
             fail(Kind.OVERLOADED, "this node's limit on open files allows no more connections");
             return;
         }

@@ -48,6 +48,8 @@ final class ConnectionPool {
     private static final int MAX_STREAMS = 4096;
 
     private static final int TCP_ESTABLISHED = 1;
+    private static final int RESERVED_SOCKETS = 100;
+    private static final int FEW_CONNECTIONS = 8;
 
     /** How long a call has its slot before it can lose it. */
     private static final long MIN_HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -98,6 +100,12 @@ final class ConnectionPool {
         this.loop = loop;
         this.connector = connector;
         this.queuePlaces = new Budget(limits.maxWaiting());
+    }
+
+    /** Takes one of the node's sockets. A slow origin cannot take the last ones from the others. */
+    boolean acquireSocket() {
+        int reserved = open + streams.size() > FEW_CONNECTIONS ? RESERVED_SOCKETS : 0;
+        return pools.freeSockets.availablePermits() > reserved && pools.freeSockets.tryAcquire();
     }
 
     boolean hasIdle() {

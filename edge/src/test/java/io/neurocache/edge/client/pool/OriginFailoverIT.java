@@ -478,4 +478,22 @@ class OriginFailoverIT {
             assertEquals("other", own.get(other.address(), "/").text());
         }
     }
+
+    @Test
+    void aSlowOriginLeavesSocketsToOthers() throws Exception {
+        BlockingQueue<Socket> held = new LinkedBlockingQueue<>();
+        try (OriginRig own = OriginRig.with(OriginOptions.defaults(), 9);
+                FakeOrigin slow =
+                        FakeOrigin.start(FakeOrigin.each((_, with) -> held.add(with.socket())));
+                FakeOrigin other = FakeOrigin.start(FakeOrigin.ok("other"))) {
+            OriginGroup group = OriginRig.group(OriginSite.NONE, "", slow.address());
+            for (int i = 0; i < 8; i++) {
+                own.send(group, GET);
+                held.take();
+            }
+
+            assertEquals(Kind.OVERLOADED, own.send(group, GET).await().kind());
+            assertEquals("other", own.get(other.address(), "/").text());
+        }
+    }
 }
