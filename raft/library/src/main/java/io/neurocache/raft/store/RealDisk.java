@@ -29,20 +29,17 @@ final class RealDisk implements Disk {
 
     static final RealDisk INSTANCE = new RealDisk();
 
-    private final Executor background = newBackground();
+    private final Executor background =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    IDLE_SECONDS,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(MAX_WAITING),
+                    Thread.ofPlatform().daemon().name("raft-spare").factory(),
+                    new ThreadPoolExecutor.CallerRunsPolicy());
 
     private RealDisk() {}
-
-    private static Executor newBackground() {
-        return new ThreadPoolExecutor(
-                0,
-                1,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(MAX_WAITING),
-                Thread.ofPlatform().daemon().name("raft-spare").factory(),
-                new ThreadPoolExecutor.CallerRunsPolicy());
-    }
 
     @Override
     public Executor background() {
