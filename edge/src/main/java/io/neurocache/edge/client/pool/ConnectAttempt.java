@@ -91,13 +91,13 @@ abstract class ConnectAttempt {
         ChannelFuture opening = open(new InetSocketAddress(target, address.port()), shareNanos);
         if (opening.cause() != null) {
             // There is no socket, so Netty would call the listener on another thread.
-            owner.pools.freeSockets.release();
+            owner.releaseSocket();
             fail(Kind.OVERLOADED, reason(opening.cause()));
             return;
         }
         Channel opened = opening.channel();
         socket = opened;
-        opened.closeFuture().addListener(_ -> owner.pools.freeSockets.release());
+        opened.closeFuture().addListener(_ -> owner.releaseSocket());
         opening.addListener(done -> {
             if (!done.isSuccess()) {
                 next(opened, reason(done.cause()));

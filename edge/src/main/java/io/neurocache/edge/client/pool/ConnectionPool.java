@@ -49,7 +49,7 @@ final class ConnectionPool {
 
     private static final int TCP_ESTABLISHED = 1;
     private static final int RESERVED_SOCKETS = 100;
-    private static final int FEW_CONNECTIONS = 8;
+    private static final int FEW_SOCKETS = 8;
 
     /** How long a call has its slot before it can lose it. */
     private static final long MIN_HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -91,6 +91,7 @@ final class ConnectionPool {
     /** The number that {@code maxConnections} limits, without {@link #streams}. */
     private int open;
 
+    private int sockets;
     private boolean isMakingRoom;
     private boolean closed;
 
@@ -102,10 +103,18 @@ final class ConnectionPool {
         this.queuePlaces = new Budget(limits.maxWaiting());
     }
 
-    /** Takes one of the node's sockets. A slow origin cannot take the last ones from the others. */
+    /** Takes one of the node's sockets. The last ones are for pools that have few. */
     boolean acquireSocket() {
-        int reserved = open + streams.size() > FEW_CONNECTIONS ? RESERVED_SOCKETS : 0;
-        return pools.freeSockets.availablePermits() > reserved && pools.freeSockets.tryAcquire();
+        boolean mayTake =
+                sockets < FEW_SOCKETS || pools.freeSockets.availablePermits() > RESERVED_SOCKETS;
+        boolean isTaken = mayTake && pools.freeSockets.tryAcquire();
+        sockets += isTaken ? 1 : 0;
+        return isTaken;
+    }
+
+    void releaseSocket() {
+        sockets--;
+        pools.freeSockets.release();
     }
 
     boolean hasIdle() {

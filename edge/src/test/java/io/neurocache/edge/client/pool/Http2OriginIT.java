@@ -105,6 +105,25 @@ class Http2OriginIT {
     }
 
     @Test
+    void manyStreamsOnOneSocketDoNotExcludeAnOriginFromTheLastSockets() {
+        var options =
+                OriginOptions.defaults().withAuthorities(List.of(directory.resolve("ca.pem")));
+        OriginGroup group = group(true, Http2.ON, Duration.ofMinutes(1));
+        try (OriginRig own = OriginRig.with(options, 8)) {
+            assertEquals(200, own.send(group, OriginRig.get("/x")).await().status());
+            List<RecordedCall> uploads =
+                    Stream.generate(() -> own.send(group, OriginRig.request("POST", "/echo"), -1))
+                            .limit(20)
+                            .toList();
+
+            var ofOtherName = new RequestHead("GET", "https", "b.example", "/x", Fields.EMPTY);
+            assertEquals(200, own.send(group, ofOtherName).await().status());
+
+            uploads.forEach(upload -> upload.with(OriginCall::cancel));
+        }
+    }
+
+    @Test
     void webSocketsUseHttp1() {
         var head = OriginRig.request("GET", "/x", "Upgrade", "websocket");
         RecordedCall call = rig.send(group(true, Http2.ON), head).await();
