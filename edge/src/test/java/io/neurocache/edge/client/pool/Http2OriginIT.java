@@ -112,7 +112,7 @@ class Http2OriginIT {
         try (OriginRig own = OriginRig.with(options, 8)) {
             assertEquals(200, own.send(group, OriginRig.get("/x")).await().status());
             List<RecordedCall> uploads =
-                    Stream.generate(() -> own.send(group, OriginRig.request("POST", "/echo"), -1))
+                    Stream.generate(() -> own.send(group, OriginRig.request("POST", "/sum"), -1))
                             .limit(20)
                             .toList();
 
