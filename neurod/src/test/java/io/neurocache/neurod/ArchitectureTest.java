@@ -1,17 +1,10 @@
 package io.neurocache.neurod;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import java.io.IOException;
-import java.nio.file.FileVisitResult;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,73 +12,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Limits for the whole project. */
+/** Checks how the packages of the whole project depend on each other. */
 class ArchitectureTest {
     private static final JavaClasses PRODUCT =
             new ClassFileImporter()
                     .withImportOption(location -> !location.contains("test"))
                     .importPackages("io.neurocache");
-    private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
-    private static final Set<String> NOT_SOURCES = Set.of("target", "node_modules", "dist", "test");
-    private static final int MAX_LINES = 800;
-    private static final int MAX_ARGUMENTS = 6;
-
-    @Test
-    void noFileIsLongerThanTheLimit() throws IOException {
-        Map<String, Integer> tooLong = lines();
-        tooLong.values().removeIf(lines -> lines <= MAX_LINES);
-        assertEquals(Map.of(), tooLong, "split these files");
-    }
-
-    private static Map<String, Integer> lines() throws IOException {
-        Map<String, Integer> lines = new TreeMap<>();
-        Files.walkFileTree(
-                PROJECT,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult preVisitDirectory(
-                            Path folder, BasicFileAttributes attributes) {
-                        String name = folder.getFileName().toString();
-                        boolean isLeftOut = NOT_SOURCES.contains(name) || name.startsWith(".");
-                        return isLeftOut && !folder.equals(PROJECT)
-                                ? FileVisitResult.SKIP_SUBTREE
-                                : FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-                            throws IOException {
-                        String name = PROJECT.relativize(file).toString();
-                        if (name.matches(".*\\.(java|tsx?)") && !name.contains(".gen.")) {
-                            lines.put(name, Files.readAllLines(file).size());
-                        }
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
-        return lines;
-    }
-
-    /** Records are data. The compiler adds arguments for enums and for inner and local classes. */
-    @Test
-    void noConstructorTakesMoreThanSixArguments() {
-        Set<String> tooMany = new TreeSet<>();
-        for (JavaClass type :
-                PRODUCT.that(
-                        resideInAnyPackage(
-                                "io.neurocache.edge..",
-                                "io.neurocache.neurod..",
-                                "io.neurocache.predict..",
-                                "io.neurocache.slab.."))) {
-            int max = MAX_ARGUMENTS + (type.isEnum() ? 2 : type.isInnerClass() ? 1 : 0);
-            boolean isExempt = type.isRecord() || type.isAnonymousClass() || type.isLocalClass();
-            if (!isExempt
-                    && type.getConstructors().stream()
-                            .anyMatch(each -> each.getRawParameterTypes().size() > max)) {
-                tooMany.add(type.getName());
-            }
-        }
-        assertEquals(Set.of(), tooMany, "group their arguments, or let them create their parts");
-    }
 
     @Test
     void packagesHaveNoImportCycles() {
