@@ -96,6 +96,14 @@ public sealed interface Event {
     /** The shell has written a snapshot of the state machine to disk. */
     record SnapshotTaken(SnapshotMeta snapshot) implements Event {}
 
+    /**
+     * The log is short of space. The core compacts it, even if followers still need the entries;
+     * they get a snapshot instead. Entries that no snapshot covers are always kept.
+     *
+     * @param upTo the index of the last entry to remove
+     */
+    record CompactionNeeded(long upTo) implements Event {}
+
     /** The chunk that {@link Effect.ReadSnapshot} requested. */
     record SnapshotRead(int to, long lastIncludedIndex, long offset, ByteString data, boolean done)
             implements Event {}

@@ -116,6 +116,11 @@ public final class RaftNode {
             case Event.ApplyingStalled() -> roleTransitions.stallApplying();
             case Event.ApplyingResumed() -> roleTransitions.resumeApplying();
             case Event.SnapshotTaken(SnapshotMeta snapshot) -> snapshotTaken(snapshot);
+            case Event.CompactionNeeded(long upTo) -> {
+                if (!receiver.isRestoring()) {
+                    compactTo(Math.min(upTo, log.snapshot().lastIncludedIndex()));
+                }
+            }
             case Event.SnapshotRead read -> {
                 if (role() instanceof Leader leader) {
                     leader.snapshotRead(read);
@@ -208,6 +213,10 @@ public final class RaftNode {
         if (role() instanceof Leader leader) {
             upTo = Math.min(upTo, leader.replication.retainedAbove());
         }
+        compactTo(upTo);
+    }
+
+    private void compactTo(long upTo) {
         if (upTo > log.compactedIndex()) {
             log.compactTo(upTo);
             serverState.add(new Effect.Compact(upTo));

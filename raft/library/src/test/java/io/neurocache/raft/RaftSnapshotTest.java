@@ -117,6 +117,23 @@ class RaftSnapshotTest {
     }
 
     @Test
+    void logThatIsShortOfSpaceIsNotRetainedAndTheFollowerStillCatchesUp() {
+        Lagging lagging = new Lagging();
+        lagging.cluster.drop(message -> message instanceof Message.InstallSnapshotReply);
+        lagging.cluster.tick(4);
+        lagging.propose(20);
+        lagging.cluster.send(lagging.leader.takeSnapshot(95));
+        lagging.propose(3);
+        lagging.cluster.send(lagging.leader.step(new Event.CompactionNeeded(30)));
+        assertEquals(30, lagging.leader.node.compactedIndex());
+        lagging.cluster.send(lagging.leader.step(new Event.CompactionNeeded(44)));
+        assertEquals(41, lagging.leader.node.compactedIndex(), "no snapshot covers the rest");
+        lagging.cluster.heal();
+        lagging.cluster.tick(4 * Driver.CONFIG.electionTimeoutTicks());
+        assertEquals(44, lagging.laggingFollower.node.lastApplied());
+    }
+
+    @Test
     void logIsNotRetainedForASilentFollower() {
         Lagging lagging = new Lagging();
         lagging.cluster.drop(message -> message instanceof Message.InstallSnapshotReply);

@@ -98,7 +98,7 @@ public final class Driver implements PeerLink.Listener {
                 new MemberChanges(
                         node, peers::addresses, peers::rejectionOf, () -> ++lastId, this::step);
         this.ticks = new TickClock(config, now);
-        this.storageHealth = new StorageHealth(ticks, storage);
+        this.storageHealth = new StorageHealth(ticks, storage, node);
         this.applier = new Applier(config, core, writes, this::applied);
         this.electionLog = new ElectionLog(node, peers, now);
         this.checkpointNanos = now;
@@ -325,12 +325,20 @@ public final class Driver implements PeerLink.Listener {
         checkApplying(now);
         checkpointIfDue(now);
         changes.promoteIfDue(now);
+        compactSurplus();
         snapshots.takeIfDue(now, storageHealth.isDiskFull());
         if (storageHealth.shouldPassLeadership(node.role() instanceof Leader, now)) {
             changes.passLeadership(now);
         }
         listener.ticked(now);
         scheduleFlush();
+    }
+
+    private void compactSurplus() {
+        long upTo = storage.surplusIndex();
+        if (upTo > node.compactedIndex()) {
+            step(new Event.CompactionNeeded(upTo));
+        }
     }
 
     long tickNanos() {

@@ -5,6 +5,7 @@ import io.neurocache.raft.Effect;
 import io.neurocache.raft.Event;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.store.RaftStorage;
 import io.neurocache.raft.store.SnapshotStore;
 import io.neurocache.raft.store.SnapshotStore.SnapshotOutput;
 import io.neurocache.raft.store.StorageException;
@@ -40,6 +41,7 @@ public final class Snapshots {
     private final RaftServerConfig config;
     private final RaftNode node;
     private final StateMachine machine;
+    private final RaftStorage storage;
     private final SnapshotStore store;
     private final Executor worker;
     private final Executor loop;
@@ -73,7 +75,8 @@ public final class Snapshots {
         this.config = config;
         this.node = core.node();
         this.machine = core.machine();
-        this.store = core.storage().snapshots();
+        this.storage = core.storage();
+        this.store = storage.snapshots();
         this.worker = executors.worker();
         this.loop = executors.loop();
         this.later = executors.later();
@@ -98,7 +101,7 @@ public final class Snapshots {
                 ageNanos > config.snapshotAge().toNanos() || (isDiskFull && ageNanos > RETRY_NANOS);
         boolean isWorthIt =
                 bytesSince >= config.snapshotBytes()
-                        || (entriesSince > 0 && (isOld || isLogDamaged))
+                        || (entriesSince > 0 && (isOld || isLogDamaged || storage.isOversized()))
                         || store.damage() != null;
         if (isWorthIt && nowNanos - notBeforeNanos >= 0 && !isRestoring && isUpToDate()) {
             take(nowNanos);

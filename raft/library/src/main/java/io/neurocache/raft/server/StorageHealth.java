@@ -3,6 +3,7 @@ package io.neurocache.raft.server;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.Message;
+import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.store.RaftStorage;
 import io.neurocache.raft.store.StorageStatus;
 import io.neurocache.raft.wire.ErrorCode;
@@ -11,8 +12,8 @@ import io.neurocache.raft.wire.Frames;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects stalled log writes, and rejects client writes while the disk is full. If that lasts,
- * another server should lead, whose disk may have space.
+ * Detects stalled log writes, and rejects client writes while the disk is full or the log is at its
+ * limit. If the disk stays full, another server should lead, whose disk may have space.
  */
 final class StorageHealth {
     /** Log writes are stalled when one has waited for this many election timeouts. */
@@ -22,6 +23,7 @@ final class StorageHealth {
     private static final long MAX_FULL_NANOS = 5_000_000_000L;
 
     private final RaftStorage storage;
+    private final RaftNode node;
     private final TickClock clock;
     private boolean isStalled;
     private long leadUntilNanos;
@@ -29,7 +31,8 @@ final class StorageHealth {
     /** Whether this leader has rejected a write because its disk is full. */
     private boolean hasRejected;
 
-    StorageHealth(TickClock clock, RaftStorage storage) {
+    StorageHealth(TickClock clock, RaftStorage storage, RaftNode node) {
+        this.node = node;
         this.clock = clock;
         this.storage = storage;
     }
@@ -60,9 +63,20 @@ final class StorageHealth {
     /** Returns whether there is space for the data of a peer's message. */
     boolean accepts(Message message) {
         if (message instanceof Message.AppendEntries append && !append.entries().isEmpty()) {
-            return storage.hasRoom() && !storage.isFull(Entry.sizeBytes(append.entries()));
+            return storage.hasRoom()
+                    && !storage.isFull(Entry.sizeBytes(append.entries()))
+                    && !waitsForSnapshot();
         }
         return !(message instanceof Message.InstallSnapshot) || storage.hasRoom();
+    }
+
+    /**
+     * Returns whether the log is at its limit and a snapshot would shorten it. A log that has only
+     * uncommitted entries must accept more, because only a later entry may commit them (§5.4.2).
+     */
+    private boolean waitsForSnapshot() {
+        return storage.isAtLimit()
+                && node.commitIndex() > storage.snapshots().current().lastIncludedIndex();
     }
 
     /** Returns why a write is rejected now, or null if it is accepted. */
@@ -73,6 +87,9 @@ final class StorageHealth {
         }
         if (!storage.hasRoom()) {
             return ErrorReply.overloaded("too many writes are waiting for the disk");
+        }
+        if (waitsForSnapshot()) {
+            return ErrorReply.overloaded("the log is at its limit until a snapshot is complete");
         }
         return command.length() > Math.min(storage.maxPayloadBytes(), Frames.MAX_COMMAND_BYTES)
                 ? new ErrorReply(ErrorCode.TOO_LARGE, "the request is too large")

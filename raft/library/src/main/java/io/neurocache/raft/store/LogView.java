@@ -188,6 +188,16 @@ final class LogView implements StableLog {
         return map.firstGeneration(newestGeneration);
     }
 
+    /** Returns the index up to which to compact so that this many segments remain, from 1. */
+    long lastIndexBeforeNewest(int segmentCount) {
+        return map.lastIndexBefore(newestGeneration - segmentCount + 1);
+    }
+
+    /** Returns the number of segments that are needed, from 1. */
+    int segmentCount() {
+        return newestGeneration - firstGeneration() + 1;
+    }
+
     /** Restarts after a snapshot. */
     void reset(SnapshotMeta restored) {
         snapshot = restored;

@@ -45,6 +45,9 @@ public final class RaftStorage implements AutoCloseable {
     /** How much larger entries are on disk, at most, because they are aligned. */
     private static final double PADDED = 1.25;
 
+    /** The number of segments above which the log gives up entries that followers may need. */
+    private static final int KEPT_SEGMENTS = 8;
+
     private final StorageConfig config;
     private final LongSupplier nanoClock;
     private final FileChannel lock;
@@ -222,6 +225,37 @@ public final class RaftStorage implements AutoCloseable {
         long reserved = config.segmentBytes() / RESERVED_SHARE;
         return status() instanceof StorageStatus.DiskFull
                 && PADDED * (writer.queue.bytes() + bytes) + reserved > writer.roomBytes();
+    }
+
+    /**
+     * Returns the index up to which the log should be compacted now to save space; 0 if it need not
+     * be. On a full disk, that is its last index. Otherwise the log may keep eight segments, or
+     * twice the size of the snapshot, so that a follower has time to receive a large one.
+     */
+    public long surplusIndex() {
+        if (status() instanceof StorageStatus.DiskFull) {
+            return view.lastIndex();
+        }
+        return isOversized() ? view.lastIndexBeforeNewest(keptSegments()) : 0;
+    }
+
+    /** Returns whether the log has more segments than {@link #surplusIndex} lets it keep. */
+    public boolean isOversized() {
+        return view.segmentCount() > keptSegments();
+    }
+
+    /**
+     * Returns whether the log, with the queued writes, has grown to twice the size that it may
+     * keep. Reject further entries then, until a snapshot allows compaction.
+     */
+    public boolean isAtLimit() {
+        long queuedSegments = writer.queue.bytes() / config.segmentBytes();
+        return view.segmentCount() + queuedSegments >= 2L * keptSegments();
+    }
+
+    private int keptSegments() {
+        long forSnapshot = 2 * snapshots.sizeBytes() / config.segmentBytes();
+        return Math.clamp(forSnapshot, KEPT_SEGMENTS, Integer.MAX_VALUE);
     }
 
     /**

@@ -32,6 +32,9 @@ final class SpareSegments implements Closeable {
 
     private static final long AMPLE_SEGMENTS = 64;
 
+    /** The share of the reserve that even the second segment of a log leaves free. */
+    private static final int LAST_RESERVE_SHARE = 8;
+
     /** The size of a chunk, which limits how long it keeps the disk busy. */
     static final int PIECE_BYTES = 256 << 10;
 
@@ -98,7 +101,7 @@ final class SpareSegments implements Closeable {
         Disk.DiskFile file = growing;
         if (file == null) {
             growingPath = segments.spare(nextNumber);
-            long wanted = config.segmentBytes() + config.reserveBytes();
+            long wanted = config.segmentBytes() + reserveBytes();
             if (disk.usableBytes(segments.directory()) < wanted) {
                 throw StorageException.diskFull(growingPath, wanted);
             }
@@ -117,6 +120,15 @@ final class SpareSegments implements Closeable {
                 });
         piece = next;
         disk.background().execute(next);
+    }
+
+    /**
+     * Returns the space that a new file must leave free. A log with a single segment may use most
+     * of the reserve, because no snapshot can release that segment until a second one exists.
+     */
+    private long reserveBytes() throws IOException {
+        boolean isSecond = segments.generations().size() == 1;
+        return config.reserveBytes() / (isSecond ? LAST_RESERVE_SHARE : 1);
     }
 
     /** Waits for the chunk in progress and counts it. */
@@ -203,6 +215,10 @@ final class SpareSegments implements Closeable {
 
     private boolean wantsMore() throws IOException {
         long space = disk.usableBytes(segments.directory()) / config.segmentBytes();
+        if (space == 0) {
+            // The next snapshot and the state machine need the space more than a second spare.
+            return ready.isEmpty();
+        }
         return ready.size() < (space < AMPLE_SEGMENTS ? MIN_READY : MAX_READY);
     }
 

@@ -159,6 +159,20 @@ final class SparseLogIndex {
     }
 
     /**
+     * Returns the last entry in the segments before a generation, or the base if they have none.
+     */
+    long lastIndexBefore(int generation) {
+        long last = baseIndex;
+        for (Run run : runs.values()) {
+            if (run.generation >= generation) {
+                break;
+            }
+            last = run.lastIndex;
+        }
+        return last;
+    }
+
+    /**
      * Returns the oldest segment with valid entries, or {@code otherwise} if no segment has any.
      */
     int firstGeneration(int otherwise) {

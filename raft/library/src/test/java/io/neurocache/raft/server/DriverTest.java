@@ -113,6 +113,29 @@ class DriverTest {
     }
 
     @Test
+    void largeEntriesDoNotMakeTheLogGrowBeyondItsSegments() {
+        for (int written = 0; written < 40 * SEGMENT_BYTES; written += LONG_VALUE.length()) {
+            putAndCheck(LONG_VALUE);
+            long used = shell.disk.usedBytes();
+            assertTrue(used < 12 * SEGMENT_BYTES, "the files have " + used + " bytes");
+        }
+    }
+
+    @Test
+    void writesAreRejectedAtTheLimitOfTheLogUntilASnapshotIsComplete() {
+        shell.setWorkerPaused(true);
+        Outcome outcome = outcomeOf(shell.put(LONG_VALUE));
+        while (outcome.isSuccess()) {
+            assertTrue(shell.disk.usedBytes() < 18 * SEGMENT_BYTES);
+            outcome = outcomeOf(shell.put(LONG_VALUE));
+        }
+        outcome.assertFailed(ErrorCode.OVERLOADED, "the log is at its limit");
+        shell.setWorkerPaused(false);
+        shell.advance(Shell.TICK.multipliedBy(5));
+        putAndCheck("2");
+    }
+
+    @Test
     void snapshotForADamagedLogIsTakenOnceItFits() {
         putAndCheck("1");
         shell.disk.fill();

@@ -43,8 +43,7 @@ final class Shell implements StorageListener, AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Like in production, but with fewer entries before a snapshot. */
-    private static final RaftConfig RAFT =
-            new RaftConfig(50, 5, 128 << 10, 64, 64L << 20, 100_000, 256 << 10, 2);
+    private static final RaftConfig RAFT = RaftConfig.DEFAULT;
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long POLL_NANOS = 500_000;
@@ -60,6 +59,8 @@ final class Shell implements StorageListener, AutoCloseable {
     private final Driver driver;
     // Also read by the log's writer.
     private final AtomicLong nowNanos = new AtomicLong(1);
+    private final Queue<Runnable> workerTasks = new ArrayDeque<>();
+    private boolean isWorkerPaused;
     private long lastId;
 
     Shell(Path directory, StorageConfig limits) throws IOException {
@@ -103,8 +104,21 @@ final class Shell implements StorageListener, AutoCloseable {
                         Environment.real().resolver(),
                         nowNanos::get);
         var core = new Driver.Core(node, storage, machine);
-        var executors = new Snapshots.Executors(Runnable::run, reported::add, reported::add);
+        var executors = new Snapshots.Executors(this::runOnWorker, reported::add, reported::add);
         return new Driver(config, network, core, executors, _ -> new Failures(failures));
+    }
+
+    private void runOnWorker(Runnable task) {
+        workerTasks.add(task);
+        setWorkerPaused(isWorkerPaused);
+    }
+
+    /** Holds back the writing of snapshots, or continues it. */
+    void setWorkerPaused(boolean paused) {
+        isWorkerPaused = paused;
+        while (!isWorkerPaused && !workerTasks.isEmpty()) {
+            workerTasks.remove().run();
+        }
     }
 
     // ---- Storage, on its own thread.

@@ -151,6 +151,9 @@ final class EventDispatcher implements SimNetwork.Receiver {
             }
         }
         node.step(new Event.Ticked());
+        if (cluster.plan.isShortOfSpace(now)) {
+            node.step(new Event.CompactionNeeded(Long.MAX_VALUE));
+        }
         planTick(id, now + time.tickMicros(id));
     }
 

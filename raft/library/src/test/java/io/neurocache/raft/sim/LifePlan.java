@@ -1,5 +1,6 @@
 package io.neurocache.raft.sim;
 
+import io.neurocache.base.Hashes;
 import io.neurocache.raft.RaftConfig;
 import io.neurocache.raft.sim.ChaosNetwork.Weather;
 
@@ -95,6 +96,11 @@ public record LifePlan(
                 random.chance(250) ? random.between(300, 900) : 0,
                 changes,
                 EVENTS);
+    }
+
+    /** Returns whether a log must be compacted now: at one tick in 16, in a quarter of the runs. */
+    boolean isShortOfSpace(long nowMicros) {
+        return seed % 4 == 0 && Hashes.mix(nowMicros) % 16 == 0;
     }
 
     private static RaftConfig config(SimRandom random) {

@@ -90,6 +90,28 @@ class DiskTroubleTest {
     }
 
     @Test
+    void secondSegmentMayUseTheReserveSoThatTheFirstCanBeReleased() throws IOException {
+        StorageConfig usual = TestStorage.config();
+        var config =
+                new StorageConfig(
+                        usual.nodeId(),
+                        SEGMENT_BYTES,
+                        usual.maxBatchBytes(),
+                        usual.maxQueuedBytes(),
+                        SEGMENT_BYTES,
+                        usual.maxSnapshotBytes(),
+                        usual.sealAfter(),
+                        usual.maxRetryWait());
+        disk.setCapacity(3L * SEGMENT_BYTES - 1);
+        try (TestStorage storage = TestStorage.open(disk, directory, config)) {
+            storage.append(entries(1, 1, 100, 200));
+            storage.listener()
+                    .await(() -> storage.storage().status() instanceof StorageStatus.DiskFull);
+            assertEquals(100, storage.entries().size());
+        }
+    }
+
+    @Test
     void storageCanBeClosedOnAFullDisk() throws IOException {
         TestStorage storage = openSettled();
         disk.setCapacity(disk.usedBytes());

@@ -25,6 +25,11 @@ public final class FakeDisk {
         disk.setCapacity(disk.usedBytes() + bytes);
     }
 
+    /** Returns the size of all files. */
+    public long usedBytes() {
+        return disk.usedBytes();
+    }
+
     /** Frees space again. */
     public void empty() {
         disk.setCapacity(Long.MAX_VALUE);
