@@ -246,7 +246,7 @@ final class Relay implements OriginListener {
 
     private ResponseHead toClient(ResponseHead fromOrigin) {
         String upstream = call == null ? "" : call.upstream();
-        cache.invalidator.responded(exchange.eventLoop(), exchange.request(), fromOrigin);
+        cache.invalidator.responded(exchange, fromOrigin);
         exchange.describe(Outcome.PASS, upstream);
         Storability.Reason why = notStored == null ? whyNotStored(fromOrigin) : notStored;
         if (why != null) {

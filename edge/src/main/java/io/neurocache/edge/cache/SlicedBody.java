@@ -190,7 +190,7 @@ final class SlicedBody implements BodyReader {
     /** Purges the head on all nodes, or they would send it again. Other variants may be current. */
     private void invalidate() {
         if (isHeadStored()) {
-            cache.invalidator.remove(exchange.eventLoop(), headName());
+            cache.invalidator.remove(exchange, headName());
         }
     }
 

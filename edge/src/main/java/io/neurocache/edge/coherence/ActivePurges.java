@@ -45,6 +45,7 @@ public final class ActivePurges {
 
     // The last purge of each kind, and of any. Written after the entries, which they publish.
     private volatile long lastOfKey;
+    private volatile long lastOfTag;
     private volatile long lastOfPrefix;
     private volatile long last;
 
@@ -152,6 +153,10 @@ public final class ActivePurges {
         if (asOfIndex < lastOfKey) {
             epoch = epoch.or(named(NameHashes.key(CacheKey.unconditional(key))));
         }
+        String urlTag = asOfIndex < lastOfTag ? LongUrls.tagOf(CacheKey.unconditional(key)) : null;
+        if (urlTag != null) {
+            epoch = epoch.or(named(NameHashes.tag(urlTag)));
+        }
         if (asOfIndex < lastOfPrefix) {
             BitSet lengths = prefixLengths;
             int start = CacheKey.schemeLength(key);
@@ -224,7 +229,10 @@ public final class ActivePurges {
                 purge.names().forEach(key -> add(NameHashes.key(key), epoch));
                 lastOfKey = index;
             }
-            case TAGS -> purge.names().forEach(tag -> addTag(NameHashes.tag(tag), epoch));
+            case TAGS -> {
+                purge.names().forEach(tag -> addTag(NameHashes.tag(tag), epoch));
+                lastOfTag = index;
+            }
             case PREFIX -> {
                 purge.names().forEach(prefix -> addPrefix(prefix, epoch));
                 lastOfPrefix = index;

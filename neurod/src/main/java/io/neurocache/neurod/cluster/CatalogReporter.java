@@ -10,6 +10,7 @@ import io.neurocache.edge.CacheInspector;
 import io.neurocache.edge.CacheInspector.StoredObject;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.coherence.LongUrls;
 import io.neurocache.edge.coherence.ObjectCatalog.Held;
 import io.neurocache.edge.environment.Worker;
 import io.neurocache.raft.ByteString;
@@ -32,6 +33,7 @@ import java.util.function.IntSupplier;
  *   <li>An upload is stored or removed. Other edges rely on that, so it is reported at once.
  *   <li>An object is among those with the most hits. The edges of a zone together report {@value
  *       #MAX_LISTED} a minute, so each pauses in proportion to its last report and to their number.
+ *       Visitors choose these keys, so {@linkplain LongUrls long ones} are never listed.
  *   <li>Once a minute the edge reads its entries. It removes those that it has evicted, and the
  *       oldest beyond {@value #MAX_LISTED}. That also repairs whatever was lost in a crash or at a
  *       limit.
@@ -53,10 +55,11 @@ public final class CatalogReporter {
     /** The limit of counted keys and of due uploads. */
     private static final int MAX_KEYS = 8 * MAX_LISTED;
 
-    /** The limits that matter if keys are long. */
-    private static final int MAX_COUNTED_CHARS = 2 << 20;
-
+    /** The limit of a report that matters if the keys of uploads are long. */
     private static final int MAX_REPORT_CHARS = 256 << 10;
+
+    /** A popular key counts towards the pace of reports once for each such part of it. */
+    private static final int CHARS_PER_PLACE = 128;
 
     /** In place of hits: removes a key from the catalog, unless it has an upload by then. */
     private static final int UNLIST = -1;
@@ -69,10 +72,8 @@ public final class CatalogReporter {
     private final EdgeCore edge;
     private final Worker worker;
 
-    /** The hits of each key since the last round. Guarded by this, like the next two. */
+    /** The hits of each key since the last round. Guarded by this, like the next. */
     private final Map<String, Integer> hits = new HashMap<>();
-
-    private int countedChars;
 
     /** The keys to report, with their hits. */
     private final SequencedMap<String, Integer> due = new LinkedHashMap<>();
@@ -120,11 +121,16 @@ public final class CatalogReporter {
         }
     }
 
-    /** Counts hits. When too many keys have some, those with the fewest are dropped. */
+    /**
+     * Counts hits, unless the key is {@linkplain LongUrls long}. When too many keys have some,
+     * those with the fewest are dropped.
+     */
     public synchronized void addHits(String key, int count) {
-        countedChars += hits.containsKey(key) ? 0 : key.length();
+        if (LongUrls.isLong(key)) {
+            return;
+        }
         hits.merge(key, count, CatalogReporter::sum);
-        if (hits.size() > MAX_KEYS || countedChars > MAX_COUNTED_CHARS) {
+        if (hits.size() > MAX_KEYS) {
             takeMostHit(hits.size() / 2).forEach(this::addHits);
         }
     }
@@ -141,7 +147,6 @@ public final class CatalogReporter {
                 .limit(count)
                 .forEach(each -> most.put(each.getKey(), each.getValue()));
         hits.clear();
-        countedChars = 0;
         return most;
     }
 
@@ -260,8 +265,11 @@ public final class CatalogReporter {
         if (tick >= roundTick && !hits.isEmpty() && hasRoom()) {
             Map<String, Integer> most = takeMostHit(MAX_LISTED);
             most.forEach(this::markDue);
-            long pauseTicks =
-                    (long) TICKS_PER_MINUTE * zoneSize.getAsInt() * most.size() / MAX_LISTED;
+            long places =
+                    most.keySet().stream()
+                            .mapToLong(key -> Math.ceilDiv(key.length(), CHARS_PER_PLACE))
+                            .sum();
+            long pauseTicks = places * TICKS_PER_MINUTE * zoneSize.getAsInt() / MAX_LISTED;
             maxPauseTicks = Math.min(2 * maxPauseTicks, Integer.MAX_VALUE);
             roundTick = tick + Math.min(maxPauseTicks, Math.max(MIN_PAUSE_TICKS, pauseTicks));
         }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.events;
 
+import io.neurocache.edge.coherence.LongUrls;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.neurod.events.archive.EventArchive;
 import io.neurocache.neurod.events.archive.EventArchive.Kind;
@@ -64,7 +65,7 @@ final class ArchiveWriter {
      * so only the node that was asked for such a purge records it.
      */
     void applied(Purge purge, long index, boolean isLeader) {
-        if (isLeader && !purge.isImmediate()) {
+        if (isLeader && !purge.isImmediate() && !LongUrls.areNamedBy(purge)) {
             record(purge, index);
         }
     }

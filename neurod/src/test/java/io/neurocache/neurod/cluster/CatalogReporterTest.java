@@ -280,4 +280,28 @@ class CatalogReporterTest {
         edge.pass(REVIEW);
         assertEquals(420, hits("k0"));
     }
+
+    @Test
+    void hitsOfLongKeysAreNotReported() throws IOException {
+        String key = "k".repeat(257);
+        fill(key);
+        reporter.addHits(key, 1000);
+        edge.pass(REVIEW);
+        assertEquals(List.of(), reports);
+    }
+
+    @Test
+    void longerKeysAreReportedLessOften() throws IOException {
+        zoneSize = 1000;
+        String key = "k".repeat(256);
+        fill(key);
+        for (int second = 1; second <= 840; second++) {
+            reporter.addHits(key, 1);
+            edge.pass(SECOND);
+            if (second == 240) {
+                reports.clear();
+            }
+        }
+        assertEquals(5, reports.size(), "a short key is reported once a minute");
+    }
 }
