@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.MappedCopy;
+import io.neurocache.edge.fill.OriginAllowance;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.Pins;
@@ -42,6 +43,7 @@ final class BodySender implements Exchange.Listener {
     private static final long PIN_MILLIS = 250;
 
     private final Exchange exchange;
+    private final OriginAllowance allowance;
     private final BodyReader source;
     private final List<BodyPart> parts;
     private final String after;
@@ -60,17 +62,20 @@ final class BodySender implements Exchange.Listener {
     /**
      * Creates a sender; {@link #progress} starts it.
      *
+     * @param allowance is credited with the bytes that are sent
      * @param source released when the exchange is closed
      * @param after sent after the last part, in ISO-8859-1
      * @param trailers called after the last byte
      */
     BodySender(
             Exchange exchange,
+            OriginAllowance allowance,
             BodyReader source,
             List<BodyPart> parts,
             String after,
             Supplier<Fields> trailers) {
         this.exchange = exchange;
+        this.allowance = allowance;
         this.source = source;
         this.parts = parts;
         this.after = after;
@@ -123,6 +128,7 @@ final class BodySender implements Exchange.Listener {
                 return abort();
             }
             sentOfPart += bytes.readableBytes();
+            allowance.sent(exchange.visitor().address(), bytes.readableBytes());
 
             boolean isSmall =
                     state == BodyReader.State.COMPLETE

@@ -297,6 +297,23 @@ public final class Cache {
         Relay.forward(this, exchange, request, reason);
     }
 
+    /**
+     * Returns whether a request has to be passed on unchanged, because a fill could fetch more than
+     * its client takes and that client is over its allowance. Counts the request if so. The
+     * requests of a peer are checked by that peer.
+     */
+    boolean deniesFill(Exchange exchange, CacheRequest request) {
+        boolean isDenied = request.peer() == null && isOverAllowance(exchange);
+        if (isDenied) {
+            counters.overAllowance.increment();
+        }
+        return isDenied;
+    }
+
+    boolean isOverAllowance(Exchange exchange) {
+        return fills.allowance().isExceeded(exchange.visitor().address());
+    }
+
     /** Returns whether a trusted proxy says who has signed in. The response is then personal. */
     public boolean namesUser(Exchange exchange, RequestHead request) {
         return sender(exchange) == UpstreamFields.Sender.TRUSTED_PROXY

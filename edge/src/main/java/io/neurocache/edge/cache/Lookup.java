@@ -408,8 +408,15 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         return !head.method().equals("HEAD")
                 && !Storability.asksForEvents(head)
                 && !cache.fills.isTooLarge(key())
+                && !isOverAllowance()
                 && !(Conditional.mayGetPartialResponse(head.fields())
                         && (!Storability.mayCollapse(head) || cache.fills.isUncacheable(key())));
+    }
+
+    /** Returns whether the client may not want the whole body, and may not have it fetched. */
+    private boolean isOverAllowance() {
+        return (head().method().equals("HEAD") || Conditional.mayGetPartialResponse(head().fields()))
+                && cache.deniesFill(exchange, request);
     }
 
     private void askUpstream(boolean byFill) {
@@ -429,6 +436,8 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         stale = found;
         waitingSinceNanos = cache.clock.nanoTime();
         if (request.route() != null && (Relay.hasLogin(exchange, request) || isPrivate())) {
+            forward();
+        } else if (found != null && request.route() != null && isOverAllowance()) {
             forward();
         } else {
             cache.fills.fetch(this);

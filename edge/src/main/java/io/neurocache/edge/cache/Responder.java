@@ -38,6 +38,7 @@ final class Responder {
     /** Age, Cache-Status, Content-Length and Content-Range. */
     private static final int MAX_OWN_LINES = 4;
 
+    private final Cache cache;
     private final Exchange exchange;
     private final CacheRequest cacheRequest;
     private final SelectedResponse selected;
@@ -47,7 +48,8 @@ final class Responder {
 
     private Supplier<Fields> trailers = () -> Fields.EMPTY;
 
-    private Responder(Exchange exchange, CacheRequest cacheRequest, SelectedResponse selected) {
+    private Responder(Cache cache, Exchange exchange, CacheRequest cacheRequest, SelectedResponse selected) {
+        this.cache = cache;
         this.exchange = exchange;
         this.cacheRequest = cacheRequest;
         this.selected = selected;
@@ -61,7 +63,7 @@ final class Responder {
             SelectedResponse selected,
             CacheStatus cacheStatus) {
         long now = cache.clock.millis();
-        Responder responder = new Responder(exchange, request, selected);
+        Responder responder = new Responder(cache, exchange, request, selected);
         long age = selected.head().freshness().currentAgeSeconds(now);
         responder.fields.add("Age", Long.toString(age));
         if (request.peer() == null) {
@@ -260,7 +262,7 @@ final class Responder {
 
     private void sendParts(List<BodyPart> parts, String after) {
         BodyReader body = selected.body();
-        BodySender sender = new BodySender(exchange, body, parts, after, trailers);
+        BodySender sender = new BodySender(exchange, cache.fills.allowance(), body, parts, after, trailers);
 
         exchange.setListener(sender);
         body.follow(sender::progress);

@@ -45,6 +45,7 @@ final class SliceLookup implements WaitingRequest {
     private final Cache cache;
     private final Exchange exchange;
     private final CacheRequest request;
+    private boolean mayFetch = true;
     private Runnable onDone = () -> {};
     private Runnable whenGone = () -> {};
     private Pins.@Nullable Pin pin;
@@ -91,6 +92,11 @@ final class SliceLookup implements WaitingRequest {
         });
     }
 
+    /** Makes {@link #start} look only in the slab. */
+    void forbidFetch() {
+        mayFetch = false;
+    }
+
     /** Runs an action when it is done, which may be within this call, unless it is closed. */
     void start(Runnable action) {
         onDone = action;
@@ -104,7 +110,7 @@ final class SliceLookup implements WaitingRequest {
             cache.scrubber.served(handle);
             cache.store.served(handle);
             done(SelectedResponse.published(cache.store, handle, head, Fields.EMPTY));
-        } else if (request.route() == null || request.isOnlyIfCached()) {
+        } else if (request.route() == null || request.isOnlyIfCached() || !mayFetch || cache.deniesFill(exchange, request)) {
             done(null);
         } else {
             cache.fills.fetch(this);

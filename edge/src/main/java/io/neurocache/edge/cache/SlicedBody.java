@@ -48,7 +48,12 @@ import org.jspecify.annotations.Nullable;
  * the same, but the origin   look again, and fetch it whole:  the same
  * has just sent the head     servers differ or ignore ranges
  * not storable, or an error  the request is forwarded         the rest is relayed
+ * missing, and the client    the same                         the same
+ * is over its allowance
  * </pre>
+ *
+ * <p>Of several ranges, only the first one has its missing slices fetched. The others are relayed,
+ * because sixteen ranges of two bytes could otherwise cost 32 slices.
  *
  * <p>Only a {@link VersionCheck} decides that the head is purged or removed.
  *
@@ -89,6 +94,9 @@ final class SlicedBody implements BodyReader {
     private @Nullable Rest rest;
     private Runnable onProgress = () -> {};
     private OptionalLong refusedNanos = OptionalLong.empty();
+    /** The first range of the request. A missing slice is fetched whole only for this one. */
+    private ByteRanges.@Nullable Single firstPart;
+
     private boolean isPaused;
     private boolean isHeadNew;
     private boolean hasRead;
@@ -120,6 +128,7 @@ final class SlicedBody implements BodyReader {
             Responder.send(cache, exchange, request, whole, status);
             return;
         }
+        firstPart = part;
         if (Signatures.isSigned(request.head())) {
             // The origin would reject the request for a missing slice, and the body would end
             // there.
@@ -276,15 +285,17 @@ final class SlicedBody implements BodyReader {
         while (!held.isEmpty() && held.getFirst().slice.first() != wanted.first()) {
             closeFirst();
         }
+        boolean mayFetch = firstPart != null && end == firstPart.last() + 1;
         if (held.isEmpty()) {
-            add(wanted);
+            add(wanted, mayFetch);
         }
         SliceLookup first = held.getFirst();
         while ((!first.isDone() || first.filled != null)
                 && refusedNanos.isEmpty()
                 && held.size() < maxHeld()
-                && held.getLast().slice.last() + 1 < end) {
-            add(slices.at(held.getLast().slice.last() + 1));
+                && held.getLast().slice.last() + 1 < end
+                && !cache.isOverAllowance(exchange)) {
+            add(slices.at(held.getLast().slice.last() + 1), mayFetch);
         }
         return first;
     }
@@ -295,8 +306,11 @@ final class SlicedBody implements BodyReader {
         return max == 0 ? MAX_HELD_SLICES : Math.clamp(max / 2, 1, MAX_HELD_SLICES);
     }
 
-    private void add(Slice slice) {
+    private void add(Slice slice, boolean mayFetch) {
         held.add(new SliceLookup(cache, exchange, toOrigin, slice));
+        if (!mayFetch) {
+            held.getLast().forbidFetch();
+        }
         isSeeking = true;
         held.getLast().start(this::progress);
         isSeeking = false;

@@ -85,6 +85,7 @@ public final class ActiveFills {
     /** Keys whose origin does not send the slices of its response. */
     private final UncacheableKeys unsliced = new UncacheableKeys();
 
+    private final OriginAllowance allowance;
     private final PrivateKeys privateKeys = new PrivateKeys(uncacheable);
     private final ConcurrentHashMap<String, Fill> joinable = new ConcurrentHashMap<>();
 
@@ -114,6 +115,7 @@ public final class ActiveFills {
         this.context = context;
         this.counters = context.counters();
         this.clock = context.clock();
+        this.allowance = new OriginAllowance(clock);
     }
 
     /** Joins a running fill or starts one. Called on the request's event loop. */
@@ -401,6 +403,11 @@ public final class ActiveFills {
     /** Returns whether the last response for a key was not stored, so that none waits for it. */
     public boolean isUncacheable(String key) {
         return uncacheable.contains(key, clock.nanoTime());
+    }
+
+    /** Returns the account of the bytes that fills have fetched for clients in vain. */
+    public OriginAllowance allowance() {
+        return allowance;
     }
 
     public PrivateKeys privateKeys() {

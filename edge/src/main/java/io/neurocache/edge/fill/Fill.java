@@ -87,6 +87,8 @@ import org.jspecify.annotations.Nullable;
  * ends if new requests can no longer join, if too many such fills run, or if much of the body is
  * missing and no client has requested the object before.
  *
+ * <p>What a fill fetches is charged to the client that started it ({@link FetchCharge}).
+ *
  * <p>Confined to one event loop, that of the initiator, except for the methods that say otherwise.
  */
 final class Fill implements OriginListener {
@@ -111,6 +113,7 @@ final class Fill implements OriginListener {
     private final @Nullable Validation validation;
 
     private final FetchPath path;
+    private final FetchCharge charge;
 
     private final List<Runnable> whenClosed = new ArrayList<>(1);
     private State state = State.AWAITING_HEAD;
@@ -177,6 +180,7 @@ final class Fill implements OriginListener {
         this.request = request;
         this.loop = loop;
         this.client = request.caller().client();
+        this.charge = new FetchCharge(fills.allowance(), request);
         this.number = number;
         this.startMillis = fills.clock.millis();
         this.purgeGuard =
@@ -260,6 +264,7 @@ final class Fill implements OriginListener {
                             ? origins.responseTimeout()
                             : request.timeout());
             FetchRequest fetch = request.toFetch(fills.upstreams.requests(), path, validation);
+            charge.started();
             call = fills.upstreams.fetch(loop, fetch, this);
             isSent = true;
         } finally {
@@ -448,6 +453,7 @@ final class Fill implements OriginListener {
         ResponseHead head = peerInfo() == null ? Slicing.withoutField(received) : received;
         long now = Math.max(startMillis, fills.clock.millis());
 
+        charge.responded(source(), bodyLength);
         Validation stale = validation;
         Route route = request.client().route();
         PeerResponseInfo peer = peerInfo();
@@ -489,7 +495,11 @@ final class Fill implements OriginListener {
                             peer == null && slice == null
                                     ? Slicing.headOf(fills, request, store, bodyLength)
                                     : null;
-                    if (sliced == null) {
+                    // A peer gets the head of slices in any case, because it fetches only those.
+                    if (charge.isDenied() && (sliced == null || !request.isForPeer())) {
+                        fills.counters.overAllowance.increment();
+                        relay(head, bodyLength, Storability.Reason.OVER_ALLOWANCE);
+                    } else if (sliced == null) {
                         store(head, store, StoredHead.Provenance.ORIGIN, bodyLength);
                     } else {
                         store(sliced.head(), sliced, StoredHead.Provenance.ORIGIN, 0);
@@ -549,6 +559,7 @@ final class Fill implements OriginListener {
             relay(received, bodyLength, obstacle);
             return;
         }
+        charge.storing(bodyLength);
         BodyWriter writer =
                 new BodyWriter(fills.store, placement.key(), meta, bodyLength, loop, this::written);
         FillBody body =
@@ -574,7 +585,10 @@ final class Fill implements OriginListener {
                 delivery.stream(current, source());
                 current.isDelivered = true;
             }
-            if (current.writer.result() != WriteResult.OK && state == State.STREAMING) {
+            if (!hasEnded && current.writer.isActive() && charge.isDenied()) {
+                current.passOnOverAllowance();
+                detach();
+            } else if (current.writer.result() != WriteResult.OK && state == State.STREAMING) {
                 current.overflow(request);
                 detach();
             } else if (isComplete && current.writer.isDone()) {
@@ -594,8 +608,10 @@ final class Fill implements OriginListener {
     public void data(ByteBuf data) {
         FillResponse current = response;
         if (state == State.RELAYING && relay != null) {
+            charge.relayed(data.readableBytes());
             relay.data(data);
         } else if (state == State.STREAMING && current != null) {
+            charge.received(data.readableBytes());
             if (current.body.append(data) && call != null) {
                 isPaused = true;
                 call.pause();
@@ -649,7 +665,7 @@ final class Fill implements OriginListener {
     }
 
     private void relay(ResponseHead head, long bodyLength, Storability.Reason reason) {
-        if (Storability.mayCollapse(request.head())) {
+        if (Storability.mayCollapse(request.head()) && reason != Storability.Reason.OVER_ALLOWANCE) {
             fills.markUncacheable(request, head.status());
         }
         if (validation != null) {
@@ -769,6 +785,7 @@ final class Fill implements OriginListener {
             return;
         }
         state = State.CLOSED;
+        charge.close();
         reportForwarded(false);
         if (patience != null) {
             patience.cancel(false);

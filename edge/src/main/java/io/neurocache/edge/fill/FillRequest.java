@@ -67,6 +67,11 @@ public record FillRequest(
         return client.visitor().isPrefetching(head());
     }
 
+    /** Returns whether another edge has sent the request for one of its clients. */
+    boolean isForPeer() {
+        return firstHop == Hop.SHIELD || firstHop == Hop.PREVIOUS_OWNER;
+    }
+
     /** Returns whether a client may wait longer for the origin than a shared fetch does. */
     boolean mayWaitLonger() {
         return origins != null

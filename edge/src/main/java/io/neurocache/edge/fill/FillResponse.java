@@ -138,6 +138,14 @@ final class FillResponse {
         body.overflow();
     }
 
+    /** Stops storing, so that the rest is fetched only as fast as the readers take it. */
+    void passOnOverAllowance() {
+        writer.stop();
+        fills.counters.overAllowance.increment();
+        fills.history.notStored(placement.cacheKey(), Storability.Reason.OVER_ALLOWANCE);
+        body.overflow();
+    }
+
     void notStored(Storability.Reason reason) {
         fills.counters.notStored.increment();
         fills.history.notStored(placement.cacheKey(), reason);

@@ -19,6 +19,10 @@ public final class EdgeCounters extends Counters {
             cache("not_stored", "Cacheable responses not stored for lack of space.");
     public final LongAdder notAdmitted =
             cache("not_admitted", "Responses that the eviction policy did not admit.");
+    public final LongAdder overAllowance =
+            cache(
+                    "over_allowance",
+                    "Requests passed on because too much was fetched in vain for their client.");
     public final LongAdder compressed =
             cache("compressed", "Responses compressed in the background.");
     public final LongAdder compressionsDropped =

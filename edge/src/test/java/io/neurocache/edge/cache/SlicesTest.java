@@ -346,7 +346,7 @@ class SlicesTest {
         int late = parts.indexOf(new String(FileOrigin.bytes(1, 200_000, 100), ISO_8859_1));
         int early = parts.indexOf(new String(FileOrigin.bytes(1, 32_760, 20), ISO_8859_1));
         assertTrue(0 < late && late < early, late + " " + early);
-        assertEquals(6, requests());
+        assertEquals(5, requests(), "the second range spans two slices, but is requested as it is");
         assertEquals(206, get("Range", "bytes=0-0", "If-Range", "\"1\"").statusCode());
         assertWhole(1, "Range", "bytes=0-0", "If-Range", "\"0\"");
     }

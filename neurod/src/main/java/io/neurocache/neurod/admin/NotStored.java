@@ -74,7 +74,7 @@ final class NotStored {
                     CREDENTIAL,
                     SELECTOR ->
                     Decider.REQUEST;
-            case TOO_LARGE, NO_ROOM, NOT_READ, NOT_ADMITTED -> Decider.CACHE;
+            case TOO_LARGE, NO_ROOM, NOT_READ, OVER_ALLOWANCE, NOT_ADMITTED -> Decider.CACHE;
             case INTERIM, PARTIAL, ONE_REQUEST, STATUS -> Decider.ORIGIN;
             case NO_STORE, NOT_UNDERSTOOD, PRIVATE, STREAM, VARY, TAGS, SET_COOKIE, NOT_REUSABLE ->
                     Decider.RESPONSE;
@@ -128,6 +128,8 @@ final class NotStored {
             case TOO_LARGE -> "It is larger than the cache accepts.";
             case NO_ROOM -> "The cache had no space for it.";
             case NOT_READ -> "It is large, and its first client did not read it to the end.";
+            case OVER_ALLOWANCE ->
+                    "It is large, and its client has left too many downloads unread.";
             case NOT_ADMITTED -> "The cache is full of pages that are requested more often.";
         };
     }
@@ -184,6 +186,8 @@ final class NotStored {
             case SET_COOKIE -> withoutCookie(report);
             case TOO_LARGE -> larger(report);
             case NOT_READ -> Change.of("Nothing has to change: the next request stores it.");
+            case OVER_ALLOWANCE ->
+                    Change.of("Nothing has to change: the request of another client stores it.");
             case NO_ROOM, NOT_ADMITTED ->
                     new Change("Use a larger cache:", "--slab-size 4g", Target.OPTIONS);
         };

@@ -47,6 +47,7 @@ class ExplainTest {
             Set.of(
                     "no-room",
                     "not-read",
+                    "over-allowance",
                     "not-admitted",
                     "no-route",
                     "origin-failed",
@@ -628,6 +629,23 @@ class ExplainTest {
                 };
                 rig.begin("GET", "/chat", "", upgrade);
                 assertEquals("interim", code(explain(rig, origins, "/chat")));
+            }
+        }
+    }
+
+    @Test
+    void explainsALargeResponseForAClientOverItsAllowance() throws Exception {
+        FakeOrigin.Script script =
+                FakeOrigin.always(
+                        FakeOrigin.lines(
+                                "HTTP/1.1 200 OK", FRESH, "Content-Length: 1500000", "", "ab"));
+        try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
+            Origins origins = origins(origin);
+            try (VirtualEdge rig = VirtualEdge.start(folder, origins.routes())) {
+                for (int i = 0; i <= 70; i++) {
+                    rig.begin("/film" + i).disconnect();
+                }
+                assertEquals("over-allowance", code(explain(rig, origins, "/film70")));
             }
         }
     }

@@ -38,6 +38,7 @@ class ArchiveWriterTest {
     void theLeaderRecordsPurgesAndAnyNodeTheKeysThatItWasAskedFor() {
         purge(Target.PREFIX, false, "a/follower");
         purge(Target.KEYS, true, "a/put");
+        purge(Target.TAGS, true, "neurocache-url-" + "0".repeat(32));
         purge(Target.PREFIX, true, "//a/img/");
         purge(Target.PREFIX, true, "//a:8080/img/");
         purge(Target.PREFIX, true, "a/img/");

@@ -1,0 +1,205 @@
+package io.neurocache.edge.cache;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.testing.Call;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.FileOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a client can make an origin send without taking it, with the limits of production. */
+class OriginAllowanceTest {
+    private static final long MIB = 1 << 20;
+    private static final long SLICE = 2 * MIB;
+    private static final String FROM = "X-Forwarded-For";
+    private static final String CHUNKED = "Transfer-Encoding: chunked\r\n\r\n";
+    private static final String WITHOUT_RANGES = "Cache-Control: max-age=3600\r\nETag: \"%d\"\r\n";
+
+    private final FileOrigin file = new FileOrigin(1000 * MIB);
+    private volatile Conversation.Answer answer = file;
+    private final FakeOrigin origin =
+            FakeOrigin.inMemory(FakeOrigin.each((request, with) -> answer.to(request, with)));
+    private VirtualEdge rig;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws IOException {
+        file.fields = WITHOUT_RANGES + "Accept-Ranges: bytes\r\n";
+        Routes routes =
+                new Routes(
+                        new HostMap<>(Map.of()),
+                        EdgeRig.routes(origin.address()).list(),
+                        List.of(AddressRange.parse("127.0.0.0/8")));
+        rig = VirtualEdge.start(folder, routes, Limits.DEFAULTS, 256 * MIB);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        try (origin) {
+            rig.close();
+        }
+    }
+
+    private Call beginRange(long first, int count, String address) {
+        String range = "bytes=" + first + "-" + (first + count - 1);
+        return rig.begin("GET", "/film", "", "Range", range, FROM, address);
+    }
+
+    private HttpResponse<byte[]> assertRange(long first, int count, String address)
+            throws IOException {
+        HttpResponse<byte[]> response = beginRange(first, count, address).bytes();
+        assertEquals(206, response.statusCode());
+        assertArrayEquals(FileOrigin.bytes(1, first, count), response.body());
+        return response;
+    }
+
+    private void assertOriginSentLessThan(long mebibytes) {
+        long sent = file.sentBytes.getAndSet(0);
+        assertTrue(sent < mebibytes * MIB, "the origin sent " + sent / MIB + " MiB");
+    }
+
+    private static String cacheStatus(HttpResponse<?> response) {
+        return response.headers().firstValue("Cache-Status").orElseThrow();
+    }
+
+    private boolean isStoredFor(long slice, String address) throws IOException {
+        assertRange(slice * SLICE, 1, address);
+        return cacheStatus(assertRange(slice * SLICE, 1, address)).contains("; hit");
+    }
+
+    @Test
+    void onlyTheFirstOfSeveralRangesFetchesWholeSlices() throws IOException {
+        String ranges =
+                IntStream.rangeClosed(1, 16)
+                        .mapToObj(i -> (6 * i * SLICE - 1) + "-" + 6 * i * SLICE)
+                        .collect(Collectors.joining(","));
+        HttpResponse<byte[]> response =
+                rig.begin("GET", "/film", "", "Range", "bytes=" + ranges).bytes();
+        assertEquals(206, response.statusCode());
+        assertOriginSentLessThan(5);
+    }
+
+    @Test
+    void rangesOverTheAllowanceAreServedUnchangedUntilTheDebtIsForgiven() throws IOException {
+        for (int slice = 0; slice < 100; slice++) {
+            assertRange(slice * SLICE, 1, "2001:db8::" + slice);
+        }
+        assertOriginSentLessThan(68);
+        assertFalse(isStoredFor(200, "2001:db8::1"));
+        assertTrue(isStoredFor(0, "2001:db8::1"), "hits continue");
+        assertTrue(isStoredFor(201, "192.0.2.1"), "others are not affected");
+        assertRange(SLICE - 5, (int) SLICE, "2001:db8::1");
+        assertRange(202 * SLICE - 5, 10, "2001:db8::1");
+        assertTrue(rig.edge().counters().overAllowance.sum() > 60);
+
+        rig.pass(Duration.ofMinutes(1));
+        assertTrue(isStoredFor(203, "2001:db8::1"));
+    }
+
+    @Test
+    void concurrentRangesShareOneAllowance() throws IOException {
+        assertRange(0, 1, "192.0.2.1");
+        file.before = (_, with) -> with.pause(Duration.ofSeconds(1));
+        List<Call> calls = new ArrayList<>();
+        for (int slice = 1; slice <= 100; slice++) {
+            calls.add(beginRange(slice * SLICE, 1, "192.0.2.1"));
+        }
+        for (Call call : calls) {
+            assertEquals(206, call.bytes().statusCode());
+        }
+        assertOriginSentLessThan(68);
+    }
+
+    @Test
+    void aViewerWhoTakesWhatIsFetchedNeverExceedsTheAllowance() throws IOException {
+        for (int slice = 0; slice < 40; slice++) {
+            assertEquals(206, beginRange(slice * SLICE, (int) SLICE, "192.0.2.1").bytes().statusCode());
+        }
+        assertTrue(isStoredFor(100, "192.0.2.1"));
+    }
+
+    @Test
+    void conditionalRequestsOverTheAllowanceReachTheOriginUnchanged() throws IOException {
+        file.length = MIB;
+        for (int i = 0; i < 150; i++) {
+            assertEquals(304, rig.get("/file?" + i, "If-None-Match", "\"1\"").statusCode());
+        }
+        assertOriginSentLessThan(68);
+        rig.get("/small");
+        assertTrue(cacheStatus(rig.get("/small")).contains("; hit"), "pages are still stored");
+    }
+
+    @Test
+    void headRequestsOverTheAllowanceDoNotRefetchStaleResponses() throws IOException {
+        file.length = MIB;
+        file.fields = "Cache-Control: no-cache\r\nETag: \"%d\"\r\n";
+        file.tag = () -> origin.requests().size() * 2;
+        rig.get("/file");
+        for (int i = 0; i < 150; i++) {
+            assertEquals(200, rig.send("HEAD", "/file", "").statusCode());
+        }
+        assertOriginSentLessThan(68);
+    }
+
+    @Test
+    void downloadsThatAreNotReadAreFetchedAtTheClientsPaceOverTheAllowance() throws IOException {
+        file.length = 24 * MIB;
+        file.fields = WITHOUT_RANGES;
+        assertStalledDownloadsCostLessThan(90);
+        HttpResponse<byte[]> passed = rig.begin("GET", "/file", "").bytes();
+        assertEquals(file.length, passed.body().length);
+        assertTrue(cacheStatus(passed).contains("over-allowance"), cacheStatus(passed));
+    }
+
+    @Test
+    void soAreDownloadsOfUnknownLength() throws IOException {
+        byte[] piece = new byte[64 << 10];
+        answer =
+                (request, with) -> {
+                    file.before.to(request, with);
+                    with.send("HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\n" + CHUNKED);
+                    for (long sent = 0; sent < 24 * MIB; sent += piece.length) {
+                        file.sentBytes.addAndGet(piece.length);
+                        with.send("10000\r\n");
+ with.send(piece);
+ with.send("\r\n");
+                    }
+                    with.send("0\r\n\r\n");
+                };
+        assertStalledDownloadsCostLessThan(110);
+        assertEquals(24 * MIB, rig.begin("GET", "/file", "").bytes().body().length);
+    }
+
+    private void assertStalledDownloadsCostLessThan(long mebibytes) {
+        file.before = (_, with) -> with.pause(Duration.ofMillis(1));
+        List<Call> calls = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            calls.add(rig.begin("/file?" + i));
+            calls.getLast().stopReading();
+            rig.pass(Duration.ofMillis(100));
+        }
+        calls.forEach(Call::disconnect);
+        assertOriginSentLessThan(mebibytes);
+    }
+}
