@@ -32,7 +32,6 @@ module io.neurocache.edge {
     requires org.slf4j;
     requires spring.security.crypto;
     requires java.xml;
-    requires jdk.management;
 
     exports io.neurocache.edge;
     exports io.neurocache.edge.access;

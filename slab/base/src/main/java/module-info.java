@@ -7,6 +7,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 module io.neurocache.base {
+    requires jdk.management;
     requires static transitive org.jspecify;
 
     exports io.neurocache.base;

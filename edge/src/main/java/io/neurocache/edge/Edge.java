@@ -2,6 +2,7 @@ package io.neurocache.edge;
 
 import io.netty.channel.ReflectiveChannelFactory;
 import io.neurocache.base.Check;
+import io.neurocache.base.OpenFiles;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginStats;
@@ -108,7 +109,7 @@ public final class Edge extends EdgeCore {
                     new OriginPool(
                             threads.group(),
                             new ReflectiveChannelFactory<>(threads.clientChannel()),
-                            MemoryBudget.originSockets(),
+                            OpenFiles.ofProcess().originSockets(),
                             options),
                     new PeerPool(
                             threads.group(),

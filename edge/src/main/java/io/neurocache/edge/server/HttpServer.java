@@ -13,6 +13,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.neurocache.base.Check;
+import io.neurocache.base.OpenFiles;
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.server.limits.MemoryBudget;
@@ -85,7 +86,7 @@ public final class HttpServer implements AutoCloseable {
         var counters = new ServerCounters();
         var memory =
                 new MemoryBudget(
-                        options.limits(), threads.group(), counters, MemoryBudget.socketsPerSide());
+                        options.limits(), threads.group(), counters, OpenFiles.ofProcess().httpClients());
         return new HttpServer(
                 new ServerContext(options, threads.group(), handler, counters, memory), threads);
     }

@@ -1,15 +1,14 @@
 package io.neurocache.edge.server.limits;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.neurocache.base.Budget;
+import io.neurocache.base.OpenFiles;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.MappedBytes;
 import io.neurocache.edge.http.RequestHead;
-import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
@@ -46,9 +45,6 @@ public final class MemoryBudget {
 
     /** A little more than an idle HTTP/2 connection with TLS is charged. */
     private static final int BYTES_PER_CONNECTION = 40 << 10;
-
-    /** Descriptors for fills, idle connections to origins, Raft and files. */
-    private static final int RESERVED_FILES = 1_000;
 
     /** A connection to an origin, which may have TLS. */
     public static final int ORIGIN_CONNECTION_BYTES = 20 << 10;
@@ -95,24 +91,9 @@ public final class MemoryBudget {
     /** Returns how many TCP connections fit a budget and the process's limit on open files. */
     public static int connectionsFor(long budgetBytes) {
         return Math.clamp(
-                Math.min(socketsPerSide(), loopBytes(budgetBytes) / BYTES_PER_CONNECTION),
+                Math.min(OpenFiles.ofProcess().httpClients(), loopBytes(budgetBytes) / BYTES_PER_CONNECTION),
                 1,
                 Integer.MAX_VALUE);
-    }
-
-    /** Returns how many sockets the process may open to clients, and again to origins for them. */
-    public static long socketsPerSide() {
-        long files =
-                ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os
-                        ? os.getMaxFileDescriptorCount()
-                        : Integer.MAX_VALUE;
-        return (files - Math.min(files / 2, RESERVED_FILES)) / 2;
-    }
-
-    /** Returns how many sockets may lead to origins: those for clients, and more for fills. */
-    public static int originSockets() {
-        long relays = socketsPerSide();
-        return Math.clamp(relays + Math.min(relays / 2, RESERVED_FILES / 4), 1, Integer.MAX_VALUE);
     }
 
     private static long loopBytes(long budgetBytes) {

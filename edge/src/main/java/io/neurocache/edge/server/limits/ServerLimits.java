@@ -1,11 +1,14 @@
 package io.neurocache.edge.server.limits;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.OpenFiles;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestCheck;
 import io.neurocache.edge.http.RequestHead;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Limits on what a client may send or open.
@@ -25,6 +28,8 @@ public record ServerLimits(
         int streams,
         int uploadBytesPerSecond,
         long memoryBytes) {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerLimits.class);
+
     public ServerLimits {
         Check.argument(headerBytes >= 1024, "headerBytes must be at least 1024");
         Check.argument(uriBytes >= 64, "uriBytes must be at least 64");
@@ -39,10 +44,19 @@ public record ServerLimits(
         return RequestCheck.check(protocol, received, uriBytes, headerBytes);
     }
 
-    /** Returns the configured limits, and the others as this JVM can afford them. */
+    /** Returns the configured limits as far as open files allow, and the others as memory does. */
     public static ServerLimits of(Limits limits) {
         long memory = MemoryBudget.forHeap(Runtime.getRuntime().maxMemory());
         int connections = limits.getInt(Limit.MAX_CONNECTIONS);
+        int mostConnections = OpenFiles.ofProcess().httpClients();
+        if (connections > mostConnections) {
+            LOG.warn(
+                    "max-connections is {}, but the limit on open files allows only {}; raise it"
+                            + " with LimitNOFILE or ulimit -n",
+                    connections,
+                    mostConnections);
+            connections = mostConnections;
+        }
         return new ServerLimits(
                 limits.getInt(Limit.MAX_HEADER),
                 limits.getInt(Limit.MAX_URI),

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.neurocache.base.OpenFiles;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
@@ -177,10 +178,11 @@ class RaftPortLoadIT {
     @Test
     void servesBusyClientsNextTo10000IdleConnections() throws Exception {
         int silent = 10_000;
-        long limit = maxFiles();
-        boolean isEnough = limit > 2L * silent + 1_000;
-        if (!isEnough) {
-            silent = (int) Math.max(100, (limit - 1_500) / 2);
+        long limit = OpenFiles.ofProcess().limit();
+        // The rest of the port's share is for the busy clients and their requests.
+        int room = OpenFiles.ofProcess().raftClients() * 5 / 6;
+        if (room < silent) {
+            silent = room;
             System.err.println(
                     "RaftPortLoadIT: the limit of "
                             + limit
@@ -188,7 +190,7 @@ class RaftPortLoadIT {
                             + silent
                             + " silent connections in one process, not 10,000");
         }
-        assumeTrue(limit > 2_000, "too few files may be open: " + limit);
+        assumeTrue(limit > 8_000, "too few files may be open: " + limit);
         List<SocketChannel> open = new ArrayList<>();
         try {
             long before = used();
@@ -231,13 +233,6 @@ class RaftPortLoadIT {
             }
             return replies;
         }
-    }
-
-    private static long maxFiles() {
-        return java.lang.management.ManagementFactory.getOperatingSystemMXBean()
-                        instanceof com.sun.management.UnixOperatingSystemMXBean unix
-                ? unix.getMaxFileDescriptorCount()
-                : 0;
     }
 
     private static long used() {

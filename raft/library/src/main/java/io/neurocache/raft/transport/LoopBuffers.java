@@ -2,6 +2,7 @@ package io.neurocache.raft.transport;
 
 import io.netty.channel.Channel;
 import io.neurocache.base.Budget;
+import io.neurocache.base.OpenFiles;
 import io.neurocache.raft.wire.ByteSink;
 import java.net.InetSocketAddress;
 
@@ -18,7 +19,7 @@ public final class LoopBuffers {
     static final int READ_BYTES = 64 << 10;
 
     /** Each connection is charged at least its part of the memory, to limit the open files. */
-    private static final int MAX_CONNECTIONS = 12_000;
+    private static final int MAX_CONNECTIONS = OpenFiles.ofProcess().raftClients();
 
     private static final int HANDSHAKES_DIVISOR = 4;
 

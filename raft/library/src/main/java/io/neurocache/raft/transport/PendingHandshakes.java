@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.Future;
 import io.neurocache.base.Budget;
+import io.neurocache.base.OpenFiles;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -20,8 +21,8 @@ import org.slf4j.LoggerFactory;
 public final class PendingHandshakes {
     private static final Logger log = LoggerFactory.getLogger(PendingHandshakes.class);
 
-    /** The limit for connections, however much memory there is. */
-    public static final int MAX_CONNECTIONS = 512;
+    /** The limit for connections, however much memory there is. Each is an open file. */
+    public static final int MAX_CONNECTIONS = OpenFiles.ofProcess().raftHandshakes();
 
     public static final long HANDSHAKE_MILLIS = 5_000;
 

@@ -1,0 +1,51 @@
+package io.neurocache.neurod.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node with the limit on open files that many shells have. */
+class OpenFilesIT {
+    @TempDir Path folder;
+
+    @Test
+    void idleConnectionsToBothPortsLeaveTheNodeItsOwnFiles() throws Exception {
+        Path secret = Files.writeString(folder.resolve("secret"), "s".repeat(32));
+        List<SocketChannel> idle = new ArrayList<>();
+        try (NeurodProcess node =
+                NeurodProcess.launchWith(
+                        List.of("sh", "-c", "ulimit -n 1024 && exec \"$@\"", "sh"),
+                        "--edge-listen=127.0.0.1:0",
+                        "--raft-listen=127.0.0.1:0",
+                        "--raft-secret-file=" + secret,
+                        "--data-dir=" + folder.resolve("data"),
+                        "--slab-size=8m")) {
+            node.awaitReady();
+            for (int i = 0; i < 600; i++) {
+                for (int port : List.of(node.raftPort(), node.port())) {
+                    idle.add(SocketChannel.open(new InetSocketAddress("127.0.0.1", port)));
+                }
+            }
+            assertEquals(200, node.get("/health").statusCode());
+            try (Stream<Path> files = Files.list(Path.of("/proc", "" + node.pid(), "fd"))) {
+                long open = files.count();
+                assertTrue(open < 600, open + " files are open, and origins may need 294 more");
+            }
+            assertFalse(node.log().contains("Too many open files"), node::log);
+        } finally {
+            for (SocketChannel channel : idle) {
+                channel.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.neurocache.base;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+class OpenFilesTest {
+    @Test
+    void theSharesLeaveFilesForTheNodeItself() {
+        for (long limit = 256; limit < 1L << 40; limit += limit / 3) {
+            OpenFiles files = new OpenFiles(limit);
+            long sockets =
+                    (long) files.raftHandshakes()
+                            + files.raftClients()
+                            + files.httpClients()
+                            + files.originSockets();
+            assertTrue(limit - sockets >= Math.min(limit / 3, 750), "at a limit of " + limit);
+        }
+    }
+
+    @Test
+    void handshakesFollowTheLimit() {
+        assertEquals(64, new OpenFiles(1024).raftHandshakes());
+        assertEquals(512, new OpenFiles(524_288).raftHandshakes());
+    }
+}
