@@ -33,6 +33,7 @@ import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.events.NodeEvents;
+import io.neurocache.neurod.events.archive.EventArchive;
 import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.neurod.join.JoinApi;
 import io.neurocache.neurod.join.Joiner;
@@ -215,9 +216,10 @@ final class Node implements AutoCloseable {
 
             joiner = new Joiner(settings, raft, cluster, membership);
             open.add("joiner", joiner::close);
+            JoinApi joinApi = new JoinApi(joiner, (text, note) -> events.archive().add(EventArchive.Kind.CLUSTER, text, note));
             operators =
                     new OperatorHandler(
-                            metrics, membership, clusterConfig, settings, new JoinApi(joiner));
+                            metrics, membership, clusterConfig, settings, joinApi);
             edge.listen(
                     wasConfigured ? settings.origins().routes() : Routes.PENDING,
                     certificates.own(),

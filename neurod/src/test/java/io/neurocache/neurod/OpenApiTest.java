@@ -43,6 +43,8 @@ class OpenApiTest {
                     "/admin/raft",
                     "/admin/relay",
                     "/admin/invite",
+                    "/admin/invitations",
+                    "/admin/invitations/revoke",
                     "/admin/join",
                     "/admin/leave");
 

@@ -2,6 +2,7 @@ package io.neurocache.neuroctl.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
@@ -50,6 +51,42 @@ public sealed interface JoinCommand extends Action.OnEdge {
                     "run this on up to %s within %s; it gives full access to the cluster:"
                             .formatted(hosts, ttl));
             io.data(Map.of("invitation", invitation), List.of("sudo neuroctl join " + invitation));
+        }
+    }
+
+    @Command(
+            name = "invitation list",
+            header = "List the invitations, and the nodes that have used them.",
+            footer = {"neuroctl invitation list", "neuroctl invitation list --json"})
+    final class ListInvitations implements JoinCommand {
+        @Override
+        public void run(Io io) throws IOException {
+            io.list(
+                    "invitations",
+                    io.edge().json("/admin/invitations", AdminReply.Invitations.class).invitations(),
+                    "ID,EXPIRES,USED,BY",
+                    each ->
+                            List.of(
+                                    each.id(),
+                                    each.expires(),
+                                    each.usedBy().size() + " of " + each.uses(),
+                                    String.join(" ", each.usedBy())));
+        }
+    }
+
+    @Command(
+            name = "invitation revoke",
+            header = "Revoke an invitation. Nodes that have used it keep the secret.",
+            footer = {"neuroctl invitation list", "neuroctl invitation revoke 5f0c1a9e"})
+    @Action.Timeout("30s")
+    final class RevokeInvitation implements JoinCommand {
+        @Parameters(paramLabel = "ID", description = "Id of the invitation, from invitation list.")
+        String id = "";
+
+        @Override
+        public void run(Io io) throws IOException {
+            post(io.edge(), "/admin/invitations/revoke", Map.of("id", id));
+            io.result(Map.of("id", id), "revoked invitation " + id);
         }
     }
 

@@ -213,7 +213,12 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/admin/annotations" ->
                     post(exchange, Scope.PURGE, body -> annotate(exchange, body));
             case "/admin/reload" -> post(exchange, Scope.ADMIN, _ -> reloads.request(exchange));
-            case "/admin/invite", "/admin/join", "/admin/leave" ->
+            case "/admin/invitations" -> {
+                requireMethod(exchange, "GET", "GET, HEAD");
+                require(Scope.ADMIN, exchange);
+                joinApi.listInvitations(exchange);
+            }
+            case "/admin/invite", "/admin/invitations/revoke", "/admin/join", "/admin/leave" ->
                     post(exchange, Scope.ADMIN, body -> joinApi.handle(exchange, path, body));
             case "/admin/config" -> {
                 requireMethod(exchange, "GET or PUT", "GET, HEAD, PUT");

@@ -2,8 +2,8 @@ package io.neurocache.neurod.join;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.neurocache.base.Sha256;
 import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.Reply;
@@ -31,9 +31,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /**
- * Serves {@code /admin/invite}, {@code /admin/join} and {@code /admin/leave}, one request at a
+ * Serves {@code /admin/invite}, {@code /admin/invitations}, {@code /admin/join} and {@code /admin/leave}, one request at a
  * time. A rejection is one sentence with the status 409, and changes nothing.
  */
 public final class JoinApi {
@@ -46,13 +47,19 @@ public final class JoinApi {
     private final Joiner joiner;
     private final Settings settings;
     private final Invitations invitations;
+    private final BiConsumer<String, String> archive;
     private final BlockingRequests requests = new BlockingRequests("join-api", MAX_REQUESTS);
 
     private record Body(
-            String ttl, int uses, String invitation, String address, String zone, boolean force) {}
+            String ttl, int uses, String invitation, String address, String zone, boolean force, String id) {}
 
-    /** Creates the API, and lets the Raft port redeem invitations. */
-    public JoinApi(Joiner joiner) {
+    /**
+     * Creates the API, and lets the Raft port redeem invitations.
+     *
+     * @param archive gets the text and the note of an entry when an invitation is created, used or revoked
+     */
+    public JoinApi(Joiner joiner, BiConsumer<String, String> archive) {
+        this.archive = archive;
         this.joiner = joiner;
         this.settings = joiner.settings;
         this.invitations =
@@ -60,7 +67,7 @@ public final class JoinApi {
                         new ClusterStore(joiner.raft),
                         InstantSource.system(),
                         () -> joiner.secret().text());
-        joiner.raft.serveGuests(new Guests(joiner, invitations));
+        joiner.raft.serveGuests(new Guests(joiner, invitations, archive));
     }
 
     /** Responds to the request of an admin. Does not block. */
@@ -74,6 +81,13 @@ public final class JoinApi {
                         throw new RequestException("Invalid request: " + e.getMessage() + ".");
                     }
                 });
+    }
+
+    /** Responds to an admin with the invitations that have not ended. Does not block. */
+    public void listInvitations(Exchange exchange) {
+        requests.start(
+                exchange,
+                () -> Responses.json(exchange, new AdminReply.Invitations(invitations.list())));
     }
 
     private static Body parse(byte[] body) throws RequestException {
@@ -93,6 +107,7 @@ public final class JoinApi {
         }
         return switch (path) {
             case "/admin/invite" -> Map.of("invitation", invite(body).text());
+            case "/admin/invitations/revoke" -> Map.of("id", revoke(body.id));
             case "/admin/join" -> Map.of("node", join(Invitation.parse(body.invitation), body));
             default -> Map.of("node", leave(body));
         };
@@ -117,10 +132,20 @@ public final class JoinApi {
         String secret = HexFormat.of().formatHex(random);
         String rejection = invitations.add(secret, ttl, body.uses);
         rejectIf(!rejection.isEmpty(), rejection);
+        archive.accept("Invitation " + invitations.idOf(secret) + " was created",
+                "uses: " + body.uses + ", valid for " + Units.formatDuration(ttl));
         return new Invitation(
                 joiner.secret().authority().hash().substring(0, 2 * Invitation.BYTES),
                 secret,
                 joiner.raftAddress(body.address.isEmpty() ? joiner.host() : body.address));
+    }
+
+    private String revoke(String id) throws RequestException, IOException, InterruptedException {
+        rejectIf(
+                !invitations.revoke(id),
+                "No invitation has this ID: see neuroctl invitation list.");
+        archive.accept("Invitation " + id + " was revoked", "");
+        return id;
     }
 
     private void requireOpenPort() throws RequestException {
@@ -201,7 +226,7 @@ public final class JoinApi {
         Guests.Request request =
                 new Guests.Request(
                         invitation.secret(),
-                        Sha256.hex(joiner.secret().text() + joiner.raft.directoryId()),
+                        Guests.keyOf(joiner),
                         joiner.raftAddress(host).toString(),
                         joiner.secret().authority().hash());
         for (int tries = 1; ; tries++) {

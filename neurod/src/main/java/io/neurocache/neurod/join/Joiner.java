@@ -211,7 +211,7 @@ public final class Joiner implements AutoCloseable {
                 silent.add(each + " (" + e.getMessage() + ")");
                 continue;
             }
-            // Only a node that is not empty takes the probe for an invitation.
+            // Only a node that is not empty asks for an invitation.
             if (!reply.rejection().isEmpty()) {
                 members.add(each);
             } else if (reply.address().isEmpty()) {

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.Sha256;
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.KvRequest;
@@ -18,6 +20,7 @@ import io.neurocache.raft.ByteString;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -57,55 +60,89 @@ final class InvitationsTest {
         }
     }
 
+    private String redeem(String secret, String node) throws Exception {
+        return invitations.redeem(secret, node, "example.com:7000");
+    }
+
+    @Test
+    void theListShowsWhoUsedAnInvitationUntilItEnds() throws Exception {
+        invitations.add("short", HOUR, 1);
+        invitations.add("long", HOUR.multipliedBy(2), 2);
+        redeem("long", "b");
+        now = now.plus(HOUR);
+        assertEquals(
+                List.of(
+                        new AdminReply.Invitation(
+                                invitations.idOf("long"),
+                                "2026-01-01T02:00:00Z",
+                                2,
+                                List.of("example.com:7000"))),
+                invitations.list());
+        clusterSecret = "old\nnew";
+        assertEquals(List.of(), invitations.list());
+    }
+
+    @Test
+    void aRevokedInvitationAdmitsNoNodeAndOthersRemain() throws Exception {
+        invitations.add("revoked", HOUR, 2);
+        invitations.add("kept", HOUR, 2);
+        redeem("revoked", "b");
+        assertFalse(invitations.revoke(""));
+        assertTrue(invitations.revoke(invitations.idOf("revoked")));
+        assertNotEquals("", redeem("revoked", "b"));
+        assertNotEquals("", redeem("revoked", "c"));
+        assertEquals("", redeem("kept", "c"));
+    }
+
     @Test
     void eachNodeCountsOnce() throws Exception {
         assertEquals("", invitations.add("secret", HOUR, 2));
 
         assertEquals("", invitations.check("secret", "x"));
-        assertEquals("", invitations.redeem("secret", "b"));
-        assertEquals("", invitations.redeem("secret", "b"));
-        assertEquals("", invitations.redeem("secret", "c"));
-        assertEquals(USED_UP, invitations.redeem("secret", "d"));
-        assertEquals("", invitations.redeem("secret", "b"));
+        assertEquals("", redeem("secret", "b"));
+        assertEquals("", redeem("secret", "b"));
+        assertEquals("", redeem("secret", "c"));
+        assertEquals(USED_UP, redeem("secret", "d"));
+        assertEquals("", redeem("secret", "b"));
     }
 
     @Test
     void twoNodesCannotBothTakeTheLastUse() throws Exception {
         invitations.add("secret", HOUR, 1);
-        beforeWrites.add(() -> assertEquals("", invitations.redeem("secret", "c")));
+        beforeWrites.add(() -> assertEquals("", redeem("secret", "c")));
 
-        assertEquals(USED_UP, invitations.redeem("secret", "b"));
+        assertEquals(USED_UP, redeem("secret", "b"));
     }
 
     @Test
     void aForgedOrExpiredInvitationChangesNothing() throws Exception {
         invitations.add("secret", HOUR, 2);
-        invitations.redeem("secret", "b");
+        redeem("secret", "b");
         Content before = stored;
 
         assertEquals(
-                "The cluster does not know this invitation: it is mistyped or has expired.",
-                invitations.redeem(Sha256.hex("secret"), "c"));
+                "The cluster does not know this invitation: it is mistyped, revoked or expired.",
+                redeem(Sha256.hex("secret"), "c"));
         now = now.plus(HOUR);
-        assertEquals("This invitation has expired.", invitations.redeem("secret", "c"));
-        assertEquals("This invitation has expired.", invitations.redeem("secret", "b"));
+        assertEquals("This invitation has expired.", redeem("secret", "c"));
+        assertEquals("This invitation has expired.", redeem("secret", "b"));
         assertEquals(before, stored);
     }
 
     @Test
     void noInvitationOutlastsTheFirstStepOfARotation() throws Exception {
         invitations.add("secret", HOUR, 2);
-        invitations.redeem("secret", "b");
+        redeem("secret", "b");
         clusterSecret = "old\nnew";
 
-        assertNotEquals("", invitations.redeem("secret", "b"));
-        assertNotEquals("", invitations.redeem("secret", "c"));
+        assertNotEquals("", redeem("secret", "b"));
+        assertNotEquals("", redeem("secret", "c"));
     }
 
     @Test
     void theStoreHasOnlyHashes() throws Exception {
         invitations.add("the-secret", HOUR, 2);
-        invitations.redeem("the-secret", "the-node");
+        redeem("the-secret", "the-node");
 
         assertFalse(((Content.Value) stored).bytes().text().contains("the-"));
     }

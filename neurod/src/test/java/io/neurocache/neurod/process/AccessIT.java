@@ -148,6 +148,8 @@ class AccessIT {
         "GET, /admin/threads, read",
         "POST, /admin/reload, admin",
         "POST, /admin/invite, admin",
+        "GET, /admin/invitations, admin",
+        "POST, /admin/invitations/revoke, admin",
         "POST, /admin/join, admin",
         "POST, /admin/leave, admin",
         "GET, /admin/profile?seconds=1, read",

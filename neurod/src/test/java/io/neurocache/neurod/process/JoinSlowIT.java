@@ -24,7 +24,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -109,6 +111,46 @@ class JoinSlowIT {
         for (NeurodProcess node : nodes) {
             assertFalse(node.log().contains(token) || node.log().contains(secret("a")), node::log);
             assertFalse(node.log().contains(" ERROR "), node::log);
+        }
+    }
+
+    @Test
+    void anInvitationServesOnlyANodeIsRecordedAndCanBeRevoked() throws Exception {
+        NeurodProcess a = host("a");
+        NeurodProcess b = host("b");
+        nodes.forEach(NeurodProcess::awaitReady);
+        String revoked = invite(a, "1h");
+        String id = neuroctl(a, 0, "invitation", "list", "-o", "name").strip();
+
+        // A client that runs no node names the member itself, which does reply to the callback.
+        byte[] token = Base64.getUrlDecoder().decode(revoked.substring(4, revoked.indexOf('@')));
+        String authority = SharedSecret.of(List.of(secret("a"))).authority().hash();
+        Endpoint port = new Endpoint("127.0.0.1", a.raftPort());
+        String request =
+                AdminJson.write(
+                        Map.of(
+                                "invitation", HexFormat.of().formatHex(token, 16, 32),
+                                "node", "made up",
+                                "address", port.toString(),
+                                "authority", authority));
+        String reply =
+                new String(
+                        GuestClient.exchange(
+                                port, authority, request.getBytes(UTF_8), Duration.ofSeconds(60)),
+                        UTF_8);
+        assertTrue(reply.startsWith("{\"secret\":\"\"") && reply.contains("another node"), reply);
+
+        neuroctl(a, 0, "invitation", "revoke", id);
+        neuroctl(a, 1, "invitation", "revoke", id);
+        assertRejected(b, revoked, "", "revoked");
+
+        neuroctl(b, 0, "join", invite(a, "1h"));
+        String address = "127.0.0.1:" + b.raftPort();
+        String list = neuroctl(a, 0, "invitation", "list");
+        assertTrue(list.contains("1 of 1") && list.contains(address), list);
+        String events = text(send(a, "GET", "/admin/events?kinds=cluster", ""));
+        for (String entry : List.of(id + " was created", id + " was revoked", address + " got")) {
+            assertTrue(events.contains(entry), events);
         }
     }
 

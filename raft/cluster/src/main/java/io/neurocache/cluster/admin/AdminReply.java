@@ -188,4 +188,17 @@ public interface AdminReply {
 
     /** Why a node does not use a version; the problem is empty if it does. */
     record ConfigOutcome(int node, String problem) {}
+
+    /** The reply of {@code /admin/invitations}. */
+    public record Invitations(List<Invitation> invitations) {}
+
+    /**
+     * An invitation that has neither expired nor been revoked.
+     *
+     * @param id names it for a revocation and in the archive of events
+     * @param expires a time in ISO 8601
+     * @param uses the number of nodes that it admits in all
+     * @param usedBy the Raft addresses of the nodes that got the cluster's secret for it
+     */
+    public record Invitation(String id, String expires, int uses, List<String> usedBy) {}
 }
