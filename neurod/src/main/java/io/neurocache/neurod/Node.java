@@ -216,10 +216,12 @@ final class Node implements AutoCloseable {
 
             joiner = new Joiner(settings, raft, cluster, membership);
             open.add("joiner", joiner::close);
-            JoinApi joinApi = new JoinApi(joiner, (text, note) -> events.archive().add(EventArchive.Kind.CLUSTER, text, note));
-            operators =
-                    new OperatorHandler(
-                            metrics, membership, clusterConfig, settings, joinApi);
+            JoinApi joinApi =
+                    new JoinApi(
+                            joiner,
+                            (text, note) ->
+                                    events.archive().add(EventArchive.Kind.CLUSTER, text, note));
+            operators = new OperatorHandler(metrics, membership, clusterConfig, settings, joinApi);
             edge.listen(
                     wasConfigured ? settings.origins().routes() : Routes.PENDING,
                     certificates.own(),

@@ -242,7 +242,7 @@ final class Invalidator {
     private synchronized void purged(EventLoop loop, List<Pending> batch, Cluster.Outcome outcome) {
         switch (outcome) {
             case Cluster.Outcome.Unknown unknown
-            when unknown.reason() != Cluster.Reason.REJECTED -> {
+                    when unknown.reason() != Cluster.Reason.REJECTED -> {
                 // Only a purge that timed out is likely to have taken space in the log.
                 if (unknown.reason() != Cluster.Reason.TIMEOUT) {
                     addCredit(namesOf(batch).stream().mapToLong(Invalidator::costOf).sum());

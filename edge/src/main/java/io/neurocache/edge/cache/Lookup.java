@@ -415,7 +415,8 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
 
     /** Returns whether the client may not want the whole body, and may not have it fetched. */
     private boolean isOverAllowance() {
-        return (head().method().equals("HEAD") || Conditional.mayGetPartialResponse(head().fields()))
+        return (head().method().equals("HEAD")
+                        || Conditional.mayGetPartialResponse(head().fields()))
                 && cache.deniesFill(exchange, request);
     }
 

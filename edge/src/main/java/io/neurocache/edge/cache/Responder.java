@@ -48,7 +48,8 @@ final class Responder {
 
     private Supplier<Fields> trailers = () -> Fields.EMPTY;
 
-    private Responder(Cache cache, Exchange exchange, CacheRequest cacheRequest, SelectedResponse selected) {
+    private Responder(
+            Cache cache, Exchange exchange, CacheRequest cacheRequest, SelectedResponse selected) {
         this.cache = cache;
         this.exchange = exchange;
         this.cacheRequest = cacheRequest;
@@ -262,7 +263,8 @@ final class Responder {
 
     private void sendParts(List<BodyPart> parts, String after) {
         BodyReader body = selected.body();
-        BodySender sender = new BodySender(exchange, cache.fills.allowance(), body, parts, after, trailers);
+        BodySender sender =
+                new BodySender(exchange, cache.fills.allowance(), body, parts, after, trailers);
 
         exchange.setListener(sender);
         body.follow(sender::progress);

@@ -110,7 +110,10 @@ final class SliceLookup implements WaitingRequest {
             cache.scrubber.served(handle);
             cache.store.served(handle);
             done(SelectedResponse.published(cache.store, handle, head, Fields.EMPTY));
-        } else if (request.route() == null || request.isOnlyIfCached() || !mayFetch || cache.deniesFill(exchange, request)) {
+        } else if (request.route() == null
+                || request.isOnlyIfCached()
+                || !mayFetch
+                || cache.deniesFill(exchange, request)) {
             done(null);
         } else {
             cache.fills.fetch(this);

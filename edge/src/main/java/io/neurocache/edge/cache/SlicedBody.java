@@ -94,6 +94,7 @@ final class SlicedBody implements BodyReader {
     private @Nullable Rest rest;
     private Runnable onProgress = () -> {};
     private OptionalLong refusedNanos = OptionalLong.empty();
+
     /** The first range of the request. A missing slice is fetched whole only for this one. */
     private ByteRanges.@Nullable Single firstPart;
 

@@ -665,7 +665,8 @@ final class Fill implements OriginListener {
     }
 
     private void relay(ResponseHead head, long bodyLength, Storability.Reason reason) {
-        if (Storability.mayCollapse(request.head()) && reason != Storability.Reason.OVER_ALLOWANCE) {
+        if (Storability.mayCollapse(request.head())
+                && reason != Storability.Reason.OVER_ALLOWANCE) {
             fills.markUncacheable(request, head.status());
         }
         if (validation != null) {

@@ -77,7 +77,8 @@ public final class OriginAllowance {
 
     /** The start time serves as a seed, so that clients cannot choose whose slot they share. */
     private int slot(InetAddress address) {
-        long client = Budget.clientOf(address) instanceof Long network ? network : address.hashCode();
+        long client =
+                Budget.clientOf(address) instanceof Long network ? network : address.hashCode();
         return (int) Hashes.mix(client ^ startNanos) & (SLOTS - 1);
     }
 }

@@ -86,7 +86,10 @@ public final class HttpServer implements AutoCloseable {
         var counters = new ServerCounters();
         var memory =
                 new MemoryBudget(
-                        options.limits(), threads.group(), counters, OpenFiles.ofProcess().httpClients());
+                        options.limits(),
+                        threads.group(),
+                        counters,
+                        OpenFiles.ofProcess().httpClients());
         return new HttpServer(
                 new ServerContext(options, threads.group(), handler, counters, memory), threads);
     }

@@ -134,7 +134,8 @@ class OriginAllowanceTest {
     @Test
     void aViewerWhoTakesWhatIsFetchedNeverExceedsTheAllowance() throws IOException {
         for (int slice = 0; slice < 40; slice++) {
-            assertEquals(206, beginRange(slice * SLICE, (int) SLICE, "192.0.2.1").bytes().statusCode());
+            assertEquals(
+                    206, beginRange(slice * SLICE, (int) SLICE, "192.0.2.1").bytes().statusCode());
         }
         assertTrue(isStoredFor(100, "192.0.2.1"));
     }
@@ -182,8 +183,8 @@ class OriginAllowanceTest {
                     for (long sent = 0; sent < 24 * MIB; sent += piece.length) {
                         file.sentBytes.addAndGet(piece.length);
                         with.send("10000\r\n");
- with.send(piece);
- with.send("\r\n");
+                        with.send(piece);
+                        with.send("\r\n");
                     }
                     with.send("0\r\n\r\n");
                 };

@@ -63,7 +63,9 @@ public sealed interface JoinCommand extends Action.OnEdge {
         public void run(Io io) throws IOException {
             io.list(
                     "invitations",
-                    io.edge().json("/admin/invitations", AdminReply.Invitations.class).invitations(),
+                    io.edge()
+                            .json("/admin/invitations", AdminReply.Invitations.class)
+                            .invitations(),
                     "ID,EXPIRES,USED,BY",
                     each ->
                             List.of(

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves clients of the Raft port that have no certificate. A member gives the secret for a valid
  * invitation, after it has called back and found the same node at the address in the request. So
- * the address that the archive records is really that of the recipient. An empty node has no invitations, and shows its {@linkplain Founding vote}.
+ * the address that the archive records is really that of the recipient. An empty node has no
+ * invitations, and shows its {@linkplain Founding vote}.
  */
 final class Guests implements GuestHandler {
     /** Only asks for the vote, and for the hash of the node's key. */
@@ -53,7 +54,12 @@ final class Guests implements GuestHandler {
      * @param node for a {@link #PROBE}, the hash of the key that this node puts into its requests
      */
     record Reply(
-            String secret, String rejection, boolean retry, String address, String vote, String node) {
+            String secret,
+            String rejection,
+            boolean retry,
+            String address,
+            String vote,
+            String node) {
         static Reply rejecting(String rejection, boolean retry) {
             return new Reply("", rejection, retry, "", "", "");
         }
@@ -106,7 +112,8 @@ final class Guests implements GuestHandler {
         if (request.invitation.isEmpty()) {
             String node = Sha256.hex(keyOf(joiner));
             return joiner.isEmpty()
-                    ? new Reply("", "", false, joiner.voter().address(), joiner.voter().vote(), node)
+                    ? new Reply(
+                            "", "", false, joiner.voter().address(), joiner.voter().vote(), node)
                     : new Reply("", "This node needs an invitation.", false, "", "", node);
         }
         // Read first: if it changes from here on, the invitation is not found.
@@ -130,8 +137,7 @@ final class Guests implements GuestHandler {
         }
         String id = invitations.idOf(request.invitation);
         LOG.info("gave the cluster's secret for invitation {} to {}", id, address);
-        archive.accept("Invitation " + id + " was used",
-                address + " got the cluster's secret");
+        archive.accept("Invitation " + id + " was used", address + " got the cluster's secret");
         return new Reply(secret, "", false, "", "", "");
     }
 

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open invitations of the cluster: one value of the key-value store, which has no secrets.
- * Each change is a compare-and-set, so two nodes cannot both take the last use.
+ * The open invitations of the cluster: one value of the key-value store, which has no secrets. Each
+ * change is a compare-and-set, so two nodes cannot both take the last use.
  *
  * @param clusterSecret returns what an invitation is exchanged for. When that changes, all
  *     invitations end
@@ -50,7 +50,8 @@ record Invitations(ClusterStore store, InstantSource clock, Supplier<String> clu
 
     /** Adds an invitation, and drops the expired ones. Returns why it cannot, or "". */
     String add(String secret, Duration ttl, int uses) throws IOException, InterruptedException {
-        Entry added = new Entry(issuer(), clock.millis() + ttl.toMillis(), uses, List.of(), List.of());
+        Entry added =
+                new Entry(issuer(), clock.millis() + ttl.toMillis(), uses, List.of(), List.of());
         return change(all -> {
             all.values().removeIf(each -> !isValid(each));
             all.putIfAbsent(keyOf(secret), added);
@@ -70,7 +71,9 @@ record Invitations(ClusterStore store, InstantSource clock, Supplier<String> clu
                 .map(each ->
                         new AdminReply.Invitation(
                                 each.getKey().substring(0, ID_CHARS),
-                                Instant.ofEpochMilli(each.getValue().expiresMs).truncatedTo(ChronoUnit.SECONDS).toString(),
+                                Instant.ofEpochMilli(each.getValue().expiresMs)
+                                        .truncatedTo(ChronoUnit.SECONDS)
+                                        .toString(),
                                 each.getValue().uses,
                                 each.getValue().addresses))
                 .sorted(Comparator.comparing(AdminReply.Invitation::expires))
@@ -113,7 +116,8 @@ record Invitations(ClusterStore store, InstantSource clock, Supplier<String> clu
      * @param node a key that only the joining node knows; its retries count once
      * @param address its Raft address, for {@link #list}
      */
-    String redeem(String secret, String node, String address) throws IOException, InterruptedException {
+    String redeem(String secret, String node, String address)
+            throws IOException, InterruptedException {
         return change(all -> use(all, secret, node, address));
     }
 
@@ -132,7 +136,9 @@ record Invitations(ClusterStore store, InstantSource clock, Supplier<String> clu
         nodes.add(Sha256.hex(node));
         List<String> addresses = new ArrayList<>(entry.addresses);
         addresses.add(address);
-        all.put(keyOf(secret), new Entry(entry.issuer, entry.expiresMs, entry.uses, nodes, addresses));
+        all.put(
+                keyOf(secret),
+                new Entry(entry.issuer, entry.expiresMs, entry.uses, nodes, addresses));
         return "";
     }
 

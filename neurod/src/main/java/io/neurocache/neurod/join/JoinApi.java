@@ -34,8 +34,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * Serves {@code /admin/invite}, {@code /admin/invitations}, {@code /admin/join} and {@code /admin/leave}, one request at a
- * time. A rejection is one sentence with the status 409, and changes nothing.
+ * Serves {@code /admin/invite}, {@code /admin/invitations}, {@code /admin/join} and {@code
+ * /admin/leave}, one request at a time. A rejection is one sentence with the status 409, and
+ * changes nothing.
  */
 public final class JoinApi {
     private static final int MAX_REQUESTS = 16;
@@ -51,12 +52,19 @@ public final class JoinApi {
     private final BlockingRequests requests = new BlockingRequests("join-api", MAX_REQUESTS);
 
     private record Body(
-            String ttl, int uses, String invitation, String address, String zone, boolean force, String id) {}
+            String ttl,
+            int uses,
+            String invitation,
+            String address,
+            String zone,
+            boolean force,
+            String id) {}
 
     /**
      * Creates the API, and lets the Raft port redeem invitations.
      *
-     * @param archive gets the text and the note of an entry when an invitation is created, used or revoked
+     * @param archive gets the text and the note of an entry when an invitation is created, used or
+     *     revoked
      */
     public JoinApi(Joiner joiner, BiConsumer<String, String> archive) {
         this.archive = archive;
@@ -132,7 +140,8 @@ public final class JoinApi {
         String secret = HexFormat.of().formatHex(random);
         String rejection = invitations.add(secret, ttl, body.uses);
         rejectIf(!rejection.isEmpty(), rejection);
-        archive.accept("Invitation " + invitations.idOf(secret) + " was created",
+        archive.accept(
+                "Invitation " + invitations.idOf(secret) + " was created",
                 "uses: " + body.uses + ", valid for " + Units.formatDuration(ttl));
         return new Invitation(
                 joiner.secret().authority().hash().substring(0, 2 * Invitation.BYTES),

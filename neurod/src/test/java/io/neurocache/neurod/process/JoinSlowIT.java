@@ -129,10 +129,14 @@ class JoinSlowIT {
         String request =
                 AdminJson.write(
                         Map.of(
-                                "invitation", HexFormat.of().formatHex(token, 16, 32),
-                                "node", "made up",
-                                "address", port.toString(),
-                                "authority", authority));
+                                "invitation",
+                                HexFormat.of().formatHex(token, 16, 32),
+                                "node",
+                                "made up",
+                                "address",
+                                port.toString(),
+                                "authority",
+                                authority));
         String reply =
                 new String(
                         GuestClient.exchange(

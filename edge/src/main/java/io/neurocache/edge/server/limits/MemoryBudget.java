@@ -91,7 +91,9 @@ public final class MemoryBudget {
     /** Returns how many TCP connections fit a budget and the process's limit on open files. */
     public static int connectionsFor(long budgetBytes) {
         return Math.clamp(
-                Math.min(OpenFiles.ofProcess().httpClients(), loopBytes(budgetBytes) / BYTES_PER_CONNECTION),
+                Math.min(
+                        OpenFiles.ofProcess().httpClients(),
+                        loopBytes(budgetBytes) / BYTES_PER_CONNECTION),
                 1,
                 Integer.MAX_VALUE);
     }
