@@ -129,6 +129,9 @@ public final class Cache {
 
     private static final int MAX_CATCH_UP_CHECKS = 50;
 
+    /** A request that would have to wait longer for its client's allowance is rejected. */
+    static final long MAX_DELAY_NANOS = 10_000_000_000L;
+
     static final String ORIGIN_FAILED = "The origin has failed.";
 
     // The parts that the other classes of this package work with.
@@ -308,6 +311,13 @@ public final class Cache {
             counters.overAllowance.increment();
         }
         return isDenied;
+    }
+
+    /** Returns how long a request must wait because its client has abandoned many downloads. */
+    long delayNanos(Exchange exchange, CacheRequest request) {
+        return request.peer() == null
+                ? fills.allowance().delayNanos(exchange.visitor().address())
+                : 0;
     }
 
     boolean isOverAllowance(Exchange exchange) {

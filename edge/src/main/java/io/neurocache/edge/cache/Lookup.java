@@ -441,7 +441,32 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         } else if (found != null && request.route() != null && isOverAllowance()) {
             forward();
         } else {
-            cache.fills.fetch(this);
+            afterDelay(() -> cache.fills.fetch(this));
+        }
+    }
+
+    /** Asks an upstream, but later or not at all if the client has abandoned many downloads. */
+    private void afterDelay(Runnable ask) {
+        long nanos = cache.delayNanos(exchange, request);
+        if (nanos == 0) {
+            ask.run();
+        } else if (nanos <= Cache.MAX_DELAY_NANOS) {
+            exchange.setListener(this);
+            Runnable later =
+                    () -> {
+                        if (isGone) {
+                            cancel();
+                        } else {
+                            ask.run();
+                        }
+                    };
+            var _ = eventLoop().schedule(later, nanos, TimeUnit.NANOSECONDS);
+        } else {
+            Fields retry =
+                    Fields.of("Retry-After", Long.toString(TimeUnit.NANOSECONDS.toSeconds(nanos)));
+            finish(() ->
+                    cache.responses.text(
+                            exchange, 429, "Too many downloads were started and not read.", retry));
         }
     }
 
@@ -704,7 +729,8 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
 
     @Override
     public void forward() {
-        finish(() -> Relay.forward(cache, exchange, request, CacheStatus.Reason.URI_MISS));
+        Runnable relay = () -> Relay.forward(cache, exchange, request, CacheStatus.Reason.URI_MISS);
+        finish(() -> afterDelay(relay));
     }
 
     @Override

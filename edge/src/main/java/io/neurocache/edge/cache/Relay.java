@@ -79,6 +79,8 @@ final class Relay implements OriginListener {
     private boolean responded;
     private boolean ended;
     private int heldBytes;
+    private long bodyLength;
+    private long receivedBytes;
 
     /**
      * Creates a relay that the caller starts.
@@ -199,6 +201,7 @@ final class Relay implements OriginListener {
     @Override
     public void head(ResponseHead head, long bodyLength) {
         responded = true;
+        this.bodyLength = bodyLength;
         boolean bodyFollows =
                 bodyLength != 0
                         && !exchange.request().method().equals("HEAD")
@@ -333,6 +336,7 @@ final class Relay implements OriginListener {
             data.release();
             return;
         }
+        receivedBytes += data.readableBytes();
         exchange.writeBody(gzip == null ? data : gzip.compress(data));
         if (!ended && !exchange.isWritable() && call != null) {
             hold(CALL_BUFFER_BYTES);
@@ -388,6 +392,11 @@ final class Relay implements OriginListener {
 
         @Override
         public void closed(boolean complete) {
+            if (!complete && !ended && reason == CacheStatus.Reason.URI_MISS) {
+                cache.fills
+                        .allowance()
+                        .abandoned(exchange.visitor().address(), receivedBytes, bodyLength);
+            }
             ended = true;
             if (!complete) {
                 giveUp.run();

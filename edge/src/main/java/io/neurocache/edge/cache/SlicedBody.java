@@ -238,8 +238,14 @@ final class SlicedBody implements BodyReader {
         // Bytes of a broken slice may have failed its checksum, so the client must see an abort.
         if (found == null ? first.isDone() : !hasRead && found.body().state() == State.BROKEN) {
             closeSlices();
-            isBroken = request.isOnlyIfCached();
-            if (!isBroken) {
+            long delayNanos = cache.delayNanos(exchange, request);
+            isBroken = request.isOnlyIfCached() || delayNanos > Cache.MAX_DELAY_NANOS;
+            if (!isBroken && delayNanos > 0) {
+                isPaused = true;
+                var _ =
+                        exchange.eventLoop()
+                                .schedule(this::endPause, delayNanos, TimeUnit.NANOSECONDS);
+            } else if (!isBroken) {
                 Rest relayed = new Rest(new Slice(slices.id(), position, end - 1));
                 rest = relayed;
                 ResponseHead rejected = first.rejected;
@@ -378,6 +384,14 @@ final class SlicedBody implements BodyReader {
         isBroken = true;
         onProgress = () -> {};
         closeSlices();
+        if (rest != null && rest.position <= rest.range.last()) {
+            cache.fills
+                    .allowance()
+                    .abandoned(
+                            exchange.visitor().address(),
+                            rest.received - rest.range.first(),
+                            rest.range.length());
+        }
         closeRest();
     }
 

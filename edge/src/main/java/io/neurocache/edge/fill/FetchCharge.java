@@ -18,7 +18,7 @@ final class FetchCharge {
      * An estimate of what an origin has sent in vain when a response is canceled. A body up to this
      * size is always stored, because passing it on would save nothing.
      */
-    private static final long IN_FLIGHT_BYTES = 1 << 20;
+    static final long IN_FLIGHT_BYTES = 1 << 20;
 
     private final OriginAllowance allowance;
     private final InetAddress client;

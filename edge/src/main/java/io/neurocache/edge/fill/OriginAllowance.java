@@ -14,8 +14,11 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * visitors profit from that, but a client can also use it to make an origin send gigabytes for a
  * few bytes of its own. So each fetch adds to its client's debt ({@link FetchCharge}), and the
  * stored bytes that the client gets reduce the debt, as does time. While the debt exceeds the
- * allowance, the edge fetches nothing large for that client beyond what it asks for. No request is
- * rejected.
+ * allowance, the edge fetches nothing large for that client beyond what it asks for.
+ *
+ * <p>That leaves one way to waste traffic: to start a large download and leave it, which costs what
+ * the socket buffers hold. A client over its allowance may do that 32 times in a row, and then once
+ * in two seconds. Its further requests to origins are {@linkplain #delayNanos delayed}.
  *
  * <p>The table has a fixed size, and stores each debt as the time at which it will be forgiven.
  * Clients that hash to the same slot share an allowance, so no client can clear its debt by
@@ -30,13 +33,22 @@ public final class OriginAllowance {
     /** A debt shrinks by 128 KiB per second. */
     private static final long NANOS_PER_BYTE = 1_000_000_000L / (128 << 10);
 
-    private static final int SLOTS = 1 << 15;
+    private static final long NANOS_PER_ABANDONED = 2_000_000_000L;
+    private static final int ABANDONED_BURST = 32;
+
+    /** A client that has taken this much of a download was sent more than the buffers waste. */
+    private static final long WORTHWHILE_BYTES = 4 << 20;
+
+    private static final int SLOTS = 1 << 14;
 
     private final EdgeClock clock;
     private final long startNanos;
 
     /** In nanoseconds since the start. */
     private final AtomicLongArray forgivenAt = new AtomicLongArray(SLOTS);
+
+    /** The same for the downloads that each client has abandoned. */
+    private final AtomicLongArray abandonedUntil = new AtomicLongArray(SLOTS);
 
     OriginAllowance(EdgeClock clock) {
         this.clock = clock;
@@ -51,6 +63,27 @@ public final class OriginAllowance {
     /** Records that a client was sent bytes of a stored response. Its debt never falls below 0. */
     public void sent(InetAddress client, long bytes) {
         add(client, -bytes);
+    }
+
+    /**
+     * Records that a client has left a response that was passed on from an origin.
+     *
+     * @param receivedBytes how much of the body had arrived
+     * @param length the length of the body in bytes, or -1 if it is unknown
+     */
+    public void abandoned(InetAddress client, long receivedBytes, long length) {
+        boolean isLarge = length < 0 || length > FetchCharge.IN_FLIGHT_BYTES;
+        if (isLarge && receivedBytes < WORTHWHILE_BYTES && isExceeded(client)) {
+            long now = elapsedNanos();
+            abandonedUntil.updateAndGet(
+                    slot(client), old -> Math.max(old, now) + NANOS_PER_ABANDONED);
+        }
+    }
+
+    /** Returns how many nanoseconds a client's next request to an origin must wait; usually 0. */
+    public long delayNanos(InetAddress client) {
+        long ahead = abandonedUntil.get(slot(client)) - elapsedNanos();
+        return Math.max(0, ahead - ABANDONED_BURST * NANOS_PER_ABANDONED);
     }
 
     long debtBytes(InetAddress client) {

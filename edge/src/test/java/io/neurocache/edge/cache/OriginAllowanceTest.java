@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a client can make an origin send without taking it, with the limits of production. */
 class OriginAllowanceTest {
@@ -41,6 +44,7 @@ class OriginAllowanceTest {
     private volatile Conversation.Answer answer = file;
     private final FakeOrigin origin =
             FakeOrigin.inMemory(FakeOrigin.each((request, with) -> answer.to(request, with)));
+    private final List<Call> held = new ArrayList<>();
     private VirtualEdge rig;
 
     @BeforeEach
@@ -56,6 +60,8 @@ class OriginAllowanceTest {
 
     @AfterEach
     void stop() throws IOException {
+        held.forEach(Call::disconnect);
+        rig.pass(Duration.ofSeconds(10));
         try (origin) {
             rig.close();
         }
@@ -92,7 +98,7 @@ class OriginAllowanceTest {
     void onlyTheFirstOfSeveralRangesFetchesWholeSlices() throws IOException {
         String ranges =
                 IntStream.rangeClosed(1, 16)
-                        .mapToObj(i -> (6 * i * SLICE - 1) + "-" + 6 * i * SLICE)
+                        .mapToObj(i -> (6L * i * SLICE - 1) + "-" + 6L * i * SLICE)
                         .collect(Collectors.joining(","));
         HttpResponse<byte[]> response =
                 rig.begin("GET", "/film", "", "Range", "bytes=" + ranges).bytes();
@@ -138,6 +144,65 @@ class OriginAllowanceTest {
                     206, beginRange(slice * SLICE, (int) SLICE, "192.0.2.1").bytes().statusCode());
         }
         assertTrue(isStoredFor(100, "192.0.2.1"));
+    }
+
+    /** Starts two large downloads, which are charged in full while they last. */
+    private void exceedTheAllowance() throws IOException {
+        String head =
+                "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: 60000000\r\n\r\n";
+        answer =
+                (_, with) -> {
+                    with.send(head);
+                    with.awaitEnd();
+                };
+        for (int i = 0; i < 2; i++) {
+            held.add(rig.begin("GET", "/large" + i, "", FROM, "192.0.2.1"));
+        }
+        answer = file;
+        file.beforeBody = (_, with) -> with.pause(Duration.ofMillis(1));
+    }
+
+    /** Starts to download the rest of the film, and returns the call that no longer reads. */
+    private Call beginStalled(long first) {
+        Call call =
+                rig.begin("GET", "/film", "", "Range", "bytes=" + first + "-", FROM, "192.0.2.1");
+        call.stopReading();
+        rig.pass(Duration.ofMillis(2));
+        return call;
+    }
+
+    /** The first offset is in a missing slice, the second at the end of a stored one. */
+    @ParameterizedTest
+    @ValueSource(longs = {100 * SLICE, SLICE - 1})
+    void aClientThatKeepsAbandoningDownloadsIsSlowedDownButCanStillSeek(long first)
+            throws IOException {
+        assertRange(0, 1, "192.0.2.1");
+        exceedTheAllowance();
+        int before = origin.requests().size();
+        for (int i = 0; i < 100; i++) {
+            beginStalled(first).disconnect();
+        }
+        assertEquals(33, origin.requests().size() - before);
+
+        Instant start = rig.now();
+        assertRange(300 * SLICE, 10, "192.0.2.1");
+        assertTrue(Duration.between(start, rig.now()).toMillis() <= 2_000);
+    }
+
+    @Test
+    void aClientThatAbandonsManyDownloadsAtOnceGetsOnlyHitsForAWhile() throws IOException {
+        assertRange(0, 1, "192.0.2.1");
+        exceedTheAllowance();
+        IntStream.range(0, 50)
+                .mapToObj(_ -> beginStalled(100 * SLICE))
+                .toList()
+                .forEach(Call::disconnect);
+
+        assertEquals(429, rig.get("/other", FROM, "192.0.2.1").statusCode());
+        assertRange(0, 1, "192.0.2.1");
+        assertRange(300 * SLICE, 1, "192.0.2.2");
+        rig.pass(Duration.ofSeconds(40));
+        assertRange(301 * SLICE, 1, "192.0.2.1");
     }
 
     @Test
