@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -33,7 +34,8 @@ class OpenFilesIT {
             node.awaitReady();
             for (int i = 0; i < 600; i++) {
                 for (int port : List.of(node.raftPort(), node.port())) {
-                    idle.add(SocketChannel.open(new InetSocketAddress("127.0.0.1", port)));
+                    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+                    idle.add(SocketChannel.open(address));
                 }
             }
             assertEquals(200, node.get("/health").statusCode());
