@@ -36,7 +36,6 @@ class UnusedMethodsTest {
                     // Each test of an edge ends with a check for leaked fills and slab objects.
                     "CacheInspector.inUse",
                     // The simulations check Raft's invariants after each step.
-                    "RaftNode.compactedIndex",
                     "RaftNode.persistedIndex",
                     "RaftNode.term",
                     "RaftNode.votedFor",
