@@ -9,6 +9,7 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.UrlMap;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.fill.FillRequest;
+import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
@@ -20,6 +21,7 @@ import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.StaleIfError;
 import io.neurocache.edge.rules.StorePolicy;
+import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.upstream.ClientRequest;
 import io.neurocache.edge.upstream.FetchPath.Hop;
 import java.time.Duration;
@@ -124,9 +126,14 @@ public record CacheRequest(
     private static RequestHead shared(RequestHead request, @Nullable Route route) {
         RequestHead changed =
                 changed(request, route, route == null ? FieldChanges.NONE : route.requestFields());
-        CookieFilter filter =
-                route != null && route.isCached() && request.isRead() ? route.cookieFilter() : null;
-        Fields kept = filter == null ? changed.fields() : filter.apply(changed.fields());
+        if (route == null || !route.isCached() || !request.isRead()) {
+            return changed;
+        }
+        CookieFilter filter = route.cookieFilter();
+        Fields kept =
+                filter == null
+                        ? Credentials.withoutHarmlessCookies(changed.fields())
+                        : filter.apply(changed.fields());
         return kept.equals(changed.fields()) ? changed : changed.withFields(kept);
     }
 
@@ -184,6 +191,14 @@ public record CacheRequest(
     CacheRequest ofSlice(Slice slice) {
         RequestHead whole = head.withFields(UpstreamFields.forSharedResponse(head.fields()));
         return new CacheRequest(whole, slice.key(key), target, route, fillsAtArrival, peer);
+    }
+
+    /**
+     * Returns the request without the credentials that were not used to fetch a stored response.
+     * Its slices are fetched so, because everyone who gets the response gets them.
+     */
+    CacheRequest asGuestOf(StoredHead stored) {
+        return with(head.withFields(stored.audience().asGuest(head.fields(), stored.fields())));
     }
 
     /** Returns it for the coding of a response. An origin that omits Vary could send another. */

@@ -15,7 +15,9 @@ enum HitDecision {
 
     /** Validate it first. It may be served if the origin fails. */
     VALIDATE,
-    /** Fetch it again. It may have been purged, so no 304 and no error brings it back. */
+    /**
+     * Fetch it again. It may have been purged or be for others, so no 304 or error brings it back.
+     */
     REFETCH,
     /** Remove it and treat the request as a miss. */
     REMOVE,

@@ -157,7 +157,8 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         CacheControl.Request directives = CacheControl.ofRequest(head().fields());
         Verdict verdict = head.verdict(cluster.activePurges(), key());
         long now = cache.clock.millis();
-        Freshness stored = head.freshness().forRequest(unkeyedFields());
+        boolean isInAudience = head.isFor(unkeyedFields());
+        Freshness stored = isInAudience ? head.freshness() : head.freshness().requiringValidation();
         Freshness freshness =
                 verdict == Verdict.SOFT_PURGED
                         ? stored.staleFrom(head.softPurgeMillis(cluster.activePurges(), key()))
@@ -190,6 +191,9 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                 isCovered ? HitDecision.LeaseRule.SERVE : request.withoutLease();
         HitDecision decision =
                 HitDecision.of(verdict, reuse, leaseRule, source, directives.onlyIfCached());
+        if (decision == HitDecision.VALIDATE && !isInAudience && !mayReplaceErrors(head)) {
+            decision = HitDecision.REFETCH;
+        }
         if (request.peer() != null) {
             if (decision == HitDecision.SERVE
                     && source == HitDecision.Source.ORIGIN
@@ -228,6 +232,19 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             countMiss(verdict == Verdict.CURRENT ? MissReason.EXPIRED : MissReason.PURGED);
             replace(decision, handle, head);
         }
+    }
+
+    /**
+     * Returns whether a response for guests may stand in for that of a member while the origin is
+     * failing. A peer gets none that is still to be compared, because it would take it for the
+     * origin's response to the member.
+     */
+    private boolean mayReplaceErrors(StoredHead head) {
+        return switch (head.audience().kind()) {
+            case EVERYONE, VALIDATED -> true;
+            case COMPARED -> request.peer() == null;
+            case CLOSED -> false;
+        };
     }
 
     /** Returns whether a peer has sent the request to refresh its own copy. */

@@ -241,7 +241,7 @@ final class Relay implements OriginListener {
         Fields fields = exchange.request().fields();
         return route != null
                 && !route.access().isRestricted()
-                && Credentials.find(fields) == null
+                && Credentials.find(Credentials.withoutHarmlessCookies(fields)) == null
                 && !UpstreamFields.namesUser(fields)
                 && !exchange.visitor().isCertifiedFor(exchange.request().authority())
                 && !hasLogin(exchange, request);

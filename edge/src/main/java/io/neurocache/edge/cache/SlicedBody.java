@@ -112,7 +112,7 @@ final class SlicedBody implements BodyReader {
         byte[] meta = stored.head().withoutSlices();
         stored.release();
         StoredHead head = StoredHead.of(meta);
-        this.toOrigin = request.inCodingOf(head.fields());
+        this.toOrigin = request.asGuestOf(head).inCodingOf(head.fields());
         this.request = request;
         this.whole = new SelectedResponse(head, this, slices.length());
     }

@@ -2,6 +2,7 @@ package io.neurocache.edge.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>commas between cookies and values of a field, white space or bytes beyond ASCII between
  *       cookies, and semicolons between parameters.
  * </ul>
+ *
+ * <p>A condition that asks for any cookie at all does not see the cookies that are {@linkplain
+ * Credentials known to be harmless} in a GET or HEAD request. Otherwise an analytics script would
+ * make every returning visitor meet it.
  *
  * <p>Takes linear time.
  *
@@ -63,10 +68,18 @@ public record NamedPattern(Place place, Glob name, @Nullable Glob value)
             Fields fields = request.fields();
             for (int index = 0; index < fields.count(); index++) {
                 String field = fields.name(index);
+                String line = fields.value(index);
+                boolean isCookie = field.equalsIgnoreCase("Cookie");
+                if (isCookie && request.isRead() && isForAnyCookie()) {
+                    line = Credentials.withoutHarmlessCookies(line);
+                    if (line.isEmpty()) {
+                        continue;
+                    }
+                }
                 if (place == Place.HEADER) {
-                    found |= findInField(field, fields.value(index));
-                } else if (field.equalsIgnoreCase("Cookie")) {
-                    found |= findInList(fields.value(index), 0, ';', ',');
+                    found |= findInField(field, line);
+                } else if (isCookie) {
+                    found |= findInList(line, 0, ';', ',');
                 }
             }
         }
@@ -74,6 +87,21 @@ public record NamedPattern(Place place, Glob name, @Nullable Glob value)
             return (found & WITH_OTHER_VALUE) == 0 ? Match.CERTAIN : Match.LITERAL;
         }
         return (found & IN_OTHER_SPELLING) == 0 ? Match.NONE : Match.POSSIBLE;
+    }
+
+    /** Returns whether this is a condition on cookies that names none, such as {@code "*"}. */
+    private boolean isForAnyCookie() {
+        if (place == Place.HEADER && !name.matchesLoosely("Cookie")) {
+            return false;
+        }
+        Glob cookies = place == Place.HEADER ? value : name;
+        String pattern = cookies == null ? "" : cookies.pattern();
+        for (int at = 0; at < pattern.length(); at++) {
+            if (Character.isLetterOrDigit(pattern.charAt(at))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private int findInField(String field, String line) {

@@ -174,7 +174,8 @@ public final class Route {
                 get(RouteKey.STALE_WHILE_REVALIDATE).toSeconds(),
                 Set.copyOf(get(RouteKey.IGNORE_CACHE_CONTROL)),
                 keyFields,
-                hasSecret ? 0 : get(RouteKey.MIN_TTL).toSeconds());
+                hasSecret ? 0 : get(RouteKey.MIN_TTL).toSeconds(),
+                get(RouteKey.SHARING));
     }
 
     private long newIdentity(List<String> distinctions, List<String> hosts) {
@@ -190,6 +191,7 @@ public final class Route {
                         distinctions);
         KeyFields keyFields = storePolicy.keyFields();
         List<StorePolicy.Directive> ignored = get(RouteKey.IGNORE_CACHE_CONTROL);
+        StorePolicy.Sharing sharing = storePolicy.sharing();
         // Under other rules for keys, a purge of one of the URLs that share a response would miss
         // it.
         String text =
@@ -200,6 +202,7 @@ public final class Route {
                                 ? ""
                                 : " " + keyFields.names() + keyFields.cookies())
                         + (ignored.isEmpty() ? "" : " " + ignored)
+                        + (sharing == StorePolicy.Sharing.CHECKED ? "" : " " + sharing)
                         + (keyNormalizer.equals(KeyNormalizer.NONE) ? "" : " " + keyNormalizer)
                         + (keyNormalizer.host().isEmpty() ? "" : " " + new TreeSet<>(hosts));
         return Math.max(1, ByteBuffer.wrap(Sha256.of(text)).getLong() >>> 16);
@@ -362,7 +365,10 @@ public final class Route {
         return requestFields.isForOneClient(storePolicy.keyFields().addToVary(response));
     }
 
-    /** Returns which cookies the cache and the origin see of a shared request; null for all. */
+    /**
+     * Returns which cookies the cache and the origin see of a shared request. It is null if no rule
+     * names any. They then see all cookies except those that are known to be harmless.
+     */
     public @Nullable CookieFilter cookieFilter() {
         return cookieFilter;
     }

@@ -200,6 +200,12 @@ public final class RouteKey<T> {
                     .opensUnless(SetCookie.REFUSE::equals)
                     .scope(Scope.OWN_ORIGIN);
 
+    /** How responses are shared between requests with and without credentials. */
+    public static final RouteKey<StorePolicy.Sharing> SHARING =
+            oneOf("sharing", StorePolicy.Sharing.CHECKED)
+                    .opensUnless(StorePolicy.Sharing.STRICT::equals)
+                    .scope(Scope.OWN_ORIGIN);
+
     public static final RouteKey<List<Glob>> PASS_COOKIES =
             list("pass-cookies", 64, Glob::ofText).addingUp(Match.LITERAL).scope(Scope.OWN_ORIGIN);
 

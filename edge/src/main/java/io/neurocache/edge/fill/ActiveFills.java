@@ -12,7 +12,6 @@ import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.OriginError;
@@ -44,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * the meantime. When the fill is over, the first of them starts the next one, whose response they
  * all may use ({@link #isFilledSince}). The origin gets one request at a time in both cases.
  *
+ * <p>Guests and members, whose requests have credentials, never share a fill, because neither may
+ * be able to use the response of the other. Members also wait for a running {@link GuestCheck}.
+ *
  * <p>A fill is charged to its initiator's exchange, and waits for a connection like any request.
  * Those without an initiator share a {@link Budget} of {@code max-fills}.
  *
@@ -70,6 +72,7 @@ public final class ActiveFills {
     final EdgeCounters counters;
     final EdgeClock clock;
     final RecentFills recent = new RecentFills();
+    final GuestChecks guestChecks = new GuestChecks(this);
     final AtomicInteger running = new AtomicInteger();
     final AtomicInteger waiting = new AtomicInteger();
 
@@ -125,17 +128,17 @@ public final class ActiveFills {
 
     /** Does the same if the selecting fields are known from a response that is not stored yet. */
     public void fetch(WaitingRequest request, VaryKey vary) {
-        String key =
-                request.attempts() >= MAX_ATTEMPTS
-                        ? EXCLUSIVE
-                        : sharedKey(request.key(), request.routeIdentity(), vary, request.head());
+        FillRequest toFetch = request.toFetch();
+        String key = request.attempts() >= MAX_ATTEMPTS ? EXCLUSIVE : sharedKey(toFetch, vary);
         if (key.equals(EXCLUSIVE)) {
-            Fill own = newFill(key, request.toFetch(), request.eventLoop(), request.stale());
+            Fill own = newFill(key, toFetch, request.eventLoop(), request.stale());
             request.whenGone(() -> own.leave(request));
             own.start(request);
             return;
         }
-        FillRequest toFetch = request.toFetch();
+        if (toFetch.isForMember() && guestChecks.defer(request)) {
+            return;
+        }
         // Before the lookup: a fill that a purge has superseded is then recognized as such.
         long seenIndex = cluster.appliedIndex();
         boolean mayJoin = cluster.isLeased(seenIndex) || toFetch.mayReuse(cluster, seenIndex);
@@ -205,28 +208,55 @@ public final class ActiveFills {
             EventLoop loop,
             @Nullable StaleResponse stale,
             Consumer<Outcome> whenClosed) {
-        String key =
-                sharedKey(
-                        request.key(),
-                        request.routeIdentity(),
-                        variants.vary(request.key()),
-                        request.head());
+        runUnattended(
+                request,
+                loop,
+                stale,
+                joined ->
+                        whenClosed.accept(
+                                joined.isNew() ? joined.running().outcome() : Outcome.HIT));
+    }
+
+    /**
+     * Does the same as {@link #refresh} for a {@link GuestCheck}.
+     *
+     * @param whenClosed gets whether the origin has responded with something that may not be stored
+     */
+    void refreshAsGuest(
+            FillRequest request,
+            EventLoop loop,
+            @Nullable StaleResponse stale,
+            Consumer<Boolean> whenClosed) {
+        runUnattended(
+                request, loop, stale, joined -> whenClosed.accept(joined.running().isRefused()));
+    }
+
+    private void runUnattended(
+            FillRequest request,
+            EventLoop loop,
+            @Nullable StaleResponse stale,
+            Consumer<Joined> whenClosed) {
+        String key = sharedKey(request, variants.vary(request.key()));
         Supplier<@Nullable Fill> newFill = () -> newFill(key, request, loop, stale);
         Joined joined =
                 key.equals(EXCLUSIVE)
                         ? new Joined(newFill.get(), true)
                         : joinOrCreate(key, !request.isPrefetch(), request.firstHop(), newFill);
-        Fill fill = Objects.requireNonNull(joined.fill(), "a refresh always has a fill");
-        fill.whenClosed(() -> whenClosed.accept(joined.isNew() ? fill.outcome() : Outcome.HIT));
+        Fill fill = joined.running();
+        fill.whenClosed(() -> whenClosed.accept(joined));
         if (joined.isNew()) {
             fill.start(null);
         }
     }
 
-    private String sharedKey(String cacheKey, long route, VaryKey vary, RequestHead request) {
-        return isUncacheable(cacheKey) || !Storability.mayCollapse(request)
-                ? EXCLUSIVE
-                : CacheKey.ofFetch(cacheKey, route, vary, request.fields());
+    private String sharedKey(FillRequest request, VaryKey vary) {
+        if (isUncacheable(request.key()) || !Storability.mayCollapse(request.head())) {
+            return EXCLUSIVE;
+        }
+        Fields fields = request.head().fields();
+        String key = CacheKey.ofFetch(request.key(), request.routeIdentity(), vary, fields);
+        // No cache key begins with a line feed.
+        return request.isForMember() ? '\n' + key : key;
     }
 
     private Fill newFill(
@@ -235,7 +265,11 @@ public final class ActiveFills {
     }
 
     /** A fill, and whether the caller has to start it. Null if none is needed. */
-    private record Joined(@Nullable Fill fill, boolean isNew) {}
+    private record Joined(@Nullable Fill fill, boolean isNew) {
+        Fill running() {
+            return Objects.requireNonNull(fill, "a refresh always has a fill");
+        }
+    }
 
     /**
      * Finds the running fill for a key, or adds one if none is running or it is superseded.
@@ -360,7 +394,7 @@ public final class ActiveFills {
             String upstream,
             long startMillis) {
         ResponseTimes times = new ResponseTimes(startMillis, Math.max(startMillis, clock.millis()));
-        Fields fields = request.storePolicy().keyFields().removeFrom(request.head().fields());
+        Fields fields = request.unkeyedFields();
         history.responded(
                 request.key(),
                 OriginResponse.notStored(times, upstream, reason, fields, head),

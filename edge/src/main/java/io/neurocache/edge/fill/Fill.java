@@ -16,6 +16,7 @@ import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.Audience;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.Conditional;
 import io.neurocache.edge.rules.ResponseTimes;
@@ -75,6 +76,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A joined request shares the result only if no purge has covered it since the fill started;
  * otherwise it retries. The same purge keeps a complete response from being published ({@link
  * PurgeGuard}).
+ *
+ * <p>If only the credentials of the request keep its response from being stored, the fill starts a
+ * {@link GuestCheck} and shows it the body that it relays.
  *
  * <p>Visitors do not join a prefetch. They retry when it has ended, or after a second, and from
  * then on it continues only for peers.
@@ -144,6 +148,9 @@ final class Fill implements OriginListener {
     /** Whether the response has been received completely. */
     private boolean isComplete;
 
+    /** Whether the origin has sent a response that is not stored and is no server error. */
+    private boolean isRefused;
+
     /** Whether the observer knows of its request to the origin. */
     private boolean isReported;
 
@@ -152,6 +159,7 @@ final class Fill implements OriginListener {
     private @Nullable UpstreamCall call;
     private @Nullable OriginListener relay;
     private @Nullable FillResponse response;
+    private @Nullable GuestCheck guestCheck;
 
     private enum State {
         AWAITING_HEAD,
@@ -208,13 +216,14 @@ final class Fill implements OriginListener {
     /**
      * Returns whether no confirmed purge can cover a stored response. Otherwise a 304 would bring
      * it back, as the origin's validators need not change with the content. Later purges meet the
-     * guard.
+     * guard. A response that is closed to the request's credentials is of no use to it either.
      */
     private boolean mayValidate(StaleResponse stale) {
         Cluster cluster = fills.cluster;
         return stale.head().verdict(cluster.activePurges(), request.key()) != Verdict.PURGED
                 && !fills.variants.isPurging(request.key())
                 && fills.store.isCurrent(stale.handle())
+                && !stale.head().isClosedTo(request.unkeyedFields())
                 && request.mayReuse(cluster, purgeGuard.index());
     }
 
@@ -263,7 +272,11 @@ final class Fill implements OriginListener {
                     mayWaitLonger && origins != null
                             ? origins.responseTimeout()
                             : request.timeout());
-            FetchRequest fetch = request.toFetch(fills.upstreams.requests(), path, validation);
+            FetchRequest fetch =
+                    request.toFetch(
+                            fills.upstreams.requests(),
+                            path,
+                            validation != null && validation.isConditional() ? validation : null);
             charge.started();
             call = fills.upstreams.fetch(loop, fetch, this);
             isSent = true;
@@ -472,13 +485,14 @@ final class Fill implements OriginListener {
         } else if (peer != null && peer.isUpload()) {
             Storability.Store upload = Storability.ofUpload(head, responseTimes);
             store(head, upload, StoredHead.Provenance.UPLOAD, bodyLength);
-        } else if (head.status() == 304 && stale != null) {
+        } else if (head.status() == 304 && stale != null && stale.isConditional()) {
             reportForwarded(true);
             boolean isValid =
                     (peer != null && peer.checksum().isPresent())
                             ? stale.sameAsPeer(head, responseTimes)
                             : stale.notModified(head, responseTimes);
             stopFetching();
+            stale.renewAsGuest(responseTimes, loop);
             Runnable outcome =
                     isValid ? () -> delivery.serve(stale, source()) : Fill::deliverNothing;
             stale.store(loop, () -> close(outcome));
@@ -505,8 +519,15 @@ final class Fill implements OriginListener {
                         store(sliced.head(), sliced, StoredHead.Provenance.ORIGIN, 0);
                     }
                 }
-                case Storability.DoNotStore(Storability.Reason reason) ->
-                        relay(head, bodyLength, reason);
+                case Storability.DoNotStore(Storability.Reason reason) -> {
+                    if (reason == Storability.Reason.NOT_PUBLIC) {
+                        guestCheck =
+                                fills.guestChecks.start(
+                                        request, head, bodyLength, responseTimes, loop);
+                        reportForwarded(guestCheck != null);
+                    }
+                    relay(head, bodyLength, reason);
+                }
             }
         }
     }
@@ -531,6 +552,11 @@ final class Fill implements OriginListener {
         return call == null ? Outcome.HIT : source().isPeerCache() ? Outcome.PEER : Outcome.MISS;
     }
 
+    /** Returns whether the origin has sent a response that is not stored and is no server error. */
+    boolean isRefused() {
+        return isRefused;
+    }
+
     private void store(
             ResponseHead received,
             Storability.Store store,
@@ -545,9 +571,18 @@ final class Fill implements OriginListener {
                         ? TagHashes.of(received.fields())
                         : TagHashes.ofPeer(received.fields()));
         CompressionChoice choice = CompressionChoice.of(request, store, provenance, bodyLength);
+        Audience audience =
+                provenance == StoredHead.Provenance.UPLOAD
+                        ? Audience.EVERYONE
+                        : Audience.of(store.head(), store.freshness(), request.storePolicy());
         byte[] meta =
                 Validation.encode(
-                        provenance, choice.head(), store.freshness(), purgeGuard, choice.copies());
+                        provenance,
+                        choice.head(),
+                        store.freshness(),
+                        audience,
+                        purgeGuard,
+                        choice.copies());
         Variants.Placement placement =
                 fills.variants.place(
                         request.key(),
@@ -609,6 +644,9 @@ final class Fill implements OriginListener {
         FillResponse current = response;
         if (state == State.RELAYING && relay != null) {
             charge.relayed(data.readableBytes());
+            if (guestCheck != null) {
+                guestCheck.received(data);
+            }
             relay.data(data);
         } else if (state == State.STREAMING && current != null) {
             charge.received(data.readableBytes());
@@ -665,7 +703,8 @@ final class Fill implements OriginListener {
     }
 
     private void relay(ResponseHead head, long bodyLength, Storability.Reason reason) {
-        if (Storability.mayCollapse(request.head())
+        if (guestCheck == null
+                && Storability.mayCollapse(request.head())
                 && reason != Storability.Reason.OVER_ALLOWANCE) {
             fills.markUncacheable(request, head.status());
         }
@@ -673,6 +712,7 @@ final class Fill implements OriginListener {
             validation.notStored(head.status());
         }
         state = State.RELAYING;
+        isRefused = head.status() < 500;
         detach();
         WaitingRequest initiator = waiting.takeInitiator();
         waiting.takeJoined().forEach(WaitingRequest::retry);
@@ -799,6 +839,9 @@ final class Fill implements OriginListener {
             waiting.takeAll(WaitingRequest::retry, WaitingRequest::retry);
             if (response != null) {
                 response.end(isComplete);
+            }
+            if (guestCheck != null) {
+                guestCheck.bodyEnded(isComplete);
             }
             if (validation != null) {
                 validation.close();

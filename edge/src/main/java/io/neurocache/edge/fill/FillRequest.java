@@ -7,9 +7,12 @@ import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.UrlMap;
+import io.neurocache.edge.http.Credentials;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Conditional;
+import io.neurocache.edge.rules.Slice;
 import io.neurocache.edge.rules.StaleIfError;
 import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.upstream.ClientRequest;
@@ -47,6 +50,31 @@ public record FillRequest(
     public FillRequest withoutOrigins() {
         return new FillRequest(
                 client, null, routeIdentity, firstHop, storePolicy, staleIfError, timeout);
+    }
+
+    /** Returns the same fetch, on the same route and for the same client, with another head. */
+    FillRequest with(RequestHead head) {
+        ClientRequest other =
+                new ClientRequest(head, key(), client.target(), client.route(), client.visitor());
+        return new FillRequest(
+                other, origins, routeIdentity, firstHop, storePolicy, staleIfError, timeout);
+    }
+
+    /** Returns the request's headers without those that the route has made part of the key. */
+    Fields unkeyedFields() {
+        return storePolicy.keyFields().removeFrom(head().fields());
+    }
+
+    /** Returns whether its credentials would keep a response with a lifetime from guests. */
+    boolean isForMember() {
+        if (storePolicy.sharing() == StorePolicy.Sharing.AS_STATED || Slice.isKey(key())) {
+            return false;
+        }
+        boolean suspectsAll =
+                storePolicy.sharing() == StorePolicy.Sharing.STRICT || storePolicy.setsLifetimes();
+        Credentials.Scope scope =
+                suspectsAll ? Credentials.Scope.POSSIBLE : Credentials.Scope.LIKELY;
+        return Credentials.find(unkeyedFields(), scope) != null;
     }
 
     /** Returns whether what this edge had as of a log index may still be served on this route. */
@@ -91,7 +119,7 @@ public record FillRequest(
     /**
      * Returns the requests for the upstreams.
      *
-     * @param validation of a stored response, or null
+     * @param validation of a stored response whose validators are sent, or null
      */
     FetchRequest toFetch(
             UpstreamRequestBuilder requests, FetchPath path, @Nullable Validation validation) {

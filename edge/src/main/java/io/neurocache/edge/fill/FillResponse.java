@@ -78,7 +78,7 @@ final class FillResponse {
     /** Returns whether a request with these fields accepts it without another validation. */
     boolean isServableTo(Fields request) {
         return Slice.isKey(placement.cacheKey())
-                || head.freshness().forRequest(request).isServable(fills.clock.millis());
+                || (head.isFor(request) && head.freshness().isServable(fills.clock.millis()));
     }
 
     /** Returns whether it is only a head. Other fills fetch its slices. */

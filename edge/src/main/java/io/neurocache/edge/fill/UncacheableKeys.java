@@ -30,13 +30,17 @@ final class UncacheableKeys {
 
     /** Adds a key, with the status of its response and the monotonic time. */
     void add(String key, int status, long nowNanos) {
+        addUntil(key, nowNanos + (status < 500 ? REMEMBERED_NANOS : ERROR_REMEMBERED_NANOS));
+    }
+
+    /** Adds a key until a time of the monotonic clock. */
+    void addUntil(String key, long expiryNanos) {
         AtomicLongArray slots =
                 table.updateAndGet(old -> old == EMPTY ? new AtomicLongArray(2 * SLOTS) : old);
         long hash = hash(key);
         int at = slot(slots, hash);
         slots.setRelease(at, hash);
-        slots.setRelease(
-                at + 1, nowNanos + (status < 500 ? REMEMBERED_NANOS : ERROR_REMEMBERED_NANOS));
+        slots.setRelease(at + 1, expiryNanos);
     }
 
     void remove(String key) {

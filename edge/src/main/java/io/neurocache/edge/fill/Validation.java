@@ -9,6 +9,7 @@ import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.Audience;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.CompressionRules;
@@ -46,6 +47,9 @@ final class Validation implements AutoCloseable {
     /** Which joined requests may get it; null if none may. */
     private @Nullable VaryKey selecting;
 
+    /** Whether only the request's credentials keep the 304 from renewing the stored response. */
+    private boolean needsGuest;
+
     /**
      * Takes a reference to the stored response.
      *
@@ -70,6 +74,31 @@ final class Validation implements AutoCloseable {
 
     ResponseHead stored() {
         return stale.head().response();
+    }
+
+    /**
+     * Returns whether the request carries the stored validators. It does not if the two responses
+     * are still to be compared, because a 304 would hide what the origin sends to this member.
+     */
+    boolean isConditional() {
+        return stale.head().isFor(request.unkeyedFields())
+                || stale.head().audience().kind() == Audience.Kind.VALIDATED;
+    }
+
+    /**
+     * Has the stored response validated for guests if a 304 was only valid for a member. That 304
+     * renews nothing, because guests may have lost access in the meantime.
+     */
+    void renewAsGuest(ResponseTimes responseTimes, EventLoop loop) {
+        if (needsGuest) {
+            ResponseHead confirmed = StoredHead.of(meta).response();
+            long length = fills.store.objectLength(stale.handle());
+            GuestCheck check =
+                    fills.guestChecks.start(request, confirmed, length, responseTimes, loop);
+            if (check != null) {
+                check.bodyEnded(false);
+            }
+        }
     }
 
     /** Returns what identifies its body for peers. */
@@ -128,10 +157,14 @@ final class Validation implements AutoCloseable {
                         StoredHead.Provenance.ORIGIN,
                         updated.head(),
                         updated.freshness(),
+                        Audience.of(updated.head(), updated.freshness(), request.storePolicy())
+                                .keeping(stale.head().audience()),
                         purgeGuard,
                         stale.head().copies());
         if (updated.notStored() == null) {
             select(vary(updated.head()));
+        } else if (updated.notStored() == Storability.Reason.NOT_PUBLIC) {
+            needsGuest = true;
         } else if (updated.notStored() != Storability.Reason.SET_COOKIE) {
             notStored(notModified.status());
         }
@@ -145,7 +178,7 @@ final class Validation implements AutoCloseable {
      */
     void notStored(int status) {
         StoredHead old = stale.head();
-        Fields fields = request.storePolicy().keyFields().removeFrom(request.head().fields());
+        Fields fields = request.unkeyedFields();
         boolean isExpired =
                 !old.freshness().isFresh(fills.clock.millis())
                         || old.verdict(fills.cluster.activePurges(), request.key())
@@ -200,10 +233,11 @@ final class Validation implements AutoCloseable {
 
     /** Returns whether a joined request may get the confirmed response. */
     boolean isServableTo(WaitingRequest joined) {
-        Freshness freshness = StoredHead.of(meta).freshness().forRequest(joined.unkeyedFields());
+        StoredHead confirmed = StoredHead.of(meta);
         return selecting != null
                 && selecting.matches(joined.head().fields())
-                && freshness.isServable(fills.clock.millis());
+                && confirmed.isFor(joined.unkeyedFields())
+                && confirmed.freshness().isServable(fills.clock.millis());
     }
 
     /** Opens the confirmed response for a request with these fields. */
@@ -222,6 +256,7 @@ final class Validation implements AutoCloseable {
             StoredHead.Provenance provenance,
             ResponseHead head,
             Freshness freshness,
+            Audience audience,
             PurgeGuard purgeGuard,
             CompressedCopies copies) {
         Fields fields =
@@ -236,6 +271,7 @@ final class Validation implements AutoCloseable {
                 purgeGuard.routeIdentity(),
                 head.status(),
                 freshness,
+                audience,
                 purgeGuard.index(),
                 fields,
                 copies,

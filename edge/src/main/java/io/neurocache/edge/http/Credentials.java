@@ -1,14 +1,33 @@
 package io.neurocache.edge.http;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a request could carry a credential. Applications invent their own fields and
- * cookies for that, so no list of them is complete: everything counts that reaches the origin and
- * is not known to be harmless. Does not allocate.
+ * Defines what counts as a credential: anything in a request by which the origin may recognize a
+ * particular visitor. A request without one is a guest's request.
+ *
+ * <p>Applications invent their own cookies and headers for signing in, so no list of credentials
+ * can be complete. This class lists what is known to be harmless instead.
+ *
+ * <p>The harmless cookies are {@linkplain #withoutHarmlessCookies(Fields) removed} from a request
+ * before the cache sees it. Every cookie that is left reaches the origin and counts as a
+ * credential, including a harmless one that the route lets through by name.
  */
 public final class Credentials {
-    /** Cookies of analytics, advertising and consent scripts, and of proxies. No server's own. */
+    /** Which parts of a request count as credentials. */
+    public enum Scope {
+        /** Authorization, cookies, and unknown headers whose name or value looks like a secret. */
+        LIKELY,
+        /** Those, and every other header that is not known to be harmless. */
+        POSSIBLE
+    }
+
+    private static final String COOKIE = "Cookie";
+
+    /** The cookies of analytics, advertising and consent scripts, of proxies, and of the node. */
     private static final FieldNames HARMLESS_COOKIES =
             FieldNames.of(
                     """
@@ -18,35 +37,136 @@ public final class Credentials {
                     ajs_anonymous_id ph_phc_* sbjs_* tk_ai __stripe_mid __stripe_sid
                     OptanonConsent OptanonAlertBoxClosed CookieConsent cookieyes-consent
                     euconsent-v2 __cf_bm _cfuvid cf_clearance
-                    """);
+                    """
+                            + SessionCookie.PREFIX
+                            + "*");
+
+    /** Parts of header names that suggest a login, besides those that suggest a secret in a URL. */
+    private static final List<String> IDENTITY_PARTS =
+            List.of(
+                    "access",
+                    "account",
+                    "auth",
+                    "bearer",
+                    "client-id",
+                    "cookie",
+                    "csrf",
+                    "customer",
+                    "email",
+                    "identity",
+                    "licens",
+                    "login",
+                    "member",
+                    "principal",
+                    "role",
+                    "sess",
+                    "sso",
+                    "tenant",
+                    "uid",
+                    "user",
+                    "xsrf");
 
     private Credentials() {}
 
-    /** Returns the name of the first field that could be a credential; null if all are harmless. */
+    /**
+     * Returns the name of the first header that is a {@linkplain Scope#POSSIBLE possible}
+     * credential, or null if the request is certainly a guest's.
+     */
     public static @Nullable String find(Fields request) {
-        return request.findName(line ->
-                line.isNamed("Cookie")
-                        ? !areHarmless(line.value())
-                        : !line.is(FieldKind.HARMLESS) && UpstreamFields.isShared(line));
+        return find(request, Scope.POSSIBLE);
     }
 
-    private static boolean areHarmless(String cookies) {
-        int end;
-        for (int start = 0; start < cookies.length(); start = end + 1) {
-            while (start < cookies.length() && cookies.charAt(start) == ' ') {
-                start++;
+    /** Returns the name of the first header that is a credential, or null if there is none. */
+    public static @Nullable String find(Fields request, Scope scope) {
+        return request.findName(line -> isCredential(line, scope));
+    }
+
+    /** Returns whether a header line carries a credential to the origin of a shared request. */
+    public static boolean isCredential(Field line, Scope scope) {
+        if (line.is(FieldKind.HARMLESS) || !UpstreamFields.isShared(line)) {
+            return false;
+        }
+        if (line.isNamed(COOKIE)) {
+            return !line.value().isEmpty();
+        }
+        return scope == Scope.POSSIBLE || line.is(FieldKind.SECRET) || looksSecret(line.value());
+    }
+
+    /**
+     * Returns the names of the credentials in a request, without their values. A header has its
+     * name in lower case, such as {@code authorization}. Each cookie has a name of its own, such as
+     * {@code cookie:session}.
+     */
+    public static List<String> names(Fields request, Scope scope) {
+        List<String> names = new ArrayList<>();
+        for (int i = 0; i < request.count(); i++) {
+            Field line = request.line(i);
+            if (!isCredential(line, scope)) {
+                continue;
             }
-            int equals = -1;
-            for (end = start; end < cookies.length() && cookies.charAt(end) != ';'; end++) {
-                char c = cookies.charAt(end);
-                // Some parsers begin another cookie after white space or a comma.
-                if (!Tokens.isVisible(c) || c == ',') {
-                    return false;
+            if (line.isNamed(COOKIE)) {
+                for (String cookie : line.value().split(";", -1)) {
+                    int equals = Math.max(0, cookie.indexOf('='));
+                    names.add("cookie:" + Tokens.trim(cookie.substring(0, equals)));
                 }
-                equals = equals < 0 && c == '=' ? end : equals;
+            } else {
+                names.add(Tokens.lower(line.name()));
             }
-            if (start < end && (equals < 0 || !HARMLESS_COOKIES.contains(cookies, start, equals))) {
-                return false;
+        }
+        return names;
+    }
+
+    /** Returns whether the name of a header suggests that it carries a secret or an identity. */
+    static boolean namesSecret(String name) {
+        String lower = Tokens.lower(name);
+        return UrlText.namesSecret(name) || IDENTITY_PARTS.stream().anyMatch(lower::contains);
+    }
+
+    private static boolean looksSecret(String value) {
+        return value.regionMatches(true, 0, "Bearer ", 0, "Bearer ".length())
+                || value.regionMatches(true, 0, "Basic ", 0, "Basic ".length())
+                || (value.indexOf(' ') < 0 && UrlText.looksRandom(value));
+    }
+
+    /** Returns a request's headers without the cookies that are known to be harmless. */
+    public static Fields withoutHarmlessCookies(Fields request) {
+        if (!request.contains(COOKIE)) {
+            return request;
+        }
+        return request.map((name, value) -> {
+            if (!name.equalsIgnoreCase(COOKIE)) {
+                return value;
+            }
+            String others = withoutHarmlessCookies(value);
+            return others.isEmpty() ? null : others;
+        });
+    }
+
+    /**
+     * Returns the value of a Cookie header without the cookies that are known to be harmless. The
+     * result is empty if no other cookie is left.
+     */
+    public static String withoutHarmlessCookies(String cookies) {
+        StringJoiner others = new StringJoiner(";");
+        for (String cookie : cookies.split(";", -1)) {
+            if (!isHarmless(Tokens.trim(cookie))) {
+                others.add(cookie);
+            }
+        }
+        return Tokens.trim(others.toString());
+    }
+
+    private static boolean isHarmless(String cookie) {
+        int equals = cookie.indexOf('=');
+        if (equals < 0 || !HARMLESS_COOKIES.contains(cookie, 0, equals)) {
+            return cookie.isEmpty();
+        }
+        // Some parsers begin another cookie after white space or a comma, so a session could hide
+        // in such a value.
+        for (int at = 0; at < cookie.length(); at++) {
+            char c = cookie.charAt(at);
+            if (!Tokens.isVisible(c) || c == ',') {
+                return cookie.indexOf('=', at) < 0;
             }
         }
         return true;

@@ -75,7 +75,7 @@ public enum FieldKind {
             Sec-Fetch-* Sec-CH-* Sec-GPC Sec-Purpose Sec-Speculation-Tags DNT Purpose
             X-Purpose X-Moz Upgrade-Insecure-Requests Save-Data Device-Memory Downlink DPR
             ECT RTT Viewport-Width Width Service-Worker Available-Dictionary Dictionary-ID
-            X-Playback-Session-Id Icy-MetaData
+            X-Playback-Session-Id Icy-MetaData Next-Url X-Deployment-Id
 
             Npm-Auth-Type Npm-Command Npm-In-CI Npm-Scope Npm-Session Pacote-* Cache-Store
             Expires Git-Protocol Docker-Distribution-Api-Version
@@ -86,6 +86,9 @@ public enum FieldKind {
             X-Azure-RequestChain Akamai-Origin-Hop X-Envoy-Attempt-Count
             X-Envoy-Expected-Rq-Timeout-Ms X-Envoy-External-Address
             """),
+
+    /** Headers whose name suggests that they carry a secret or say who the visitor is. */
+    SECRET(Credentials::namesSecret),
 
     /** Only the codec of HTTP/1.1 writes them; the later versions forbid them. */
     CONNECTION(exactly("Connection Keep-Alive Proxy-Connection Transfer-Encoding Upgrade")),

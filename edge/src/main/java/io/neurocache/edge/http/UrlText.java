@@ -110,7 +110,7 @@ public final class UrlText {
     }
 
     /** Words end at anything but a letter, and before a capital that follows a small letter. */
-    private static boolean namesSecret(String text) {
+    static boolean namesSecret(String text) {
         String lower = Tokens.lower(text);
         for (int i = 0; i < PARTS.size(); i++) {
             if (lower.contains(PARTS.get(i))) {
@@ -134,7 +134,8 @@ public final class UrlText {
         return false;
     }
 
-    private static boolean looksRandom(String value) {
+    /** Returns whether a text is long and mixes letters and digits, as generated secrets do. */
+    static boolean looksRandom(String value) {
         int changes = 0;
         for (int at = 1; at < value.length(); at++) {
             char before = value.charAt(at - 1);

@@ -1,6 +1,5 @@
 package io.neurocache.edge.rules;
 
-import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.ResponseHead;
@@ -300,15 +299,8 @@ public record Freshness(
         return Math.floorDiv(freshnessLifetimeMillis - currentAgeMillis(nowMillis), 1000L);
     }
 
-    /**
-     * Adjusts the freshness to a request with these fields. If it could have a credential, the
-     * origin may respond differently than to others. So an estimated or default lifetime does not
-     * count, and the response must be validated.
-     */
-    public Freshness forRequest(Fields request) {
-        if (!source.isAssumed() || alwaysValidate || Credentials.find(request) == null) {
-            return this;
-        }
+    /** Returns a copy that must be validated before each use, as with no-cache. */
+    public Freshness requiringValidation() {
         return with(freshnessLifetimeMillis, true);
     }
 

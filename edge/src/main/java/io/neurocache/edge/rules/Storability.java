@@ -61,6 +61,11 @@ public final class Storability {
         AUTHORIZATION("authorization", "Authorization"),
         /** The request has a field that could be a credential, and no lifetime is stated. */
         CREDENTIAL("credential", ""),
+        /**
+         * The request has a credential that the response's {@link Audience} does not admit. The
+         * same response to a guest would be stored.
+         */
+        NOT_PUBLIC("not-public", ""),
         /** The request has a field that often selects the response, and Vary omits it. */
         SELECTOR("selector", ""),
         /** It is a stream without an end. */
@@ -112,10 +117,19 @@ public final class Storability {
         String name =
                 switch (reason) {
                     case CREDENTIAL -> Credentials.find(request);
+                    case NOT_PUBLIC -> unlistedCredential(request, response);
                     case SELECTOR -> VaryKey.omitted(response, request);
                     default -> null;
                 };
         return Objects.requireNonNullElse(name, "");
+    }
+
+    /** Returns the likeliest credential of a request among those that Vary does not name. */
+    private static @Nullable String unlistedCredential(Fields request, Fields response) {
+        Set<String> listed = VaryKey.nominated(response);
+        Fields unlisted = request.without(line -> listed.contains(Tokens.lower(line.name())));
+        String likely = Credentials.find(unlisted, Credentials.Scope.LIKELY);
+        return likely == null ? Credentials.find(unlisted) : likely;
     }
 
     /**
@@ -184,6 +198,9 @@ public final class Storability {
                 .anyMatch(toStore::contains)) {
             // Without these fields (§5.2.2.4, §5.2.2.7) it would be incomplete for its own client.
             return new DoNotStore(Reason.PRIVATE);
+        }
+        if (!Audience.of(response, freshness, policy).includes(unkeyed)) {
+            return new DoNotStore(Reason.NOT_PUBLIC);
         }
         return new Store(response.withFields(toStore), freshness);
     }

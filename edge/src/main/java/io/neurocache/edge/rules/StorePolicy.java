@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param ignored the directives of responses that do not count if there is a lifetime
  * @param keyFields what selects a response besides its own Vary
  * @param minTtlSeconds to which a stated lifetime of a 200 is raised, unless it is 0
+ * @param sharing how far a lifetime makes a response shareable between guests and members
  */
 public record StorePolicy(
         long ttlSeconds,
@@ -29,7 +30,8 @@ public record StorePolicy(
         long staleWhileRevalidateSeconds,
         Set<Directive> ignored,
         KeyFields keyFields,
-        long minTtlSeconds) {
+        long minTtlSeconds,
+        Sharing sharing) {
     /**
      * Estimates the lifetime: a tenth of the time since Last-Modified, at most a day (RFC 9111
      * §4.2.2).
@@ -53,7 +55,8 @@ public record StorePolicy(
                     0,
                     Set.of(),
                     KeyFields.NONE,
-                    0);
+                    0,
+                    Sharing.CHECKED);
 
     public StorePolicy {
         ttlByStatus = Map.copyOf(ttlByStatus);
@@ -61,6 +64,11 @@ public record StorePolicy(
         if (ttlSeconds < ESTIMATED || errorTtlMillis < 0 || staleWhileRevalidateSeconds < 0) {
             throw new IllegalArgumentException("a default lifetime must not be negative");
         }
+    }
+
+    /** Returns whether the route replaces lifetimes that the origin states. */
+    public boolean setsLifetimes() {
+        return caching == Caching.FIXED_TTL || !ttlByStatus.isEmpty() || minTtlSeconds > 0;
     }
 
     /** Returns the lifetime of responses with a status in seconds, or null if it has none. */
@@ -89,6 +97,16 @@ public record StorePolicy(
         FIXED_TTL,
         /** Not at all. */
         OFF
+    }
+
+    /** How responses are shared between requests with and without credentials. */
+    public enum Sharing {
+        /** A response is only served to its {@link Audience}. */
+        CHECKED,
+        /** The same, and every header that is not known to be harmless counts as a credential. */
+        STRICT,
+        /** The origin is trusted: a response whose lifetime it states is for everyone. */
+        AS_STATED
     }
 
     /** How to handle a response that sets a cookie. */

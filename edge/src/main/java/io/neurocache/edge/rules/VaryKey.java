@@ -51,7 +51,10 @@ public record VaryKey(List<String> names, List<String> values) {
         Check.argument(names.size() == values.size(), "each name needs a value");
     }
 
-    /** Returns whether Vary can be used as a key: it has no star and not too many names. */
+    /**
+     * Returns whether Vary can be used as a key: it is a list of header names, has no star, and is
+     * not too long.
+     */
     public static boolean isUsable(Fields response) {
         return isUsable(nominated(response));
     }
@@ -79,11 +82,15 @@ public record VaryKey(List<String> names, List<String> values) {
         return new VaryKey(names, valuesOf(names, request));
     }
 
-    /** Returns the names in Vary, and those that many origins omit there. */
-    private static Set<String> nominated(Fields response) {
+    /**
+     * Returns the names in Vary in lower case, and those that many origins omit there. A member
+     * that is not a header name, such as {@code Accept; Cookie}, counts as a star, because nobody
+     * can know what the origin meant by it.
+     */
+    static Set<String> nominated(Fields response) {
         Set<String> names = new TreeSet<>();
         for (String name : Tokens.list(response, "Vary")) {
-            names.add(Tokens.lower(name));
+            names.add(Tokens.isToken(name) ? Tokens.lower(name) : "*");
         }
         // The edge removes these fields or derives them from the key, so they are the same for all
         // requests to a key.

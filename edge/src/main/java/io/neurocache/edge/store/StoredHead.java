@@ -6,8 +6,10 @@ import io.neurocache.base.Check;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.exchange.MappedCopy;
+import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.Audience;
 import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.ContentCoding;
 import io.neurocache.edge.rules.DictionaryRules;
@@ -36,8 +38,10 @@ import org.jspecify.annotations.Nullable;
  * bytes 54-61  identity of the route that fetched it (see Route.identity), 0 for a PUT
  * byte  62     number of compressed copies; {@value #PENDING} if they are still to be made
  * bytes 63-66  if there are copies, the CRC-32C of the body without them
- * bytes 67-68  number of words that follow
- * from  69     the tags (see TagHashes), in words of 8 bytes
+ * bytes 67-68  number of words of the tags
+ * bytes 69-70  number of bytes of the audience
+ * from  71     the tags (see TagHashes), in words of 8 bytes
+ * then         the audience (see Audience.encode)
  * then         for each copy its coding, length, length of field lines and dictionary, 17 bytes
  * then         field lines, each ended by CR LF; then those of each copy
  * </pre>
@@ -52,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredHead {
     /** Changes with the format. 2 marks a list of variants. */
-    private static final byte LAYOUT = 9;
+    private static final byte LAYOUT = 10;
 
     private static final int PENDING = 255;
 
@@ -73,7 +77,8 @@ public final class StoredHead {
     private static final int COPY_COUNT_AT = ROUTE_AT + Long.BYTES;
     private static final int CHECKSUM_AT = COPY_COUNT_AT + 1;
     private static final int TAG_COUNT_AT = CHECKSUM_AT + Integer.BYTES;
-    private static final int TAGS_AT = TAG_COUNT_AT + Short.BYTES;
+    private static final int AUDIENCE_LENGTH_AT = TAG_COUNT_AT + Short.BYTES;
+    private static final int TAGS_AT = AUDIENCE_LENGTH_AT + Short.BYTES;
     private static final int COPY_BYTES = 1 + 2 * Integer.BYTES + Long.BYTES;
 
     /** The index of the response itself. */
@@ -108,7 +113,15 @@ public final class StoredHead {
     /** Encodes the head of an upload, as of a log index. */
     public static byte[] encodeUpload(Freshness freshness, long index, Fields fields, long[] tags) {
         return encode(
-                Provenance.UPLOAD, 0, 200, freshness, index, fields, CompressedCopies.NONE, tags);
+                Provenance.UPLOAD,
+                0,
+                200,
+                freshness,
+                Audience.EVERYONE,
+                index,
+                fields,
+                CompressedCopies.NONE,
+                tags);
     }
 
     /**
@@ -125,6 +138,7 @@ public final class StoredHead {
             long routeIdentity,
             int status,
             Freshness freshness,
+            Audience audience,
             long asOfIndex,
             Fields fields,
             CompressedCopies copies,
@@ -135,7 +149,8 @@ public final class StoredHead {
                         .toList();
         byte[] tags = TagHashes.encode(tagHashes);
         int count = copies.list().size();
-        int length = TAGS_AT + tags.length + count * COPY_BYTES;
+        byte[] encodedAudience = audience.encode();
+        int length = TAGS_AT + tags.length + encodedAudience.length + count * COPY_BYTES;
         for (byte[] block : blocks) {
             length += block.length;
         }
@@ -147,7 +162,8 @@ public final class StoredHead {
         freshness.writeTo(meta);
         meta.putLong(asOfIndex).putLong(routeIdentity);
         meta.put((byte) (copies.isPending() ? PENDING : count)).putInt(copies.checksum());
-        meta.putShort((short) (tags.length / Long.BYTES)).put(tags);
+        meta.putShort((short) (tags.length / Long.BYTES)).putShort((short) encodedAudience.length);
+        meta.put(tags).put(encodedAudience);
         for (int i = 0; i < count; i++) {
             CompressedCopies.Copy each = copies.list().get(i);
             meta.put((byte) each.coding().code()).putInt(each.length());
@@ -159,17 +175,22 @@ public final class StoredHead {
 
     /** Encodes the same head with another freshness and log index. */
     public byte[] withIndex(Freshness other, long asOfIndex) {
-        return with(other, asOfIndex, fields(), copies());
+        return with(other, audience(), asOfIndex, fields(), copies());
     }
 
     public byte[] withCopies(CompressedCopies other) {
-        return with(freshness, asOfIndex(), fields(), other);
+        return with(freshness, audience(), asOfIndex(), fields(), other);
+    }
+
+    /** Encodes the same head for another audience. */
+    public byte[] withAudience(Audience other) {
+        return with(freshness, other, asOfIndex(), fields(), copies());
     }
 
     /** Encodes the head of a sliced response as clients get it. */
     public byte[] withoutSlices() {
         Fields shown = fields().toBuilder().remove(Slices.FIELD).build();
-        return with(freshness, asOfIndex(), shown, copies());
+        return with(freshness, audience(), asOfIndex(), shown, copies());
     }
 
     /** Encodes field lines. Their values contain no CR or LF; every head has been checked. */
@@ -194,8 +215,18 @@ public final class StoredHead {
         return fields.build();
     }
 
-    private byte[] with(Freshness fresh, long index, Fields lines, CompressedCopies copies) {
-        return encode(provenance(), routeIdentity(), status, fresh, index, lines, copies, tags());
+    private byte[] with(
+            Freshness fresh, Audience audience, long index, Fields lines, CompressedCopies copies) {
+        return encode(
+                provenance(),
+                routeIdentity(),
+                status,
+                fresh,
+                audience,
+                index,
+                lines,
+                copies,
+                tags());
     }
 
     /** Decodes a head. Returns null if the bytes are invalid, as after a change of layout. */
@@ -206,6 +237,7 @@ public final class StoredHead {
         int flags = meta.get(ValueLayout.JAVA_BYTE, 1);
         int copies = copyCount(meta);
         if ((flags & PROVENANCE_BITS) > UPLOAD_CODE
+                || audienceLength(meta) < Audience.MIN_ENCODED_BYTES
                 || copies > CompressedCopies.MAX_COPIES
                 || meta.byteSize() < copyAt(meta, copies)) {
             return null;
@@ -272,6 +304,28 @@ public final class StoredHead {
     /** Returns how long the response is fresh. */
     public Freshness freshness() {
         return freshness;
+    }
+
+    /** Returns who may get the response. Each call decodes it again. */
+    public Audience audience() {
+        return Audience.decode(meta.asSlice(audienceAt(meta), audienceLength(meta)));
+    }
+
+    /**
+     * Returns whether its {@link #audience} includes a request. Does not allocate for a guest.
+     *
+     * @param request its headers, without those that the route has made part of the cache key
+     */
+    public boolean isFor(Fields request) {
+        return Credentials.find(request) == null || audience().includes(request);
+    }
+
+    /**
+     * Returns whether a request may not get the response in any way: not after a validation, and
+     * not in place of an error. The parameter is as for {@link #isFor}.
+     */
+    public boolean isClosedTo(Fields request) {
+        return !isFor(request) && audience().kind() == Audience.Kind.CLOSED;
     }
 
     /** Returns the log index that was applied when the response was requested. */
@@ -370,7 +424,15 @@ public final class StoredHead {
     }
 
     private static int copyAt(MemorySegment meta, int i) {
-        return TAGS_AT + tagCount(meta) * Long.BYTES + i * COPY_BYTES;
+        return audienceAt(meta) + audienceLength(meta) + i * COPY_BYTES;
+    }
+
+    private static int audienceAt(MemorySegment meta) {
+        return TAGS_AT + tagCount(meta) * Long.BYTES;
+    }
+
+    private static int audienceLength(MemorySegment meta) {
+        return meta.get(SHORT, AUDIENCE_LENGTH_AT) & 0xFFFF;
     }
 
     private int copyLength(int i) {

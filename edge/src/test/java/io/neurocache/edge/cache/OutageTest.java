@@ -403,9 +403,10 @@ class OutageTest {
         String withdrawn =
                 "HTTP/1.1 %d X\r\nCache-Control: private\r\nETag: \"e\"\r\nContent-Length: 0\r\n\r\n"
                         .formatted(status);
+        AtomicInteger requests = new AtomicInteger();
         FakeOrigin.Script script =
-                FakeOrigin.each((request, with) ->
-                        with.send(request.field("If-None-Match") == null ? old : withdrawn));
+                FakeOrigin.each(
+                        (_, with) -> with.send(requests.getAndIncrement() == 0 ? old : withdrawn));
         try (FakeOrigin origin = FakeOrigin.inMemory(script);
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/a");

@@ -142,7 +142,7 @@ class RouteOptionsTest {
                 FakeOrigin next =
                         FakeOrigin.inMemory(
                                 FakeOrigin.always(
-                                        "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\n"
+                                        "HTTP/1.1 200 OK\r\nCache-Control: public, max-age=600\r\n"
                                                 + "Content-Length: 4\r\n\r\nnext"));
                 VirtualEdge rig =
                         VirtualEdge.start(

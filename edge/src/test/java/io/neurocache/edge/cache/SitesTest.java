@@ -294,7 +294,8 @@ class SitesTest {
             rig.ask("GET", "shop.example", "/p", "Cookie: theme=dark");
             assertTrue(rig.ask("GET", "shop.example", "/p").contains("NeuroCache; hit"));
             rig.ask("GET", "shop.example", "/p", cookie);
-            assertEquals(4, origin.requests().size());
+            // Three requests with a session, the one with a theme, and its repetition as a guest.
+            assertEquals(5, origin.requests().size());
             assertEquals(404, status(rig.ask("GET", "other.example", "/p")));
         }
     }

@@ -505,6 +505,7 @@ class SlicesTest {
     @ParameterizedTest
     @ValueSource(strings = {"206 Part\r\nContent-Range: bytes 0-0/" + LENGTH, "200 OK", "416 No"})
     void aRangeInAFieldOfTheOriginDoesNotPurgeTheObject(String start) throws Exception {
+        markPublic();
         answer =
                 (request, with) -> {
                     if (request.field("X-Ms-Range") == null) {
@@ -581,6 +582,7 @@ class SlicesTest {
 
     @Test
     void thePurgeOfAVariantSparesOtherRoutes() throws Exception {
+        markPublic();
         file.before = (request, _) -> file.tag = () -> request.field("X-Flavor") == null ? 1 : 2;
         start();
         Rule all = Rules.of(Glob.of("**"), List.of(origin.address()));
@@ -596,8 +598,14 @@ class SlicesTest {
         assertEquals(before, requests());
     }
 
+    /** Marks the file public, so that it is stored although its requests have credentials. */
+    private void markPublic() {
+        file.fields = file.fields.replace(": max-age", ": public, max-age");
+    }
+
     /** Sends a response that may not be stored to each request without a token. */
     private void demandToken(int status) {
+        markPublic();
         Conversation.Answer allowed = answer;
         answer =
                 (request, with) -> {
@@ -661,9 +669,27 @@ class SlicesTest {
     }
 
     @Test
+    void membersGetTheSlicesOfGuestsOnceTheOriginHasSentThemTheSameFile() throws Exception {
+        start();
+        get("Range", "bytes=0-9", "Cookie", "session=1");
+        int before = requests();
+        assertWhole(1, "Cookie", "session=2");
+        assertTrue(
+                origin.requests().stream()
+                        .skip(before)
+                        .allMatch(each -> each.field("Cookie") == null));
+        before = requests();
+        assertWhole(1, "Cookie", "session=3");
+        assertWhole(1);
+        assertEquals(before, requests());
+    }
+
+    @Test
     void aClientWithACookieDetectsAnotherVersion() throws Exception {
         start();
         assertRange(1, 0, 10);
+        // This admits the cookie, so that the next request with it uses the slices.
+        get("Range", "bytes=0-9", "Cookie", "session=1");
         file.version = 2;
         get("Range", "bytes=-1", "Cookie", "session=1");
         assertRange(2, 0, 10);

@@ -61,7 +61,7 @@ class FillTest {
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) -> {
                     with.await(bothWait);
-                    String user = request.field("Cookie") == null ? "nobody" : "member";
+                    String user = request.field("From") == null ? "nobody" : "member";
                     with.send(
                             "HTTP/1.1 200 OK\r\nCache-Control: no-cache\r\nETag: \"%s\"\r\n"
                                             .formatted(user)
@@ -72,7 +72,7 @@ class FillTest {
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             Call first = rig.begin("/page");
             assertEquals(1, origin.requests().size());
-            Call second = rig.begin("GET", "/page", "", "Cookie", "id=1");
+            Call second = rig.begin("GET", "/page", "", "From", "a@example.com");
             assertEquals(1, rig.edge().counters().collapsed.sum());
             bothWait.countDown();
             assertEquals("nobody", first.get().body());

@@ -3,6 +3,7 @@ package io.neurocache.edge.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,7 +44,45 @@ class CredentialsTest {
     @Test
     void cookiesOfAnalyticsAreHarmless() {
         String cookies = "_ga=GA1.1.7; _ga_X1=GS2.1.s17$o1; _pk_id.1.ab=c.d;__gads=ID=1:T=2; ";
-        assertNull(Credentials.find(Fields.of("Cookie", cookies, "cookie", "_fbp=fb.1.2")));
+        Fields request = Fields.of("Cookie", cookies, "cookie", "CookieConsent={a:1, b:2}");
+        assertEquals(Fields.EMPTY, Credentials.withoutHarmlessCookies(request));
+    }
+
+    @Test
+    void removingHarmlessCookiesLeavesTheOthersAsTheyAreWritten() {
+        assertEquals(
+                "a=1;b=\"2\"; c",
+                Credentials.withoutHarmlessCookies("_ga=1; a=1;b=\"2\"; _gid=2; c"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Authorization, 1, true",
+        "X-Session-Token, 1, true",
+        "PRIVATE-TOKEN, 1, true",
+        "X-Api-Key, 1, true",
+        "x-acme-pass, 1, true",
+        "X-User, alice, true",
+        "X-Authenticated-As, alice, true",
+        "X-Acme, Bearer x, true",
+        "X-Acme, 4f9a1c27be6d83a05c1e, true",
+        "X-Acme, tablet, false",
+        "X-Request-ID, 4f9a1c27be6d83a05c1e, false",
+        "User-Agent, curl, false"
+    })
+    void aHeaderIsALikelyCredentialByItsNameOrItsValue(
+            String name, String value, boolean isLikely) {
+        assertEquals(
+                isLikely ? name : null,
+                Credentials.find(Fields.of(name, value), Credentials.Scope.LIKELY));
+    }
+
+    @Test
+    void eachCookieIsACredentialOfItsOwn() {
+        Fields request = Fields.of("Cookie", "a=1; b=2; c", "Accept", "*/*", "X-Token", "3");
+        assertEquals(
+                List.of("cookie:a", "cookie:b", "cookie:", "x-token"),
+                Credentials.names(request, Credentials.Scope.LIKELY));
     }
 
     @ParameterizedTest
@@ -59,6 +98,7 @@ class CredentialsTest {
                 "=_ga"
             })
     void anyOtherCookieCouldBeACredential(String cookies) {
-        assertEquals("cookie", Credentials.find(Fields.of("Cookie", "_ga=1", "cookie", cookies)));
+        Fields request = Fields.of("Cookie", "_ga=1", "cookie", cookies);
+        assertEquals("cookie", Credentials.find(Credentials.withoutHarmlessCookies(request)));
     }
 }

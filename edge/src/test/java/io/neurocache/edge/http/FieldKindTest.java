@@ -13,12 +13,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class FieldKindTest {
     @ParameterizedTest
     @CsvSource({
-        "user-agent, HARMLESS PLAIN LOWER_CASE TOKEN",
+        "user-agent, HARMLESS SECRET PLAIN LOWER_CASE TOKEN",
         "Keep-Alive, HOP_BY_HOP CONNECTION PLAIN TOKEN",
         "Keep_Alive, HOP_BY_HOP TOKEN",
         "HOST, NOT_SHARED FRAMING PLAIN TOKEN",
         "x.real_ip, CLAIM ABOUT_CLIENT LOWER_CASE TOKEN",
-        "X-Forwarded-User-With-A-Name-That-Is-Too-Long-To-Be-Kept, CLAIM ABOUT_USER PLAIN TOKEN",
+        "X-Forwarded-User-With-A-Name-That-Is-Too-Long-To-Be-Kept, CLAIM ABOUT_USER SECRET PLAIN"
+                + " TOKEN",
         "HX-Request, SELECTOR PLAIN TOKEN",
         "a b, LOWER_CASE",
     })

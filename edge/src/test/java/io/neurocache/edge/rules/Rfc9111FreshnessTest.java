@@ -139,7 +139,8 @@ class Rfc9111FreshnessTest {
                 0,
                 Set.of(),
                 KeyFields.NONE,
-                0);
+                0,
+                StorePolicy.Sharing.CHECKED);
     }
 
     @ParameterizedTest
@@ -167,7 +168,8 @@ class Rfc9111FreshnessTest {
                 0,
                 Set.of(),
                 KeyFields.NONE,
-                0);
+                0,
+                StorePolicy.Sharing.CHECKED);
     }
 
     @ParameterizedTest
@@ -319,7 +321,8 @@ class Rfc9111FreshnessTest {
                         30,
                         Set.of(),
                         KeyFields.NONE,
-                        0);
+                        0,
+                        StorePolicy.Sharing.CHECKED);
         assertEquals(10_000, lifetimeOf(404, "max-age=999", policy));
         assertEquals(60_000, lifetimeOf(302, "max-age=0", policy));
         assertEquals(999_000, lifetimeOf(200, "max-age=999", policy));
@@ -348,7 +351,8 @@ class Rfc9111FreshnessTest {
                         30,
                         Set.of(),
                         KeyFields.NONE,
-                        0);
+                        0,
+                        StorePolicy.Sharing.CHECKED);
         assertEquals(30, whileRevalidate("max-age=1", policy));
         assertEquals(5, whileRevalidate("max-age=1, stale-while-revalidate=5", policy));
         assertEquals(0, whileRevalidate("max-age=1, must-revalidate", policy));

@@ -144,18 +144,6 @@ class Rfc9111ReuseTest {
     }
 
     @Test
-    void requestsWithCredentialsValidateEstimatedLifetimes() {
-        Freshness guessed = freshness("Last-Modified", date(-86_400));
-        Freshness stated = freshness("Cache-Control", "max-age=60");
-        assertTrue(guessed.forRequest(Fields.EMPTY).isServable(NOW));
-        for (String name : new String[] {"Cookie", "Authorization"}) {
-            Fields request = Fields.of(name, "a=b");
-            assertFalse(guessed.forRequest(request).isServable(NOW));
-            assertTrue(stated.forRequest(request).isServable(NOW));
-        }
-    }
-
-    @Test
     void causesDistinguishRequestAndResponse() {
         assertFalse(Reuse.REQUEST_DIRECTIVE.isExpired());
         assertTrue(Reuse.STALE.isExpired());

@@ -9,7 +9,6 @@ import static io.neurocache.edge.rules.Messages.response;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -18,6 +17,7 @@ import io.neurocache.edge.rules.Storability.DoNotStore;
 import io.neurocache.edge.rules.Storability.Reason;
 import io.neurocache.edge.rules.Storability.Store;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
@@ -156,8 +156,11 @@ class Rfc9111StoringTest {
                 authorized,
                 ok("Cache-Control", "max-age=1, proxy-revalidate"));
         stored(authorized, ok("Cache-Control", "max-age=3600, public"));
-        stored(authorized, ok("Cache-Control", "max-age=3600, must-revalidate"));
-        stored(authorized, ok("Cache-Control", "s-maxage=3600"));
+        for (String allowed : List.of("max-age=3600, must-revalidate", "s-maxage=3600")) {
+            // The edge is stricter than the RFC, unless the route has "sharing: as-stated".
+            refused(Reason.NOT_PUBLIC, authorized, ok("Cache-Control", allowed));
+            stored(authorized, ok("Cache-Control", allowed, "Vary", "Authorization"));
+        }
     }
 
     @ParameterizedTest
@@ -335,7 +338,8 @@ class Rfc9111StoringTest {
                 0,
                 Set.of(),
                 KeyFields.NONE,
-                0);
+                0,
+                StorePolicy.Sharing.CHECKED);
     }
 
     @Test
@@ -351,18 +355,20 @@ class Rfc9111StoringTest {
                         0,
                         Set.of(),
                         KeyFields.NONE,
-                        0);
+                        0,
+                        StorePolicy.Sharing.CHECKED);
         assertEquals(
                 new DoNotStore(Reason.CACHE_OFF), Storability.decide(get(), ok(FRESH), TIMES, off));
     }
 
     @Test
-    void requestsWithCookiesNeedAStatedLifetime() {
+    void requestsWithCookiesNeedAPublicResponseWithAStatedLifetime() {
         RequestHead signedIn = get("Cookie", "session=1");
         refused(Reason.CREDENTIAL, signedIn, ok("Last-Modified", date(-86_400)));
         refused(Reason.CREDENTIAL, signedIn, ok("ETag", "\"a\""));
         refused(Reason.CREDENTIAL, signedIn, ok("ETag", "\"a\"", "Cache-Control", "no-cache"));
-        assertInstanceOf(Store.class, decide(signedIn, ok(FRESH)));
+        refused(Reason.NOT_PUBLIC, signedIn, ok(FRESH));
+        assertInstanceOf(Store.class, decide(signedIn, ok("Cache-Control", "public, max-age=60")));
         RequestHead authorized = get("Authorization", "Basic eDp5");
         refused(
                 Reason.AUTHORIZATION,
@@ -371,19 +377,19 @@ class Rfc9111StoringTest {
     }
 
     @Test
-    void onlyTheOriginOrATtlSharesTheResponseToAPossibleCredential() {
+    void noLifetimeAloneSharesTheResponseToACredential() {
         RequestHead token = get("X-Acme-Pass", "secret");
         StorePolicy byDefault = lifetime(StorePolicy.Caching.AS_STATED);
         assertEquals(
                 new DoNotStore(Reason.CREDENTIAL),
                 Storability.decide(token, ok(), TIMES, byDefault));
-        assertInstanceOf(Store.class, Storability.decide(token, ok(FRESH), TIMES, byDefault));
-        Store assumed =
-                assertInstanceOf(Store.class, Storability.decide(get(), ok(), TIMES, byDefault));
-        assertTrue(assumed.freshness().forRequest(token.fields()).alwaysValidate());
+        DoNotStore notPublic = new DoNotStore(Reason.NOT_PUBLIC);
+        assertEquals(notPublic, Storability.decide(token, ok(FRESH), TIMES, byDefault));
         StorePolicy fixed = lifetime(StorePolicy.Caching.FIXED_TTL);
-        Store stated = assertInstanceOf(Store.class, Storability.decide(token, ok(), TIMES, fixed));
-        assertFalse(stated.freshness().forRequest(token.fields()).alwaysValidate());
+        assertEquals(notPublic, Storability.decide(token, ok(), TIMES, fixed));
+        assertInstanceOf(
+                Store.class,
+                Storability.decide(token, ok("Cache-Control", "public"), TIMES, fixed));
     }
 
     private static StorePolicy lifetime(StorePolicy.Caching caching) {
@@ -397,7 +403,8 @@ class Rfc9111StoringTest {
                 0,
                 Set.of(),
                 KeyFields.NONE,
-                0);
+                0,
+                StorePolicy.Sharing.CHECKED);
     }
 
     @Test

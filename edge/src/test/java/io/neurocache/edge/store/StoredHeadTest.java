@@ -16,7 +16,9 @@ import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.NameHashes;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.TagHashes;
+import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.rules.Audience;
 import io.neurocache.edge.rules.ContentCoding;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.store.StoredHead.Provenance;
@@ -38,6 +40,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StoredHeadTest {
+    private static final Audience MEMBERS =
+            new Audience(
+                    Audience.Kind.COMPARED,
+                    Credentials.Scope.POSSIBLE,
+                    List.of("cookie:theme", "x-token"));
+    private static final String ENCODED_MEMBERS = "cpcookie:theme\nx-token";
     private static final Freshness FRESH =
             new Freshness(1, 2, 3, 4, 5, false, true, Freshness.Source.EXPLICIT);
     private static final int FRESHNESS_BYTES = 42;
@@ -49,6 +57,7 @@ class StoredHeadTest {
                 7,
                 203,
                 FRESH,
+                MEMBERS,
                 asOfIndex,
                 all,
                 CompressedCopies.NONE,
@@ -64,7 +73,7 @@ class StoredHeadTest {
         byte[] meta = encode(0x0102030405060708L, "Cache-Tag", "a, b", "X", "y");
         ByteBuffer bytes = ByteBuffer.wrap(meta);
 
-        assertEquals(9, bytes.get());
+        assertEquals(10, bytes.get());
         assertEquals(0, bytes.get());
         assertEquals(203, bytes.getShort());
         bytes.position(bytes.position() + FRESHNESS_BYTES);
@@ -73,11 +82,12 @@ class StoredHeadTest {
         assertEquals(0, bytes.get());
         assertEquals(0, bytes.getInt());
         assertEquals(2, bytes.getShort());
+        assertEquals(ENCODED_MEMBERS.length(), bytes.getShort());
         assertEquals(Math.min(NameHashes.tag("a"), NameHashes.tag("b")), bytes.getLong());
         assertEquals(Math.max(NameHashes.tag("a"), NameHashes.tag("b")), bytes.getLong());
         String lines =
                 new String(meta, bytes.position(), bytes.remaining(), StandardCharsets.US_ASCII);
-        assertEquals("Cache-Tag: a, b\r\nX: y\r\n", lines);
+        assertEquals(ENCODED_MEMBERS + "Cache-Tag: a, b\r\nX: y\r\n", lines);
     }
 
     @Test
@@ -149,9 +159,18 @@ class StoredHeadTest {
 
         byte[] meta =
                 StoredHead.encode(
-                        Provenance.ORIGIN, 7, 200, FRESH, 7, fields, copies, TagHashes.of(fields));
+                        Provenance.ORIGIN,
+                        7,
+                        200,
+                        FRESH,
+                        MEMBERS,
+                        7,
+                        fields,
+                        copies,
+                        TagHashes.of(fields));
         StoredHead original = StoredHead.of(StoredHead.of(meta).withIndex(FRESH, 8));
         assertEquals(copies, original.copies());
+        assertEquals(MEMBERS, original.audience());
         assertEquals(fields, original.fields());
         assertEquals(0, original.bodyOffset(150));
         assertEquals(100, original.bodyLength(150));
@@ -168,13 +187,13 @@ class StoredHeadTest {
         for (int layout = 0; layout < 256; layout++) {
             byte[] other = meta.clone();
             other[0] = (byte) layout;
-            assertEquals(layout == 9, read(other) != null, "layout " + layout);
+            assertEquals(layout == 10, read(other) != null, "layout " + layout);
         }
-        int tagsEnd = 69 + 2 * 8;
-        for (int length = 0; length < tagsEnd; length++) {
+        int linesStart = 71 + 2 * 8 + ENCODED_MEMBERS.length();
+        for (int length = 0; length < linesStart; length++) {
             assertNull(read(java.util.Arrays.copyOf(meta, length)), "cut to " + length);
         }
-        assertNotNull(read(java.util.Arrays.copyOf(meta, tagsEnd)));
+        assertNotNull(read(java.util.Arrays.copyOf(meta, linesStart)));
     }
 
     @Test

@@ -72,6 +72,7 @@ final class NotStored {
                     REQUEST_NO_STORE,
                     AUTHORIZATION,
                     CREDENTIAL,
+                    NOT_PUBLIC,
                     SELECTOR ->
                     Decider.REQUEST;
             case TOO_LARGE, NO_ROOM, NOT_READ, OVER_ALLOWANCE, NOT_ADMITTED -> Decider.CACHE;
@@ -105,6 +106,12 @@ final class NotStored {
                             + (isCookie(field) ? "an unknown cookie" : "the field " + field)
                             + ", which could be a credential, and the origin states no lifetime. So"
                             + " the page may be personal.";
+            case NOT_PUBLIC ->
+                    "The request had "
+                            + (isCookie(field) ? "a cookie" : "the header " + field)
+                            + ", which could be a credential, and the response is not marked"
+                            + " public. The edge only shares such a page after a request without"
+                            + " credentials has got the same one.";
             case SELECTOR ->
                     "The request had "
                             + field
@@ -163,6 +170,11 @@ final class NotStored {
                                             ? "give its route \"pass-cookies: none\""
                                             : "remove the field with request-headers")
                                     + ", or let the origin state a lifetime:");
+            case NOT_PUBLIC ->
+                    Diagnosis.lifetime(
+                            report,
+                            "Leave it if the page is personal or needs a login. If anyone may see"
+                                    + " it, let the origin mark it public:");
             case NO_STORE, PRIVATE, AUTHORIZATION ->
                     Diagnosis.lifetime(
                             report,

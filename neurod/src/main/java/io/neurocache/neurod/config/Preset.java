@@ -59,12 +59,15 @@ enum Preset {
             """),
 
     /**
-     * Next.js calls a static page public even if its middleware requires a login, and each
-     * application names its own cookies. So no visitor with a cookie shares pages. The removed
-     * fields are internal: with them, clients have skipped middleware and poisoned caches.
+     * Next.js gives a static page a lifetime of a year even if its middleware requires a login, and
+     * each application chooses its own cookies and headers for that. So a visitor with any cookie
+     * but a harmless one bypasses the cache, and every unknown header counts as a credential. The
+     * removed headers are internal to Next.js. Clients have used them to skip middleware and to
+     * poison caches.
      */
     NEXTJS(
             """
+            sharing: strict
             request-headers:
               { X-Middleware-Subrequest: "", X-Now-Route-Matches: "", X-Matched-Path: "",
                 X-Invoke-Status: "", X-Invoke-Path: "", X-Invoke-Query: "", X-Invoke-Error: "" }

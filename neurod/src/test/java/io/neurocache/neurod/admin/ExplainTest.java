@@ -120,6 +120,12 @@ class ExplainTest {
                             "200\r\n" + OLD,
                             LIFETIME),
                     new Case(
+                            "not-public",
+                            "Cookie",
+                            List.of("Cookie", "session=1"),
+                            "302\r\nCache-Control: max-age=60",
+                            LIFETIME),
+                    new Case(
                             "selector",
                             "HX-Request",
                             List.of("HX-Request", "true"),

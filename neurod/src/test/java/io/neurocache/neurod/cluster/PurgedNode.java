@@ -15,6 +15,7 @@ import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.rules.Audience;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.store.CompressedCopies;
@@ -111,6 +112,7 @@ final class PurgedNode implements LocalCache, AutoCloseable {
                         0,
                         200,
                         FRESH,
+                        Audience.EVERYONE,
                         cluster.appliedIndex(),
                         fields,
                         CompressedCopies.NONE,

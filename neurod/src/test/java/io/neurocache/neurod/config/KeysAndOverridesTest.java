@@ -126,6 +126,7 @@ class KeysAndOverridesTest {
 
     @Test
     void responsesFromBeforeAChangeOfTheseKeysAreNotServed() throws Exception {
+        fields = "Cache-Control: public";
         try (VirtualEdge rig = VirtualEdge.start(folder, site("ttl: 1h"))) {
             assertEquals("null tv", get(rig, "X-Device: tv"));
             rig.edge().activate(site("ttl: 1h, key-headers: X-Device"));

@@ -127,7 +127,8 @@ final class OriginsFileTest {
                         0,
                         Set.of(),
                         KeyFields.NONE,
-                        0),
+                        0,
+                        StorePolicy.Sharing.CHECKED),
                 route.storePolicy());
         assertEquals(Duration.ofMinutes(1), route.originGroup().rules().headTimeout());
     }

@@ -55,7 +55,7 @@ class RouteCopiesTest {
                 ? "HTTP/1.1 304 Not Modified\r\n\r\n"
                 : FakeOrigin.lines(
                         "HTTP/1.1 200 OK",
-                        "Cache-Control: max-age=600",
+                        "Cache-Control: public, max-age=600",
                         "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT",
                         "Content-Length: " + body.length(),
                         "",

@@ -12,6 +12,7 @@ import io.neurocache.cluster.sim.World;
 import io.neurocache.edge.CacheInspector;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.neurod.config.ConfigException;
@@ -44,7 +45,7 @@ final class NodeLife implements Edges {
 
     private static final int MAX_SMALL_HOSTS = 7;
 
-    private static final Map<Integer, Routes> ROUTES = new ConcurrentHashMap<>();
+    private static final Map<String, Routes> ROUTES = new ConcurrentHashMap<>();
 
     /** In memory if possible: syncs of slabs to a real disk would take most of the time. */
     private static final Path SCRATCH =
@@ -60,6 +61,7 @@ final class NodeLife implements Edges {
     private final Origin origin;
     private final Traffic traffic;
     private final SimZones zones;
+    private final @Nullable Members signedIn;
     private final Map<String, Long> counts;
     private final Map<Integer, SlabDisk> disks = new HashMap<>();
     private final Map<Integer, SimEdge> edges = new HashMap<>();
@@ -74,7 +76,12 @@ final class NodeLife implements Edges {
         void run() throws IOException;
     }
 
-    private NodeLife(ServerLife life, long seed, Path directory, Map<String, Long> counts) {
+    private NodeLife(
+            ServerLife life,
+            long seed,
+            Path directory,
+            Map<String, Long> counts,
+            boolean hasMembers) {
         this.directory = directory;
         this.life = life;
         this.counts = counts;
@@ -83,12 +90,21 @@ final class NodeLife implements Edges {
         origin = new Origin(plan.pages(), plan.hasFilms());
         traffic = new Traffic(this);
         zones = new SimZones(this);
+        signedIn = hasMembers ? new Members(this) : null;
         world().trace(plan.toString());
     }
 
     /** Runs the simulation of a seed; throws if a rule is broken. */
     static ServerLife.Outcome live(long seed, @Nullable Consumer<String> tracer) {
         try (Series series = new Series()) {
+            return series.live(seed, tracer);
+        }
+    }
+
+    /** Does the same with a second site, whose application has {@link Members}. */
+    static ServerLife.Outcome liveWithMembers(long seed, @Nullable Consumer<String> tracer) {
+        try (Series series = new Series()) {
+            series.hasMembers = true;
             return series.live(seed, tracer);
         }
     }
@@ -102,7 +118,10 @@ final class NodeLife implements Edges {
     static Map<String, Long> liveLarge(long seed, int nodes, Path directory) throws IOException {
         Map<String, Long> counts = new TreeMap<>();
         ServerLife.liveWithLearners(
-                seed, nodes - 3, directory, life -> new NodeLife(life, seed, directory, counts));
+                seed,
+                nodes - 3,
+                directory,
+                life -> new NodeLife(life, seed, directory, counts, false));
         return counts;
     }
 
@@ -115,6 +134,8 @@ final class NodeLife implements Edges {
 
         /** A run that fails may leave its slabs open, so the next one gets other files. */
         private int failures;
+
+        private boolean hasMembers;
 
         Series() {
             try {
@@ -130,7 +151,9 @@ final class NodeLife implements Edges {
             try {
                 ServerLife.Outcome outcome =
                         ServerLife.live(
-                                seed, life -> new NodeLife(life, seed, slabs, counts), tracer);
+                                seed,
+                                life -> new NodeLife(life, seed, slabs, counts, hasMembers),
+                                tracer);
                 counts.merge("events", outcome.events(), Long::sum);
                 return outcome;
             } catch (AssertionError | RuntimeException e) {
@@ -242,6 +265,9 @@ final class NodeLife implements Edges {
     @Override
     public void startClients() {
         traffic.start();
+        if (signedIn != null) {
+            signedIn.start();
+        }
         backUpLater();
         troubles =
                 new LeaseTroubles(
@@ -330,6 +356,15 @@ final class NodeLife implements Edges {
                                         traffic.putAgainIfExcused(id);
                                     }));
         }
+        Members visitors = signedIn;
+        if (visitors != null) {
+            for (int id : members) {
+                insist(
+                        "n" + id + " serves no hit to visitors with a cookie",
+                        REQUEST_SECONDS,
+                        done -> visitors.visitHome(id, done));
+            }
+        }
         awaitRelease(members, REQUEST_SECONDS);
         // The other nodes have no leader, and there a PUT takes two timeouts to fail.
         awaitRelease(List.copyOf(edges.keySet()), 2 * REQUEST_SECONDS);
@@ -390,10 +425,6 @@ final class NodeLife implements Edges {
     }
 
     Routes routes() {
-        return ROUTES.computeIfAbsent(plan.staleMillis(), this::readRoutes);
-    }
-
-    private Routes readRoutes(int staleMillis) {
         String text =
 """
 origins:
@@ -401,13 +432,33 @@ origins:
   - { pattern: "b/**", origin: "http://localhost:1", stale-when-partitioned: 0s,
                       allow: 192.0.2.1 }
 """
-                        .formatted(staleMillis);
+                        .formatted(plan.staleMillis());
+        return ROUTES.computeIfAbsent(
+                signedIn == null ? text : text + signedIn.site(), this::readRoutes);
+    }
+
+    private Routes readRoutes(String text) {
         try {
             return OriginsFile.read(Files.writeString(directory.resolve("origins.yaml"), text))
                     .routes();
         } catch (IOException | ConfigException e) {
             throw new AssertionError(e);
         }
+    }
+
+    /** Records that an edge sends a request to an origin. */
+    void askedOrigin(int id, RequestHead request) {
+        zones.askedOrigin(id, request);
+        if (signedIn != null && request.authority().equals(Application.HOST)) {
+            signedIn.askedOrigin(request);
+        }
+    }
+
+    /** Returns the response of the origin that a request is for. */
+    Origin.Response respond(RequestHead request, long askedIndex) {
+        return signedIn != null && request.authority().equals(Application.HOST) && !origin.isDown()
+                ? signedIn.respond(request)
+                : origin.respond(request, askedIndex);
     }
 
     /** Records an event after which a confirmed upload may be gone. */

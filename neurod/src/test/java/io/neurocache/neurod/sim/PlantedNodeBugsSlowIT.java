@@ -8,11 +8,16 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Checks that the simulation of whole nodes finds each {@link NodeBug}. */
+/** Checks that the simulation of whole nodes finds each {@link NodeBug} and {@link PrivacyBug}. */
 @ExtendWith(QuietLogs.class)
 class PlantedNodeBugsSlowIT {
     @TestFactory
     Stream<DynamicTest> isFound() throws IOException {
         return PlantedBugs.areFound(NodeBug.class, "../edge", "../raft/cluster", ".");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> isFoundWithMembers() throws IOException {
+        return PlantedBugs.areFound(PrivacyBug.class, "../edge", "../raft/cluster", ".");
     }
 }

@@ -56,12 +56,12 @@ final class SimUpstreams implements OriginClient, PeerClient {
             Caller caller,
             OriginListener listener) {
         Call call = new Call(loop, "origin", listener);
-        life.zones().askedOrigin(id, request);
+        life.askedOrigin(id, request);
         long askedIndex = Objects.requireNonNull(life.edge(id)).appliedIndex();
         world.after(
                 originDelay(),
                 () -> {
-                    Origin.Response response = life.origin().respond(request, askedIndex);
+                    Origin.Response response = life.respond(request, askedIndex);
                     world.trace(
                             "origin to n"
                                     + id

@@ -88,7 +88,8 @@ final class Traffic {
         every(700, () -> life.origin().setDown(random.chance(200)));
     }
 
-    private void every(int millis, Runnable action) {
+    /** Repeats an action at random times, with a mean interval, until the run becomes calm. */
+    void every(int millis, Runnable action) {
         world.after(
                 random.between(1, 2_000 * millis) * World.MICRO,
                 () -> {
@@ -99,7 +100,7 @@ final class Traffic {
                 });
     }
 
-    private int anyNode() {
+    int anyNode() {
         int node = random.between(1, life.maxId());
         return life.edge(node) != null ? node : random.between(1, life.voters());
     }
@@ -395,8 +396,7 @@ final class Traffic {
     }
 
     /** Sends a request. There is no callback if the node is down or the response is aborted. */
-    private @Nullable SimExchange send(
-            int node, RequestHead request, String content, Callback callback) {
+    @Nullable SimExchange send(int node, RequestHead request, String content, Callback callback) {
         SimEdge edge = life.edge(node);
         if (edge == null) {
             return null;

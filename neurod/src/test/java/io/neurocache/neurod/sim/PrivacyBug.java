@@ -1,0 +1,82 @@
+package io.neurocache.neurod.sim;
+
+import io.neurocache.cluster.sim.ServerLife;
+import io.neurocache.cluster.sim.SimulatedBug;
+import java.util.List;
+
+/** Bugs in the main code that the simulation with {@link Members} must find. */
+@SuppressWarnings("ImmutableEnumChecker") // a record of strings
+enum PrivacyBug implements SimulatedBug {
+    RESPONSE_TO_A_MEMBER_IS_STORED(
+            2,
+            "edge/rules/Storability.java",
+            "[!Audience.of(response, freshness, policy).includes(unkeyed)]",
+            "false"),
+    MEMBER_GETS_ANY_HIT(
+            2, "edge/cache/Lookup.java", "isInAudience = [head.isFor(unkeyedFields())];", "true"),
+    REFUSAL_IS_TAKEN_FOR_A_PAGE(
+            2,
+            "edge/rules/Audience.java",
+            "isSuccess = [response.status() < FIRST_REDIRECT];",
+            "true"),
+    HARMLESS_COOKIES_PASS_UNNOTICED(
+            2,
+            "edge/http/Credentials.java",
+            "return [!line.value().isEmpty()];",
+            "line.value().contains(\"theme\") || line.value().contains(\"alice\")"),
+    SECRET_HEADER_IS_NO_CREDENTIAL(
+            2, "edge/http/Credentials.java", "|| [line.is(FieldKind.SECRET)] ||", "false"),
+    TTL_TRUSTS_UNKNOWN_HEADERS(
+            2,
+            "edge/rules/Audience.java",
+            "isFromOrigin = [freshness.source().isExplicit()];",
+            "!freshness.source().isAssumed()"),
+    DIFFERENT_BODIES_ARE_THE_SAME(
+            2,
+            "edge/fill/Fingerprint.java",
+            "(length == other.length && [checksum.equals(other.checksum)])",
+            "true"),
+    MEMBER_IS_COMPARED_BY_A_304(
+            2,
+            "edge/fill/Validation.java",
+            "|| [stale.head().audience().kind() == Audience.Kind.VALIDATED];",
+            "true"),
+    MEMBERS_304_RENEWS_THE_HEAD(
+            2,
+            "edge/fill/Validation.java",
+            "if ([updated.notStored() == null]) {",
+            "updated.notStored() != Storability.Reason.VARY"),
+    GUEST_CHECK_KEEPS_THE_CREDENTIALS(
+            2,
+            "edge/fill/GuestChecks.java",
+            "anonymous = [audience.asGuest(member.head().fields(), response.fields())];",
+            "member.head().fields()");
+
+    private final long seed;
+    private final Place place;
+
+    PrivacyBug(long seed, String file, String text, String wrong) {
+        this.seed = seed;
+        this.place = new Place(file, text, wrong);
+    }
+
+    @Override
+    public List<Place> places() {
+        return List.of(place);
+    }
+
+    @Override
+    public long seed() {
+        return seed;
+    }
+
+    @Override
+    public boolean suits(long candidate) {
+        return NodePlan.of(candidate).tuning().slowdown() > 1 && ServerLife.isPlain(candidate);
+    }
+
+    @Override
+    public void run(long candidate) {
+        NodeLife.liveWithMembers(candidate, null);
+    }
+}
