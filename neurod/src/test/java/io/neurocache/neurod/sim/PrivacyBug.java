@@ -32,17 +32,17 @@ enum PrivacyBug implements SimulatedBug {
             "isFromOrigin = [freshness.source().isExplicit()];",
             "!freshness.source().isAssumed()"),
     DIFFERENT_BODIES_ARE_THE_SAME(
-            2,
+            218,
             "edge/fill/Fingerprint.java",
             "(length == other.length && [checksum.equals(other.checksum)])",
             "true"),
     MEMBER_IS_COMPARED_BY_A_304(
-            2,
+            218,
             "edge/fill/Validation.java",
             "|| [stale.head().audience().kind() == Audience.Kind.VALIDATED];",
             "true"),
     MEMBERS_304_RENEWS_THE_HEAD(
-            2,
+            297,
             "edge/fill/Validation.java",
             "if ([updated.notStored() == null]) {",
             "updated.notStored() != Storability.Reason.VARY"),
