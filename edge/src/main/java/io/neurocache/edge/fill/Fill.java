@@ -148,7 +148,7 @@ final class Fill implements OriginListener {
     /** Whether the response has been received completely. */
     private boolean isComplete;
 
-    /** Whether the origin has sent a response that is not stored and is no server error. */
+    /** See {@link #isRefused()}. */
     private boolean isRefused;
 
     /** Whether the observer knows of its request to the origin. */
@@ -552,7 +552,10 @@ final class Fill implements OriginListener {
         return call == null ? Outcome.HIT : source().isPeerCache() ? Outcome.PEER : Outcome.MISS;
     }
 
-    /** Returns whether the origin has sent a response that is not stored and is no server error. */
+    /**
+     * Returns whether the response was not stored for a reason that is likely to last. A server
+     * error and a lack of space are not such reasons.
+     */
     boolean isRefused() {
         return isRefused;
     }
@@ -712,7 +715,7 @@ final class Fill implements OriginListener {
             validation.notStored(head.status());
         }
         state = State.RELAYING;
-        isRefused = head.status() < 500;
+        isRefused = head.status() < 500 && reason != Storability.Reason.NO_ROOM;
         detach();
         WaitingRequest initiator = waiting.takeInitiator();
         waiting.takeJoined().forEach(WaitingRequest::retry);

@@ -51,7 +51,8 @@ public final class PrivateKeys {
      */
     public void passed(
             String key, Fields request, int status, @Nullable Reason reason, long nowNanos) {
-        if (reason == null) {
+        // Only a fill can start the guest check that gets such a page stored.
+        if (reason == null || reason == Reason.NOT_PUBLIC) {
             mixed.add(key, OK, nowNanos);
         } else if (status == OK && PRIVATE.contains(reason)) {
             if (uncollapsed.contains(key, nowNanos)) {

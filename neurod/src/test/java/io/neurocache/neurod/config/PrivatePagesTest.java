@@ -182,6 +182,16 @@ class PrivatePagesTest {
     }
 
     @Test
+    void aRequestWithAPasswordDoesNotSuspendTheComparison() throws Exception {
+        application = (_, with) -> with.send(ok("Cache-Control: max-age=60", "page"));
+        start("");
+        get("Authorization", "Basic YTpi");
+        get("Cookie", "id=1");
+        get("Cookie", "id=2");
+        assertTrue(isHit("Cookie", "id=3"));
+    }
+
+    @Test
     void theComparisonOutlastsARestart() throws Exception {
         start("");
         get("Cookie", "id=1");
