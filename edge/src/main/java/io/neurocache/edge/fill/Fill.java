@@ -554,7 +554,7 @@ final class Fill implements OriginListener {
 
     /**
      * Returns whether the response was not stored for a reason that is likely to last. A server
-     * error and a lack of space are not such reasons.
+     * error, a lack of space and the allowance of one client are not such reasons.
      */
     boolean isRefused() {
         return isRefused;
@@ -715,7 +715,7 @@ final class Fill implements OriginListener {
             validation.notStored(head.status());
         }
         state = State.RELAYING;
-        isRefused = head.status() < 500 && reason != Storability.Reason.NO_ROOM;
+        isRefused = head.status() < 500 && reason != Storability.Reason.NO_ROOM && reason != Storability.Reason.OVER_ALLOWANCE;
         detach();
         WaitingRequest initiator = waiting.takeInitiator();
         waiting.takeJoined().forEach(WaitingRequest::retry);
