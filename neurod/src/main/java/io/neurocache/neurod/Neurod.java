@@ -87,6 +87,7 @@ public record Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
         }
         out.println("configuration is valid: " + settings.describe());
         settings.origins().describe().forEach(out::println);
+        settings.origins().warnings().forEach(warning -> err.println("warning: " + warning));
         return OK;
     }
 

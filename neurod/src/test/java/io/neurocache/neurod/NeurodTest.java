@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -228,5 +229,40 @@ final class NeurodTest {
 
     private static String manual() throws Exception {
         return Files.readString(Path.of("../docs/reference/configuration.md"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "path: /api, origin: 4000 | for origin; write \"/api{,/**}\"",
+                "path: /img/, ttl: 1h, allow: 10.0.0.1 | for ttl; write \"/img/**\"",
+                "path: /old/*, redirect: /new | for redirect; write \"/old/**\"",
+                "path: /api, request-headers: { A: b } | for request-headers;",
+                "path: /*.sql, respond: 404 | write \"*.sql\"",
+                "path: \"/a?preview=1\", cache: off | use the key query",
+                "path: \"https://example.com/a\", cache: off | is a URL",
+                "path: /admin, method: GET, allow: 10.0.0.1 | covers GET, but not POST",
+                "path: /, cache: off | covers the whole site",
+                "path: /a.js, headers: { Vary: \"\" } | cannot remove Vary",
+                "path: /admin, allow: 10.0.0.1 |",
+                "path: /api, exact: on, origin: 4000 |",
+                "path: /health, lift: allow, respond: 200 |",
+                "path: [/robots.txt, /img/**, \"*.css\"], ttl: 1h |"
+            })
+    void theCheckWarnsOfRulesThatProbablyMissTheirAim(String route, @Nullable String warning)
+            throws Exception {
+        String site = "sites:\n  example.com:\n    origin: 3000\n    preset: wordpress\n    routes:\n";
+        Path file =
+                Files.writeString(directory.resolve("origins.yaml"), site + "      - { " + route + " }");
+
+        assertEquals(0, run("--check-config", "--origins", file.toString()), this::err);
+
+        if (warning == null) {
+            assertEquals("", err());
+        } else {
+            assertTrue(err().startsWith("warning: " + file + ":6: "), err());
+            assertTrue(err().contains(warning), err());
+        }
     }
 }

@@ -59,6 +59,11 @@ public record Conditions(String host, List<Condition> list) {
         return host.isEmpty() && list.isEmpty();
     }
 
+    /** Returns whether a request with this method, in capital letters, can meet them. */
+    public boolean allowMethod(String method) {
+        return list.stream().allMatch(each -> !(each instanceof Methods only) || only.has(method));
+    }
+
     /** Returns whether there are any besides the host. */
     boolean dependOnRequest() {
         return !list.isEmpty();

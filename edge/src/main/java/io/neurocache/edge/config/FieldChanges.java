@@ -93,6 +93,9 @@ public record FieldChanges(List<String> names, Fields added) {
     /**
      * Creates the changes of a rule to a response: those for every status, then for its class, then
      * for itself. A lifetime needs a status to reach an error or a temporary redirect.
+     *
+     * <p>A rule can only add to {@code Vary}. The edge selects responses by the names that are
+     * already there, and a cache behind it that did not know them would mix up the variants.
      */
     static FieldChanges of(Map<Target, List<String>> rule, int status) {
         boolean isLasting = status / 100 == 2 || status == 301 || status == 308;
@@ -110,9 +113,11 @@ public record FieldChanges(List<String> names, Fields added) {
                         .distinct()
                         .collect(Collectors.joining(", "))
                         .replace('_', '-');
-        return vary.isEmpty()
-                ? changes
-                : changes.and(new FieldChanges(List.of(), Fields.of("Vary", vary)));
+        Fields added =
+                vary.isEmpty() ? changes.added : changes.added.toBuilder().add("Vary", vary).build();
+        List<String> removed =
+                changes.names.stream().filter(name -> !name.equalsIgnoreCase("Vary")).toList();
+        return new FieldChanges(removed, added);
     }
 
     /** Reads the changes of a rule. Only {@code headers} may have statuses. */

@@ -8,7 +8,7 @@ package io.neurocache.edge.config;
 public enum Match {
     /** In no reading. */
     NONE,
-    /** In some reading, as {@code /Admin;x/} matches {@code /admin/**}. */
+    /** In some reading, or below the path, as {@code /Admin;x/users} matches {@code /admin}. */
     POSSIBLE,
     /** As it is written, but not in every reading, as {@code /cart;.css} matches {@code *.css}. */
     LITERAL,

@@ -21,6 +21,9 @@ public final class Rule {
     private final Source source;
     private final Map<RouteKey<?>, Object> values;
 
+    /** Whether its restrictions end at its path, instead of covering everything below it. */
+    private final boolean isExact;
+
     /** Whether it has a key that also counts for other spellings of the path. */
     private final boolean restricts;
 
@@ -45,16 +48,17 @@ public final class Rule {
      * @param pattern for the path, or for the {@code {key}} of {@code /cache/{key}}
      */
     public Rule(Glob pattern, Conditions conditions, Source source) {
-        this(pattern, conditions, source, Map.of());
+        this(pattern, conditions, source, Map.of(), false);
     }
 
     private Rule(
-            Glob pattern, Conditions conditions, Source source, Map<RouteKey<?>, Object> values) {
+            Glob pattern, Conditions conditions, Source source, Map<RouteKey<?>, Object> values, boolean isExact) {
+        this.isExact = isExact;
         this.pattern = pattern;
         this.conditions = conditions;
         this.source = source;
         this.values = values;
-        this.restricts = keys().stream().anyMatch(key -> needs(key) == Match.POSSIBLE);
+        this.restricts = keys().stream().anyMatch(this::isRestriction);
         this.opens =
                 has(RouteKey.REQUEST_HEADERS)
                         || has(RouteKey.ORIGIN)
@@ -65,12 +69,21 @@ public final class Rule {
     public <T> Rule with(RouteKey<T> key, T value) {
         Map<RouteKey<?>, Object> more = new LinkedHashMap<>(values);
         more.put(key, value);
-        return new Rule(pattern, conditions, source, more);
+        return new Rule(pattern, conditions, source, more, isExact);
     }
 
     /** Returns a copy that only applies to requests that also meet these conditions. */
     public Rule when(Conditions more) {
-        return new Rule(pattern, conditions.and(more), source, values);
+        return new Rule(pattern, conditions.and(more), source, values, isExact);
+    }
+
+    /** Returns a copy whose restrictions do not cover the paths below its own. */
+    public Rule exact() {
+        return new Rule(pattern, conditions, source, values, true);
+    }
+
+    public boolean isExact() {
+        return isExact;
     }
 
     /** Returns a copy with the keys of a mapping, to which it adds the errors of their values. */
@@ -84,7 +97,7 @@ public final class Rule {
                 }
             }
         }
-        return new Rule(pattern, conditions, source, more);
+        return new Rule(pattern, conditions, source, more, isExact);
     }
 
     public Glob pattern() {
@@ -132,6 +145,14 @@ public final class Rule {
         return key.show(Objects.requireNonNull(find(key)));
     }
 
+    /**
+     * Returns whether it sets a key to a value that restricts something. Such a value also applies
+     * to other spellings of the path and, unless the rule is exact, to the paths below it.
+     */
+    public boolean isRestriction(RouteKey<?> key) {
+        return needs(key) == Match.POSSIBLE;
+    }
+
     /** Returns how surely it must match for a key that it sets to count. */
     <T> Match needs(RouteKey<T> key) {
         T value = find(key);
@@ -161,7 +182,7 @@ public final class Rule {
     }
 
     private Match matchPath(UrlPath path) {
-        boolean isPossible = restricts && pattern.matchesAnyReading(path);
+        boolean isPossible = restricts && (isExact ? pattern.matchesAnyReading(path) : pattern.coversAnyReading(path));
         // Without escapes, the loose match includes the literal one. That saves most hits a pass.
         boolean isExcluded = restricts && !isPossible && path.target().indexOf('%') < 0;
         if (isExcluded || !pattern.matches(path.literal())) {
@@ -197,6 +218,6 @@ public final class Rule {
     /** Returns its pattern and conditions, without secrets. */
     @Override
     public String toString() {
-        return conditions.isEmpty() ? pattern.toString() : pattern + ", " + conditions;
+        return pattern + (isExact ? ", exact" : "") + (conditions.isEmpty() ? "" : ", " + conditions);
     }
 }

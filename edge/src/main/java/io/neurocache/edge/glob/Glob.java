@@ -130,12 +130,16 @@ public final class Glob {
     }
 
     public boolean matchesLoosely(String text, int start, int end) {
+        return loose().matches(text, start, end);
+    }
+
+    private GlobAutomaton loose() {
         GlobAutomaton built = loose;
         if (built == null) {
             built = new GlobAutomaton(alternatives, spelling);
             loose = built;
         }
-        return built.matches(text, start, end);
+        return built;
     }
 
     /** Returns whether some server could take a path for one that matches. */
@@ -149,6 +153,23 @@ public final class Glob {
             if (matchesLoosely(reading)
                     || (reading.endsWith("/")
                             && matchesLoosely(reading, 0, reading.length() - 1))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns whether some server could take a path for one that matches, or for one below it. So
+     * {@code /admin} covers {@code /Admin/users}, but not {@code /administrator}.
+     */
+    public boolean coversAnyReading(UrlPath path) {
+        if (everything || path.isAmbiguous()) {
+            return true;
+        }
+        List<String> readings = path.readings();
+        for (int index = 0; index < readings.size(); index++) {
+            if (loose().matchesPathOrParent(readings.get(index))) {
                 return true;
             }
         }

@@ -111,15 +111,29 @@ final class GlobAutomaton {
     }
 
     boolean matches(CharSequence text, int start, int end) {
-        return words == 1 ? matchesInOneWord(text, start, end) : matchesInWords(text, start, end);
+        return run(text, start, end, false);
     }
 
-    private boolean matchesInOneWord(CharSequence text, int start, int end) {
+    /** Returns whether a path matches, or a directory above it. The empty path is the root. */
+    boolean matchesPathOrParent(String path) {
+        return intersect(initial, accepting) || run(path, 0, path.length(), true);
+    }
+
+    private boolean run(CharSequence text, int start, int end, boolean acceptsParent) {
+        return words == 1
+                ? runInOneWord(text, start, end, acceptsParent)
+                : runInWords(text, start, end, acceptsParent);
+    }
+
+    private boolean runInOneWord(CharSequence text, int start, int end, boolean acceptsParent) {
         long live = initial[0];
         int index = start;
         while (index < end && live != 0) {
             int c = codePoint(text, index, end);
             index += Character.charCount(c);
+            if (acceptsParent && c == '/' && (live & accepting[0]) != 0) {
+                return true;
+            }
             live = ((live & forward(c)[0]) << 1) | (live & back(c)[0]);
             long skipped = live & skips[0];
             live |= (skipped << 1) | (skipped << SKIP_STATES);
@@ -128,13 +142,16 @@ final class GlobAutomaton {
         return (live & accepting[0]) != 0;
     }
 
-    private boolean matchesInWords(CharSequence text, int start, int end) {
+    private boolean runInWords(CharSequence text, int start, int end, boolean acceptsParent) {
         long[] live = initial.clone();
         long[] next = new long[words];
         int index = start;
         while (index < end && intersect(live, live)) {
             int c = codePoint(text, index, end);
             index += Character.charCount(c);
+            if (acceptsParent && c == '/' && intersect(live, accepting)) {
+                return true;
+            }
             step(live, c, next);
             long[] swapped = live;
             live = next;

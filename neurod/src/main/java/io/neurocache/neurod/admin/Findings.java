@@ -67,8 +67,8 @@ final class Findings {
                 "Limit to 1/s",
                 "rate-limit=60/1m",
                 """
-                Every address, not only this one, gets 429 above 60 requests a minute for %s, \
-                hits included. Each node counts for itself.\
+                Every address, not only this one, gets 429 above 60 requests a minute for %s and \
+                the paths below it, hits included. Each node counts for itself.\
                 """),
         BLOCK(
                 "Block",
@@ -180,6 +180,8 @@ final class Findings {
                             .noneMatch(each -> each.rule().lifts(RouteKey.RATE_LIMIT))
                     && !isLimited
                     && isPlain(path(url))
+                    // A limit for the home page would cover the whole site.
+                    && !path(url).equals("/")
                     && percent(ofPage, own) >= 50) {
                 fixes.add(fix(Remedy.LIMIT, ofPage, List.of(path(url)), warning));
             }

@@ -197,6 +197,21 @@ public record Origins(
         return lines;
     }
 
+    /**
+     * Returns a line, with file and line number, for each rule that probably covers other requests
+     * than its author meant.
+     */
+    public List<String> warnings() {
+        return routes.all().stream()
+                .map(Routes.Listed::rule)
+                .filter(rule -> rule.source().preset().isEmpty())
+                .flatMap(rule ->
+                        RuleWarnings.of(rule).stream()
+                                .map(text -> file + ":" + rule.source().line() + ": " + text))
+                .distinct()
+                .toList();
+    }
+
     private String certificate(String host) {
         CertificateSource.Files files = certificates.findNamed(host);
         if (files != null) {

@@ -65,7 +65,7 @@ public final class OriginsFile {
         List<Listener> listeners = ListenersReader.read(mapping);
         Acme acme = AcmeReader.read(mapping, sites, listeners);
         int before = errors.count();
-        List<String> keys = RuleReader.routeKeys("pattern", "preset");
+        List<String> keys = RuleReader.routeKeys("pattern", "exact", "preset");
         List<Rule> routes =
                 RuleReader.list(mapping, "origins", keys, each -> route(each, sites.reader));
         if (errors.count() == before) {

@@ -71,7 +71,7 @@ final class RuleReader {
 
     /** Reads the routes of a site or preset. */
     List<Rule> routes(YamlMapping site, Function<YamlMapping, Rule.Source> source) {
-        return list(site, "routes", routeKeys("path"), each -> siteRoute(each, source.apply(each)));
+        return list(site, "routes", routeKeys("path", "exact"), each -> siteRoute(each, source.apply(each)));
     }
 
     private List<Rule> siteRoute(YamlMapping mapping, Rule.Source source) {
@@ -87,6 +87,8 @@ final class RuleReader {
     List<Rule> route(YamlMapping mapping, String pathKey, Rule.Source source) {
         List<Glob> paths = mapping.list(pathKey, MAX_PATHS, RuleReader::pattern);
         Conditions conditions = conditions(mapping);
+        boolean isExact = mapping.string("exact", Units::parseOnOrOff, false);
+        mapping.requireFor("exact", pathKey);
         int before = mapping.errors.count();
         int earlierLimits = rateLimitCount;
         List<Rule> rules = new ArrayList<>();
@@ -95,7 +97,8 @@ final class RuleReader {
                     && rules.stream().noneMatch(rule -> rule.pattern().covers(path))) {
                 // All paths count against the same rate limit.
                 rateLimitCount = earlierLimits;
-                rules.add(read(mapping, new Rule(path, conditions, source)));
+                Rule empty = new Rule(path, conditions, source);
+                rules.add(read(mapping, isExact ? empty.exact() : empty));
             }
         }
         return rules;
@@ -192,7 +195,7 @@ final class RuleReader {
         String route = "the route for " + ConfigErrors.quoted(rule.pattern().pattern());
         for (Rule first : earlier) {
             for (RouteKey<?> key : first.covers(rule) ? rule.keys() : List.<RouteKey<?>>of()) {
-                if (first.hides(rule, key)) {
+                if (first.hides(rule, key) && !reachesFurther(rule, first, key)) {
                     return ("%s of %s is never used, because the one in line %d matches the same"
                                     + " requests and comes first; swap them")
                             .formatted(key.name(), route, first.source().line());
@@ -229,6 +232,17 @@ final class RuleReader {
                                 + " add cache: on")
                         .formatted(route, decider.source().line())
                 : null;
+    }
+
+    /**
+     * Returns whether a restriction still applies below its path, although an earlier rule decides
+     * the same key for the path itself.
+     */
+    private static boolean reachesFurther(Rule rule, Rule first, RouteKey<?> key) {
+        return rule.isRestriction(key)
+                && !rule.isExact()
+                && (first.isExact() || !first.isRestriction(key))
+                && !first.pattern().pattern().endsWith("**");
     }
 
     /** Parses the pattern of a path. Rejects regular expressions, which would match nothing. */

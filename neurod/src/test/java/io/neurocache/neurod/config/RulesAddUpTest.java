@@ -360,4 +360,65 @@ final class RulesAddUpTest {
 
         assertFalse(Objects.requireNonNull(route).access().permits(OUTSIDE));
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/admin, /admin/login/, true",
+        "/admin, /Admin;x/a/b, true",
+        "/admin, /admin%2Fusers, true",
+        "/admin, /administrator, false",
+        "/admin, /shop/admin/a, false",
+        "/admin/, /admin/login, true",
+        "/admin/*, /admin/a/b/c, true",
+        "/*/edit, /a/edit/1, true",
+        "*.sql, /a/dump.sql/b, true",
+        "/, /any/page, true",
+        "'/{a-long-name-of-a-directory,another-long-name-of-a-directory,and-admin}', /and-admin/a, true",
+        "'/{a-long-name-of-a-directory,another-long-name-of-a-directory,and-admin}', /and-admins/a, false"
+    })
+    void aRestrictionCoversEverythingBelowItsPath(String path, String target, boolean isCovered)
+            throws Exception {
+        Routes routes = site("", "{ path: '" + path + "', allow: 10.0.0.0/8, cache: off }");
+
+        assertEquals(!isCovered, route(routes, target).access().permits(OUTSIDE));
+        assertEquals(!isCovered, route(routes, target).isCached());
+    }
+
+    @Test
+    void anExactRestrictionCoversOnlyTheSpellingsOfItsPath() throws Exception {
+        Routes routes = site("", "{ path: /admin, exact: on, allow: 10.0.0.0/8 }");
+
+        assertFalse(route(routes, "/Admin/").access().permits(OUTSIDE));
+        assertTrue(route(routes, "/admin/login").access().permits(OUTSIDE));
+    }
+
+    @Test
+    void whatOpensSomethingDoesNotReachBelowItsPath() throws Exception {
+        Routes routes =
+                site(
+                        "allow: 10.0.0.0/8, cache: off",
+                        "{ path: /a, lift: allow, cache: on, ttl: 1h, rate-limit: 1/s }",
+                        "{ path: /b, origin: 'http://b', rate-limit: 1/s }",
+                        "{ path: /b, respond: 403 }");
+
+        assertTrue(route(routes, "/a").access().permits(OUTSIDE));
+        assertFalse(route(routes, "/a/b").access().permits(OUTSIDE));
+        assertFalse(route(routes, "/a/b").isCached());
+        assertNull(route(routes, "/a/b").find(RouteKey.TTL));
+        assertEquals(1, route(routes, "/a/b").access().rateLimits().size());
+        assertNull(route(routes, "/b").find(RouteKey.RESPOND));
+        assertEquals(403, route(routes, "/b/c").get(RouteKey.RESPOND).status());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Vary: Origin", "vary: \"\"", "200: { Vary: Origin }"})
+    void headersNeverRemoveANameFromVary(String change) throws Exception {
+        Routes routes =
+                site("headers: { X-A: $http_x_b }", "{ path: '**', headers: { " + change + " } }");
+
+        Fields sent = route(routes, "/").responseFields(200).apply(Fields.of("Vary", "Cookie"));
+
+        assertTrue(sent.all("Vary").containsAll(List.of("Cookie", "x-b")), sent::toString);
+        assertEquals(change.contains("Origin"), sent.all("Vary").contains("Origin"));
+    }
 }
