@@ -1,5 +1,7 @@
 package io.neurocache.edge;
 
+import io.neurocache.edge.http.UpstreamFields.Sender;
+import java.util.List;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.cache.SyntheticResponses;
@@ -30,6 +32,10 @@ final class AuthRequest implements OriginListener {
     /** Enough for a page to sign in. It is passed on without back-pressure. */
     private static final int MAX_BODY_BYTES = 256 << 10;
 
+    /** The service would take these for statements about its own request and response. */
+    private static final List<String> NOT_FOR_SERVICE =
+            List.of("Content-Length", "Expect", "TE", "If-Match", "If-None-Match", "If-Modified-Since", "If-Unmodified-Since", "If-Range", "Range");
+
     private final Exchange exchange;
     private final ForwardAuth service;
     private final SyntheticResponses responses;
@@ -51,10 +57,15 @@ final class AuthRequest implements OriginListener {
     void send(UpstreamSelector upstreams) {
         RequestHead request = exchange.request();
         String key = CacheKey.ofPage(exchange.visitor().scheme(), request.authority(), "/");
-        // As for a shared response: without the client's claims, its conditions and its body.
         ClientRequest client = new ClientRequest(request, key, "/", null, exchange.visitor());
-        Fields.Builder fields = upstreams.requests().shared(client).fields().toBuilder();
-        fields.set("X-Forwarded-Method", request.method()).set("X-Forwarded-Uri", request.target());
+        // The service must see every header that can change what the origin does.
+        Fields passed =
+                upstreams.requests().forwarded(client, Sender.CLIENT, Fields.EMPTY).fields();
+        Fields.Builder fields = passed.toBuilder();
+        NOT_FOR_SERVICE.forEach(fields::remove);
+        fields.set("X-Forwarded-Host", CacheKey.authority(key))
+                .set("X-Forwarded-Method", request.method())
+                .set("X-Forwarded-Uri", request.target());
         copy(request.fields(), "Proxy-Authorization", fields);
         RequestHead head =
                 new RequestHead("GET", request.scheme(), "", service.target(), fields.build());

@@ -338,6 +338,19 @@ final class GateKeysTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override", "X_HTTP_Method_Override", "Content-Type", "api_key"
+    })
+    void theServiceSeesTheHeadersThatTheOriginGets(String name) throws Exception {
+        try (VirtualEdge rig = start(COPYING)) {
+            rig.send("POST", "/a", "data", "Cookie", "ann", name, "DELETE");
+
+            assertEquals("DELETE", origin.requests().getFirst().field(name));
+            assertEquals("DELETE", service.requests().getFirst().field(name));
+        }
+    }
+
     @Test
     void theOriginLearnsTheUserFromTheServiceAloneAndNothingIsShared() throws Exception {
         try (VirtualEdge rig =
