@@ -82,16 +82,12 @@ record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges)
     private void handleChallenge(Exchange exchange) {
         RequestHead request = exchange.request();
         String token = request.target().substring(CHALLENGES.length());
-        challenges.find(
-                HostMap.normalized(request.authority()),
-                answer ->
-                        exchange.execute(() -> {
-                            if (answer.startsWith(token + ".")) {
-                                respond(exchange, 200, Fields.EMPTY, answer);
-                            } else {
-                                handlePage(exchange);
-                            }
-                        }));
+        String answer = challenges.find(HostMap.normalized(request.authority()));
+        if (answer.startsWith(token + ".")) {
+            respond(exchange, 200, Fields.EMPTY, answer);
+        } else {
+            handlePage(exchange);
+        }
     }
 
     private static boolean mustRedirect(Exchange exchange, Site site) {

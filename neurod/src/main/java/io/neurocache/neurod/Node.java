@@ -328,9 +328,10 @@ final class Node implements AutoCloseable {
         }
     }
 
-    /** Reads the tokens, the models and the prefetching switch of the cluster. Does not block. */
+    /** Reads the cluster's tokens, challenges, models and prefetching switch. Does not block. */
     void refreshShared() {
         tokens.refresh();
+        certificateManager.refreshChallenges();
         raft.readValue(ModelNames.ACTIVE_KEY, found -> found.ifPresent(models::activate));
         prediction.followCluster();
     }

@@ -14,12 +14,10 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Future;
-import io.netty.util.concurrent.Promise;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.exchange.ClientCertificate;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.tls.AcmeCertificates;
-import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.Map;
@@ -100,25 +98,14 @@ final class ServerNameHandler extends SniHandler {
         if (!isChallenge || name == null) {
             return super.lookup(ctx, name);
         }
-        Promise<SslContext> context = ctx.executor().newPromise();
-        serverContext
-                .options
-                .challenges()
-                .find(name, answer -> ctx.executor().execute(() -> answer(name, answer, context)));
-        return context;
-    }
-
-    private static void answer(String name, String answer, Promise<SslContext> context) {
-        try {
-            context.setSuccess(
-                    answer.isEmpty()
-                            ? null
-                            : TlsContexts.tcpBuilder(
-                                            AcmeCertificates.ofChallenge(name, answer), ACME_TLS)
-                                    .build());
-        } catch (GeneralSecurityException | IOException e) {
-            context.setFailure(e);
-        }
+        String answer = serverContext.options.challenges().find(name);
+        return ctx.executor()
+                .newSucceededFuture(
+                        answer.isEmpty()
+                                ? null
+                                : TlsContexts.tcpBuilder(
+                                                AcmeCertificates.ofChallenge(name, answer), ACME_TLS)
+                                        .build());
     }
 
     @Override

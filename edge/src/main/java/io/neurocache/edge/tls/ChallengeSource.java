@@ -1,21 +1,19 @@
 package io.neurocache.edge.tls;
 
-import java.util.function.Consumer;
-
 /**
  * Finds the responses to the challenges with which certificate authorities check who controls a
- * host (RFC 8555 §8). Safe from any thread; must not block.
+ * host (RFC 8555 §8). Any client can cause a call, so it must not block or queue work. Safe from any
+ * thread.
  */
 @FunctionalInterface
 public interface ChallengeSource {
-    ChallengeSource NONE = (_, callback) -> callback.accept("");
+    ChallengeSource NONE = _ -> "";
 
     /**
-     * Looks up the response to the current challenge of a host.
+     * Returns the key authorization of a host's current challenge, which starts with the
+     * challenge's token, or an empty text if the host has no challenge.
      *
      * @param host in lower case, without a port
-     * @param callback gets the key authorization, which starts with the challenge's token, or an
-     *     empty text if there is no challenge. Runs once, on any thread; must not block
      */
-    void find(String host, Consumer<String> callback);
+    String find(String host);
 }

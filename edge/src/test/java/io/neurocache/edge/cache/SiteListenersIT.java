@@ -87,7 +87,7 @@ class SiteListenersIT {
                                 certificate,
                                 new HostMap<>(Map.of(HOST, certificate)),
                                 new HostMap<>(Map.of())),
-                        (host, callback) -> callback.accept(host.equals(HOST) ? "token.key" : ""));
+                        host -> host.equals(HOST) ? "token.key" : "");
     }
 
     private static String send(

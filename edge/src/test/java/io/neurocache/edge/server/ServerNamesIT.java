@@ -104,8 +104,7 @@ final class ServerNamesIT {
         return new TestServer(options ->
                 options.withCertificates(certificates)
                         .withTimeouts(timeouts)
-                        .withChallenges((host, callback) ->
-                                callback.accept(host.equals("a.example") ? "a.b" : "")));
+                        .withChallenges(host -> host.equals("a.example") ? "a.b" : ""));
     }
 
     private static ServerCertificates certificates(String... hosts) throws IOException {

@@ -35,7 +35,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.shredzone.acme4j.exception.AcmeRateLimitedException;
@@ -79,6 +80,12 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     private volatile @Nullable Settings settings;
     private @Nullable ScheduledExecutorService executor;
 
+    /**
+     * The response to each host's challenge, or an empty text. Anyone can ask for one, so requests
+     * use nothing that others could exhaust before the authority's request arrives.
+     */
+    private final Map<String, String> challenges = new ConcurrentHashMap<>();
+
     /** The last seen certificates. Confined to the caller of {@link #copy}. */
     private final Map<String, Stored> seen = new HashMap<>();
 
@@ -98,6 +105,9 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     public synchronized void configure(@Nullable Acme acme, SharedSecret secret) {
         boolean hasHosts = acme != null && !acme.hosts().isEmpty();
         settings = hasHosts ? new Settings(Objects.requireNonNull(acme), secret) : null;
+        store.setSecret(secret);
+        challenges.keySet().removeIf(host -> acme == null || !acme.hosts().contains(host));
+        refreshChallenges();
         if (hasHosts && executor == null) {
             executor =
                     Executors.newSingleThreadScheduledExecutor(
@@ -132,14 +142,20 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         return failed.sum();
     }
 
-    @Override
-    public void find(String host, Consumer<String> callback) {
+    /**
+     * Reads the current challenges of all hosts into memory. Call it whenever the log has changed
+     * the nodes' own keys. Does not block; safe from any thread.
+     */
+    public void refreshChallenges() {
         Settings current = settings;
-        if (current == null || !current.acme().hosts().contains(host)) {
-            callback.accept("");
-        } else {
-            store.find(CHALLENGE + host, callback);
+        for (String host : current == null ? Set.<String>of() : current.acme().hosts()) {
+            store.find(CHALLENGE + host, answer -> challenges.put(host, answer));
         }
+    }
+
+    @Override
+    public String find(String host) {
+        return challenges.getOrDefault(host, "");
     }
 
     /** Catches everything, because an exception would cancel the periodic check. */

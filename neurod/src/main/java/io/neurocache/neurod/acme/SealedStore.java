@@ -9,7 +9,6 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class SealedStore {
     private static final String PREFIX = "neurocache/acme/";
 
-    /** Any client can request a challenge, and Raft's event loop must not be delayed by that. */
-    static final int MAX_FINDS = 256;
-
-    private final Semaphore finds = new Semaphore(MAX_FINDS);
     private final ClusterStore store;
     private volatile @Nullable SharedSecret secret;
 
@@ -55,22 +50,16 @@ final class SealedStore {
      * Reads the text in this node's copy, which may be slightly out of date.
      *
      * @param callback runs once, on the Raft server's event loop; gets an empty text if there is
-     *     none, and at once if too many calls wait
+     *     none
      */
     void find(String name, Consumer<String> callback) {
-        if (!finds.tryAcquire()) {
-            callback.accept("");
-            return;
-        }
         String key = PREFIX + name;
         store.cluster()
                 .readValue(
                         ByteString.utf8(key),
-                        found -> {
-                            finds.release();
-                            callback.accept(
-                                    found.map(content -> open(key, content).text()).orElse(""));
-                        });
+                        found ->
+                                callback.accept(
+                                        found.map(content -> open(key, content).text()).orElse("")));
     }
 
     /** Reads this node's copy, which may be slightly out of date. */

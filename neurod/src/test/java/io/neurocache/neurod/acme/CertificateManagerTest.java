@@ -1,5 +1,6 @@
 package io.neurocache.neurod.acme;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -59,6 +60,7 @@ final class CertificateManagerTest {
     /** A cluster that applies writes at once. */
     private static final class StoreOfOne extends FakeClusterAccess {
         private final Map<ByteString, Content> values = new ConcurrentHashMap<>();
+        private final AtomicInteger reads = new AtomicInteger();
         private volatile String role = "follower";
 
         @Override
@@ -86,6 +88,7 @@ final class CertificateManagerTest {
 
         @Override
         public void readValue(ByteString key, Consumer<Optional<Content>> callback) {
+            reads.incrementAndGet();
             callback.accept(Optional.of(values.getOrDefault(key, new Content.Absent())));
         }
 
@@ -118,8 +121,8 @@ final class CertificateManagerTest {
             assertTrue(manager.copy(ACME, SharedSecret.of(List.of(OLD))));
             assertEquals("a certificate", Files.readString(Acme.file(directory, HOST)));
             assertFalse(manager.copy(ACME, SharedSecret.of(List.of(OLD))));
-            manager.find(HOST, answer -> assertEquals("token.key", answer));
-            manager.find("other.example.com", answer -> assertEquals("", answer));
+            assertEquals("token.key", manager.find(HOST));
+            assertEquals("", manager.find("other.example.com"));
         }
     }
 
@@ -164,6 +167,25 @@ final class CertificateManagerTest {
         try (CertificateManager manager = start(NEW, OLD)) {
             await(() -> !assertDoesNotThrow(() -> store.read("account")).isUnreadable());
             assertEquals(0, manager.failed());
+        }
+    }
+
+    @Test
+    void requestsForChallengesNeverReachRaft() throws Exception {
+        store.setSecret(SharedSecret.of(List.of(OLD)));
+        try (CertificateManager manager = start(OLD)) {
+            store.write("challenge/" + HOST, "token.key");
+            manager.refreshChallenges();
+            int reads = cluster.reads.get();
+
+            for (int request = 0; request < 1000; request++) {
+                assertEquals("token.key", manager.find(HOST));
+            }
+            assertEquals(reads, cluster.reads.get());
+
+            store.delete("challenge/" + HOST);
+            manager.refreshChallenges();
+            assertEquals("", manager.find(HOST));
         }
     }
 }
