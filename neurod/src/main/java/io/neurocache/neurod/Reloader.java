@@ -11,7 +11,6 @@ import io.neurocache.neurod.cluster.ConfigGate;
 import io.neurocache.neurod.config.Acme;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Origins;
-import io.neurocache.neurod.config.OriginsFile;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.events.archive.EventArchive;
@@ -277,12 +276,9 @@ final class Reloader {
     }
 
     private Origins readOrigins() throws ConfigException {
-        if (shared.number() > 0) {
-            return settings.parseClusterOrigins(shared.text());
-        }
-        Path copy = settings.clusterOrigins();
-        @Nullable Path file = Files.exists(copy) ? copy : settings.originsFile();
-        return file == null ? origins : OriginsFile.read(file);
+        return shared.number() > 0
+                ? settings.parseClusterOrigins(shared.text())
+                : settings.readOrigins();
     }
 
     /**

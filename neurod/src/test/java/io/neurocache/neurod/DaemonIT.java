@@ -344,6 +344,7 @@ final class DaemonIT {
     void aMissingFileOfTheClusterKeepsNoNodeFromStarting() throws Exception {
         Path authority = directory.resolve("data/tls/ca.pem");
         Path clients = directory.resolve("clients.pem");
+        set("--file-dirs", directory);
         String site =
                 ("{ sites: [{ hosts: localhost, origin: 'http://a', client-ca: '%s' }],"
                                 + " listen: [{ https: '127.0.0.1:%d' }] }")
@@ -443,6 +444,22 @@ final class DaemonIT {
 
         assertEquals(stored, Files.readString(copy));
         assertTrue(logged("undoing the changes in " + copy));
+    }
+
+    @Test
+    void theCopyOfTheClustersFileCannotNameOtherFilesAtAStart() throws Exception {
+        Path page = Files.writeString(directory.resolve("down.html"), "down");
+        set("--file-dirs", directory);
+        try (Running running = start()) {
+            apply(running.node, "origins: [{ pattern: a, origin: 3000, error-page: " + page + " }]");
+            running.awaitReport(1, "");
+        }
+        assertFalse(settings().lacksClusterOrigins());
+
+        options.remove("--file-dirs");
+
+        assertTrue(settings().lacksClusterOrigins());
+        assertThrows(ConfigException.class, settings()::readOrigins);
     }
 
     @Test

@@ -86,7 +86,7 @@ final class AcmeReader {
                 acme.mapping(
                         "rfc2136", List.of("server", "key-name", "algorithm", "secret", "alias"));
         if (mapping == null) {
-            return acme.string("dns-hook", text -> hook(acme, acme.path(text)));
+            return acme.string("dns-hook", text -> hook(acme, text));
         }
         mapping.require("server", "key-name", "secret");
         HostPort server =
@@ -103,9 +103,10 @@ final class AcmeReader {
                 : new Acme.Rfc2136(server, keyName, algorithm, secret, alias);
     }
 
-    private static Acme.Hook hook(YamlMapping acme, Path command) {
+    private static Acme.Hook hook(YamlMapping acme, String text) {
+        Path command = acme.isShared() ? Values.path(text).normalize() : acme.path(text);
         Check.argument(
-                !acme.file.equals(OriginsFile.SHARED) || HOOKS.equals(command.getParent()),
+                !acme.isShared() || HOOKS.equals(command.getParent()),
                 "a file for all nodes may only name a program in " + HOOKS);
         Check.argument(
                 Files.isRegularFile(command) && Files.isExecutable(command),

@@ -13,6 +13,7 @@ enum Flag {
     LISTEN("[HOST:]PORT", "Default: 127.0.0.1:8088; with a HOST=, ports 80 and 443."),
     DEFAULT_TTL("DURATION", "Lifetime of responses that state none. Default: estimated."),
     ORIGINS("FILE", "origins.yaml: sites with all settings, instead of the above."),
+    FILE_DIRS("DIR,...", "Where neuroctl config apply may name files. Default: /etc/neurocache."),
     ID("N", "Node id. Default: 1, or the only id in --config."),
     CONFIG("FILE", "nodes.yaml: node addresses and limits. Default: none."),
     DATA_DIR("DIR", "Default: neurocache/<id> in $XDG_STATE_HOME or ~/.local/state."),

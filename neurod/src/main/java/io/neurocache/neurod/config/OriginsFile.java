@@ -25,7 +25,7 @@ public final class OriginsFile {
     private static final List<String> FILE_KEYS =
             List.of("sites", "listen", "origins", "trusted-proxies", "acme", "notify");
 
-    /** Represents the file that all nodes of a cluster use, which is in no directory. */
+    /** The name of the file that all nodes of a cluster use, which is in no directory. */
     static final Path SHARED = Path.of("origins.yaml of all nodes");
 
     private static final String EXPECTED = "\"sites:\"";
@@ -44,15 +44,24 @@ public final class OriginsFile {
 
     /** Returns the valid parts of the file and adds the errors of the others. */
     static Origins read(Path file, ConfigErrors errors) {
-        return origins(file, new YamlFile(file, EXPECTED, errors).read(), errors);
+        return origins(file, new YamlFile(file, EXPECTED, errors).read(), null, errors);
+    }
+
+    /** Does the same for this node's copy of the configuration of the cluster. */
+    static Origins readShared(Path copy, SharedFiles files, ConfigErrors errors) {
+        return origins(copy, new YamlFile(copy, EXPECTED, errors).read(), files, errors);
+    }
+
+    static Origins parseShared(String text, SharedFiles files, ConfigErrors errors) {
+        return origins(SHARED, new YamlFile(SHARED, EXPECTED, errors).parse(text), files, errors);
     }
 
     static Origins parse(Path file, String text, ConfigErrors errors) {
-        return origins(file, new YamlFile(file, EXPECTED, errors).parse(text), errors);
+        return origins(file, new YamlFile(file, EXPECTED, errors).parse(text), null, errors);
     }
 
-    private static Origins origins(Path file, @Nullable Node root, ConfigErrors errors) {
-        YamlMapping mapping = YamlMapping.of(file, errors, root, "the file", FILE_KEYS);
+    private static Origins origins(Path file, @Nullable Node root, @Nullable SharedFiles sharedFiles, ConfigErrors errors) {
+        YamlMapping mapping = YamlMapping.of(file, errors, root, "the file", FILE_KEYS, sharedFiles);
         if (mapping == null) {
             return Origins.NONE;
         }
@@ -81,7 +90,7 @@ public final class OriginsFile {
                                     "a route with a host is never used beside the site \"*\"; make"
                                             + " it a site"));
         }
-        if (file.equals(SHARED)) {
+        if (mapping.isShared()) {
             byHost.values().forEach(site -> checkSockets(site.rules(), mapping));
             checkSockets(routes, mapping);
         }
@@ -122,7 +131,7 @@ public final class OriginsFile {
             Stream<ForwardAuth> service = Stream.ofNullable(rule.find(RouteKey.FORWARD_AUTH));
             if (Stream.concat(origins.flatMap(List::stream), service.map(ForwardAuth::address))
                     .anyMatch(
-                            each -> each.isSocket() && !each.socket().startsWith(SHARED_SOCKETS))) {
+                            each -> each.isSocket() && !isSharedSocket(each.socket()))) {
                 file.addAtRule(
                         rule,
                         "in the configuration of the cluster, a socket must be in "
@@ -130,6 +139,11 @@ public final class OriginsFile {
                                 + "; put a link to it there");
             }
         }
+    }
+
+    /** The kernel follows a link before it applies {@code ..}, so the path must have none. */
+    private static boolean isSharedSocket(String path) {
+        return path.startsWith(SHARED_SOCKETS) && !path.contains("/../");
     }
 
     /** Returns the rules of a route and of its preset; none if there are errors. */

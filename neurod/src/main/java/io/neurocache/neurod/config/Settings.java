@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  *     configured
  * @param arguments the origins.yaml that the arguments abbreviate; empty if they name no site
  * @param origins the contents of either
+ * @param sharedFiles the files that the configuration of the cluster may name
  * @param drainDelay how long a stopping node keeps listening after the last visitor's request
  * @param accessLog where the access log is written; empty if it is off
  * @param snapshots the directory of the daily snapshots; empty if they are off
@@ -67,6 +68,7 @@ public record Settings(
         @Nullable Path originsFile,
         String arguments,
         Origins origins,
+        SharedFiles sharedFiles,
         Duration drainDelay,
         LogSettings log,
         Optional<AccessLogSettings> accessLog,
@@ -140,7 +142,7 @@ public record Settings(
     public Origins parseClusterOrigins(String text) throws ConfigException {
         ConfigErrors errors = new ConfigErrors();
         String name = OriginsFile.SHARED.toString();
-        Origins parsed = OriginsFile.parse(OriginsFile.SHARED, text, errors);
+        Origins parsed = OriginsFile.parseShared(text, sharedFiles, errors);
         String rejection = reject(parsed);
         if (!rejection.isEmpty()) {
             errors.add(name, rejection);
@@ -148,6 +150,22 @@ public record Settings(
         errors.rename(name, CLUSTER_ORIGINS);
         errors.throwIfAny();
         return parsed;
+    }
+
+    /**
+     * Reads the copy of the cluster's origins.yaml again, or this node's own file if there is no
+     * copy. Returns the sites of the arguments if there is neither.
+     */
+    public Origins readOrigins() throws ConfigException {
+        ConfigErrors errors = new ConfigErrors();
+        Origins read = origins;
+        if (Files.exists(clusterOrigins())) {
+            read = OriginsFile.readShared(clusterOrigins(), sharedFiles, errors);
+        } else if (originsFile != null) {
+            read = OriginsFile.read(originsFile, errors);
+        }
+        errors.throwIfAny();
+        return read;
     }
 
     /** Returns the operator's files that a reload reads with this content of origins.yaml. */

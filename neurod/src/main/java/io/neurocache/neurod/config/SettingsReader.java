@@ -72,8 +72,11 @@ final class SettingsReader {
         ConfigErrors originsErrors = isShared && !options.isCheck() ? new ConfigErrors() : errors;
         int before = originsErrors.count();
         Origins parsed = Origins.NONE;
-        if (activeOrigins != null) {
-            parsed = OriginsFile.read(activeOrigins, originsErrors);
+        SharedFiles sharedFiles = value(Flag.FILE_DIRS, SharedFiles::parse, SharedFiles.DEFAULT);
+        if (isShared) {
+            parsed = OriginsFile.readShared(clusterOrigins, sharedFiles, originsErrors);
+        } else if (originsFile != null) {
+            parsed = OriginsFile.read(originsFile, originsErrors);
         } else if (!arguments.isEmpty()) {
             parsed = OriginsFile.parse(CommandLineSites.FILE, arguments, originsErrors);
         }
@@ -112,6 +115,7 @@ final class SettingsReader {
                         originsFile,
                         arguments,
                         origins,
+                        sharedFiles,
                         value(Flag.DRAIN_DELAY, Units.durations("0s", "10m"), drainDelay),
                         log(),
                         accessLog(dataDirectory),

@@ -76,7 +76,11 @@ final class YamlMapping implements Mapping {
 
     private boolean isInTemplate;
 
-    private YamlMapping(Path file, ConfigErrors errors, Node mapping, String subject) {
+    /** The files that the configuration of the cluster may name; null in a file of this node. */
+    private final @Nullable SharedFiles sharedFiles;
+
+    private YamlMapping(Path file, ConfigErrors errors, Node mapping, String subject, @Nullable SharedFiles sharedFiles) {
+        this.sharedFiles = sharedFiles;
         this.subject = subject;
         this.file = file;
         this.errors = errors;
@@ -91,6 +95,17 @@ final class YamlMapping implements Mapping {
             @Nullable Node node,
             String subject,
             Collection<String> known) {
+        return of(file, errors, node, subject, known, null);
+    }
+
+    /** Reads a node of the configuration of the cluster, unless {@code sharedFiles} is null. */
+    static @Nullable YamlMapping of(
+            Path file,
+            ConfigErrors errors,
+            @Nullable Node node,
+            String subject,
+            Collection<String> known,
+            @Nullable SharedFiles sharedFiles) {
         if (node == null) {
             return null;
         }
@@ -100,11 +115,20 @@ final class YamlMapping implements Mapping {
                     file.toString(), node.getStartMark(), subject + " must be a mapping" + instead);
             return null;
         }
-        YamlMapping result = new YamlMapping(file, errors, node, subject);
+        YamlMapping result = new YamlMapping(file, errors, node, subject, sharedFiles);
         for (NodeTuple tuple : mappingNode.getValue()) {
             result.take(tuple, known);
         }
         return result;
+    }
+
+    /** Returns whether it is part of the configuration of the cluster. */
+    boolean isShared() {
+        return sharedFiles != null;
+    }
+
+    private @Nullable YamlMapping nested(@Nullable Node node, String name, Collection<String> known) {
+        return of(file, errors, node, name, known, sharedFiles);
     }
 
     private void take(NodeTuple tuple, Collection<String> known) {
@@ -146,7 +170,7 @@ final class YamlMapping implements Mapping {
 
     @Override
     public @Nullable YamlMapping mapping(String key, Collection<String> known) {
-        YamlMapping nested = of(file, errors, values.get(key), key, known);
+        YamlMapping nested = nested(values.get(key), key, known);
         if (nested != null) {
             nested.isInTemplate =
                     (isInTemplate && !key.equals("origin-tls")) || TEMPLATES.contains(key);
@@ -169,7 +193,7 @@ final class YamlMapping implements Mapping {
         Node node = values.get(key);
         if (node instanceof SequenceNode sequence) {
             for (Node each : sequence.getValue()) {
-                YamlMapping found = of(file, errors, each, item, known);
+                YamlMapping found = nested(each, item, known);
                 if (found != null) {
                     reader.accept(found);
                 }
@@ -295,23 +319,29 @@ final class YamlMapping implements Mapping {
         return false;
     }
 
-    /** Parses a path, which is relative to the file of this mapping. */
+    /**
+     * Parses the path of a file to read. It is relative to the file of this mapping. In the
+     * configuration of the cluster, it must be absolute and one of the {@link SharedFiles}.
+     */
     Path path(String text) {
         Path path = Values.path(text);
-        if (file.equals(OriginsFile.SHARED) && !path.isAbsolute()) {
-            throw new IllegalArgumentException(
-                    "must be an absolute path, such as /etc/neurocache/"
-                            + path.getFileName()
-                            + ", because all nodes use this configuration");
+        if (sharedFiles == null) {
+            return file.toAbsolutePath().resolveSibling(path).normalize();
         }
-        return file.toAbsolutePath().resolveSibling(path).normalize();
+        Check.argument(
+                path.isAbsolute(),
+                "must be an absolute path, such as "
+                        + sharedFiles.directories().getFirst().resolve(String.valueOf(path.getFileName()))
+                        + ", because all nodes use this configuration");
+        return sharedFiles.check(path);
     }
 
-    /** Only reads HTML files, or a file for all nodes could publish their token and secret. */
+    /** Reads only HTML files, because visitors get their content and keys may lie beside them. */
     @Override
     public ErrorPage errorPage(String name) {
         Path page = path(name);
-        Check.argument(page.toString().matches(".*\\.html?"), "must be a file named *.html");
+        Path target = isShared() ? SharedFiles.real(page) : page;
+        Check.argument(target.toString().matches(".*\\.html?"), "must be a file named *.html");
         Check.argument(Files.isRegularFile(page), "there is no file " + page);
         try (InputStream in = Files.newInputStream(page)) {
             byte[] html = in.readNBytes(ErrorPage.MAX_BYTES + 1);
@@ -353,7 +383,7 @@ final class YamlMapping implements Mapping {
 
     private <T> @Nullable T parsed(String key, Node node, Function<String, T> parser) {
         String text = ((ScalarNode) node).getValue();
-        Variables variables = file.equals(OriginsFile.SHARED) ? Variables.SHARED : Variables.ALL;
+        Variables variables = isShared() ? Variables.SHARED : Variables.ALL;
         try {
             boolean isTemplate = isInTemplate || TEMPLATES.contains(key);
             return parser.apply(

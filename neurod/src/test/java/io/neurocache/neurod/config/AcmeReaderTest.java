@@ -99,7 +99,7 @@ final class AcmeReaderTest {
         ConfigErrors errors = new ConfigErrors();
         String text =
                 "sites: { a.example: 'http://b' }\nacme: { email: a@b, dns-hook: " + hook + " }";
-        OriginsFile.parse(OriginsFile.SHARED, text, errors);
+        OriginsFile.parseShared(text, SharedFiles.DEFAULT, errors);
 
         String error = assertThrows(ConfigException.class, errors::throwIfAny).errors().getFirst();
         assertTrue(error.endsWith("only name a program in /etc/neurocache/hooks"), error);

@@ -344,7 +344,7 @@ final class SitesReaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/run/docker.sock, 3", "/etc/neurocache/sockets/app, 0"})
+    @CsvSource({"/run/docker.sock, 3", "/etc/neurocache/sockets/../../../run/docker.sock, 3", "/etc/neurocache/sockets/app, 0"})
     void theClusterMayOnlyNameSocketsThatWereMeantForIt(String socket, int errorCount) {
         String origin = "'unix:" + socket + "'";
         String text =
@@ -356,7 +356,7 @@ final class SitesReaderTest {
                         + origin
                         + " }]";
         ConfigErrors errors = new ConfigErrors();
-        OriginsFile.parse(OriginsFile.SHARED, text, errors);
+        OriginsFile.parseShared(text, SharedFiles.DEFAULT, errors);
         assertEquals(errorCount, errors.count());
     }
 
