@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.neurod.config.CertificateLoader;
 import io.neurocache.base.Version;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *                opens its sites only when it has them, at its first lease
  *   SIGHUP, or POST /admin/reload
  *                reload origins.yaml, the certificate, and the Raft port's secret and certificate;
- *                all or nothing
+ *                all or nothing, except that each site's certificate is loaded on its own
  *   every 2 s    the same if one of these files has changed
  *   every hour   renew development certificates that expire soon, read certificate files again
  *   every 10 s   release unused heap, save what eviction has learned
@@ -193,16 +194,17 @@ public final class Daemon {
     /** Runs a node until it stops. Returns true if another one must start with a new identity. */
     private boolean runNode(AccessToken token, DataDirectory data)
             throws StartException, IOException, InterruptedException {
-        ensureSecret();
+        CertificateLoader loader = settings.certificateLoader(ensureSecret(), clock);
         ServerCertificates certificates =
                 StartException.attempt(
                         "cannot load the certificate",
                         "see --tls-cert and --tls-key in neurod --help",
-                        () -> settings.loadCertificates(settings.origins(), clock));
+                        () -> loader.load(settings.certificates(), settings.origins(), null));
         try (Node node = start(token, certificates, data)) {
             Reloader reloader =
                     new Reloader(
                             settings, node, certificates, clock, () -> request(Request.UPDATE));
+            reloader.reportCertificates(loader.problems());
             if (settings.lacksClusterOrigins()) {
                 // Reports the errors, and repeats the attempt.
                 reloader.reload();
@@ -226,8 +228,8 @@ public final class Daemon {
     }
 
     /** Generates a secret if none is given. Only a start does: a reload keeps the one in use. */
-    private void ensureSecret() throws StartException {
-        StartException.attempt(
+    private SharedSecret ensureSecret() throws StartException {
+        return StartException.attempt(
                 "cannot open the secret",
                 "see --raft-secret-file in neurod --help",
                 () -> {

@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.neurod.config.CertificateLoader;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.AtomicFiles;
@@ -73,11 +74,15 @@ final class Reloader {
     /** Why the last reload or change has failed; empty if it has not. */
     private List<String> errors = List.of();
 
+    /** Why some certificates could not be loaded at the last attempt; else empty. */
+    private List<String> certificateProblems = List.of();
+
     /** Why the cluster's listeners could not be bound at the last attempt; else empty. */
     private String listenError = "";
 
     private long nextListenNanos = System.nanoTime();
     private int pollsSinceError;
+    private int pollsSinceRenewal;
     private long polledNanos = System.nanoTime();
 
     /**
@@ -157,10 +162,13 @@ final class Reloader {
                         "undoing the changes in {}: it is a copy of the file that all nodes use",
                         settings.clusterOrigins());
             }
-            storeAndReplace(next, loadCertificates(next), settings.readSecurity());
+            storeAndActivate(next, settings.readSecurity());
             // A node that is not open reports once it has tried to bind its listeners.
             if (isOpen()) {
-                report(needsRestart(next) ? "restart it to change its listeners" : "");
+                report(
+                        needsRestart(next)
+                                ? "restart it to change its listeners"
+                                : String.join("; ", certificateProblems));
             }
             LOG.info("using version {} of the cluster's origins.yaml", shared.number());
             return;
@@ -179,8 +187,7 @@ final class Reloader {
      * Stores the cluster's version and then activates it, so that the next start uses the same one
      * as this process. If it throws, both keep the old one.
      */
-    private void storeAndReplace(
-            Origins next, ServerCertificates nextCertificates, PortSecurity security)
+    private void storeAndActivate(Origins next, PortSecurity security)
             throws IOException {
         Path copy = settings.clusterOrigins();
         byte @Nullable [] old = Files.exists(copy) ? Files.readAllBytes(copy) : null;
@@ -192,7 +199,7 @@ final class Reloader {
             AtomicFiles.writeSecret(copy, stored);
         }
         try {
-            replace(next, nextCertificates, security);
+            activate(next, security);
         } catch (IOException e) {
             if (old == null) {
                 Files.delete(copy);
@@ -226,6 +233,9 @@ final class Reloader {
         polledNanos = System.nanoTime();
         if (isDue) {
             reload(errors);
+        } else if (!certificateProblems.isEmpty() && ++pollsSinceRenewal >= RETRY_POLLS) {
+            pollsSinceRenewal = 0;
+            renew();
         }
     }
 
@@ -248,11 +258,11 @@ final class Reloader {
             }
             copyCertificates(next);
             if (activeVersion == shared.number()) {
-                replace(next, loadCertificates(next), security);
+                activate(next, security);
                 succeeded(next);
                 record("Reloaded the configuration");
             } else {
-                storeAndReplace(next, loadCertificates(next), security);
+                storeAndActivate(next, security);
             }
             report(shared.number() > 0 ? ignoredChanges() : "");
         } catch (ConfigException e) {
@@ -270,6 +280,10 @@ final class Reloader {
         } catch (RuntimeException | Error e) {
             LOG.error("reload failed with an internal error, keeping the old configuration", e);
             failed(List.of(INTERNAL_ERROR));
+        }
+        if (!errors.isEmpty()) {
+            // The old configuration stays, but its certificates must not expire because of that.
+            renew(node.raft.security());
         }
         // A new secret may decrypt more certificates.
         followCluster();
@@ -325,24 +339,43 @@ final class Reloader {
                 && !text.equals(shared.stored());
     }
 
+    /** Reads all certificates again. One that cannot be read stays, and stops no other. */
     void renew() {
+        renew(settings.renewSecurity(node.raft.security()));
+    }
+
+    private void renew(PortSecurity security) {
+        // The next update also writes the cluster's certificates again, if their files differ.
+        hasFollowed = false;
+        CertificateLoader loader = settings.certificateLoader(security.requireSecret(), clock);
+        ServerCertificates next = loader.renew(settings.certificates(), origins, certificates);
         try {
-            PortSecurity security = settings.renewSecurity(node.raft.security());
-            ServerCertificates next =
-                    settings.loadCertificates(
-                            origins, certificates, security.requireSecret(), clock);
             if (!next.equals(certificates)) {
                 replace(origins, next, security);
                 record("Installed new certificates");
             }
+            reportCertificates(loader.problems());
         } catch (IOException e) {
-            LOG.warn("cannot renew the certificates, retrying in an hour: {}", e.getMessage());
+            reportCertificates(List.of("all hosts keep their old certificates: " + e.getMessage()));
         }
     }
 
-    private ServerCertificates loadCertificates(Origins next) throws IOException {
+    /** Loads the certificates of a new configuration, and activates both. */
+    private void activate(Origins next, PortSecurity security) throws IOException {
         watch.watch(settings.files(next));
-        return settings.loadCertificates(next, clock);
+        CertificateLoader loader = settings.certificateLoader(security.requireSecret(), clock);
+        ServerCertificates loaded = loader.load(settings.certificates(), next, certificates);
+        replace(next, loaded, security);
+        reportCertificates(loader.problems());
+    }
+
+    /** Logs new problems with certificates, and reports them until they have ended. */
+    void reportCertificates(List<String> problems) {
+        problems.stream()
+                .filter(problem -> !certificateProblems.contains(problem))
+                .forEach(problem -> LOG.warn("{}", problem));
+        certificateProblems = problems;
+        node.metrics.health().certificatesLoaded(problems);
     }
 
     /**
@@ -388,7 +421,7 @@ final class Reloader {
         node.metrics.health().reloaded(needsRestart(next));
         String changed = routes.all().size() + " routes, certificate and secret";
         node.events.bus().publish(new EventBody.Reload(true, changed, ""));
-        node.operators.reloads().succeeded(needsRestart(next));
+        node.operators.reloads().succeeded(needsRestart(next), certificateProblems);
         LOG.info(
                 "active configuration: {} routes{}",
                 routes.all().size(),

@@ -1,5 +1,11 @@
 package io.neurocache.neurod;
 
+import io.neurocache.neurod.config.Acme;
+import io.neurocache.edge.testing.TestCertificates;
+import io.neurocache.edge.tls.PemFiles;
+import io.neurocache.edge.tls.ServerCertificate;
+import java.security.cert.X509Certificate;
+import java.util.Objects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -190,6 +196,11 @@ final class DaemonIT {
 
         int health() {
             return assertDoesNotThrow(() -> get(node.edge.address().getPort(), "/health"));
+        }
+
+        X509Certificate certificateOf(String host) {
+            var sites = Objects.requireNonNull(node.edge.certificates().sites());
+            return Objects.requireNonNull(sites.find(host)).leaf();
         }
 
         boolean servesSites() {
@@ -460,6 +471,56 @@ final class DaemonIT {
 
         assertTrue(settings().lacksClusterOrigins());
         assertThrows(ConfigException.class, settings()::readOrigins);
+    }
+
+    @Test
+    void anUnusableCertificateStopsNoOtherAtAStartOrAReload() throws Exception {
+        Path lost = directory.resolve("a.pem");
+        Path other = directory.resolve("b.pem");
+        ServerCertificate first = writeCertificate(other, "b.example.com");
+        start().close();
+        // Reading a directory fails even for root.
+        Files.createDirectories(Acme.file(directory.resolve("data/tls"), "c.example.com"));
+        writeOrigins(
+                """
+                listen: [{ https: "127.0.0.1:0" }]
+                acme: { email: ops@example.com, directory: "http://127.0.0.1:1/" }
+                sites:
+                  a.example.com: { origin: 3000, cert: a.pem }
+                  b.example.com: { origin: 3000, cert: b.pem }
+                  c.example.com: 3000
+                """);
+        try (Running running = start()) {
+            assertEquals(first.leaf(), running.certificateOf("b.example.com"));
+            assertTrue(logged("a.example.com has a development certificate"), log.list::toString);
+            assertTrue(logged("c.example.com has a development certificate"), log.list::toString);
+
+            ServerCertificate found = writeCertificate(lost, "a.example.com");
+            Files.writeString(other, "damaged");
+            running.daemon.requestReload();
+
+            Await.until(() -> logged("b.example.com keeps its old"), log.list::toString);
+            assertEquals(found.leaf(), running.certificateOf("a.example.com"));
+            assertEquals(first.leaf(), running.certificateOf("b.example.com"));
+            Await.until(
+                    () -> running.node.metrics.health().problems().toString().contains("certificate-unusable"),
+                    log.list::toString);
+
+            ServerCertificate renewed = writeCertificate(lost, "a.example.com");
+            writeOrigins("sites: 5");
+            running.daemon.requestReload();
+
+            Await.until(
+                    () -> renewed.leaf().equals(running.certificateOf("a.example.com")),
+                    log.list::toString);
+        }
+    }
+
+    private ServerCertificate writeCertificate(Path file, String host) throws IOException {
+        ServerCertificate certificate =
+                TestCertificates.in(Files.createTempDirectory(directory, "issuer")).ofHost(host);
+        Files.writeString(file, PemFiles.encode(certificate));
+        return certificate;
     }
 
     @Test

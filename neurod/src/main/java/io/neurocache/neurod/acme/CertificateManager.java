@@ -1,5 +1,7 @@
 package io.neurocache.neurod.acme;
 
+import org.slf4j.event.Level;
+import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.neurocache.base.AtomicFiles;
@@ -86,7 +88,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
      */
     private final Map<String, String> challenges = new ConcurrentHashMap<>();
 
-    /** The last seen certificates. Confined to the caller of {@link #copy}. */
+    /** The last seen certificates, to warn only once. Confined to the caller of {@link #copy}. */
     private final Map<String, Stored> seen = new HashMap<>();
 
     /** When to request renewal information. Confined to the worker. */
@@ -121,7 +123,8 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     }
 
     /**
-     * Writes the cluster's new certificates to their files. Blocks; for one thread at a time.
+     * Writes the cluster's certificates to those of their files that differ. A file that cannot be
+     * written is logged, and stops no other. Blocks; for one thread at a time.
      *
      * @return whether a file has changed
      */
@@ -199,31 +202,35 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         }
     }
 
+    /** Returns false also for a file that cannot be read, so that it is replaced. */
     private boolean isInFile(String host, String certificate) throws IOException {
         Path file = Acme.file(directory, host);
-        return Files.exists(file) && Files.readString(file).equals(certificate);
+        return Files.isRegularFile(file)
+                && Files.isReadable(file)
+                && Arrays.equals(Files.readAllBytes(file), certificate.getBytes(US_ASCII));
     }
 
-    private boolean copy(String host, Stored stored) throws IOException {
-        if (stored.equals(seen.get(host))) {
-            return false;
-        }
-        boolean isNew = false;
-        if (stored.isUnreadable()) {
+    private boolean copy(String host, Stored stored) {
+        boolean isNew = !stored.equals(seen.put(host, stored));
+        if (stored.isUnreadable() && isNew) {
             LOG.warn(
                     "{}: cannot decrypt the certificate of the cluster: the nodes need the same"
                             + " --raft-secret-file",
                     host);
-        } else if (!stored.text().isEmpty()) {
+        }
+        try {
+            if (stored.text().isEmpty() || isInFile(host, stored.text())) {
+                return false;
+            }
             Path file = Acme.file(directory, host);
             Files.createDirectories(file.resolveSibling("."), AtomicFiles.mode("rwx------"));
-            if (!isInFile(host, stored.text())) {
-                AtomicFiles.writeSecret(file, stored.text().getBytes(US_ASCII));
-                isNew = true;
-            }
+            AtomicFiles.writeSecret(file, stored.text().getBytes(US_ASCII));
+            return true;
+        } catch (IOException e) {
+            LOG.atLevel(isNew ? Level.WARN : Level.DEBUG)
+                    .log("{}: cannot store the certificate, retrying: {}", host, e.toString());
+            return false;
         }
-        seen.put(host, stored);
-        return isNew;
     }
 
     private void order(Acme acme, String host, RenewalPlan retry, boolean isRenewal)

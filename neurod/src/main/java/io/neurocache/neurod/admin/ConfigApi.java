@@ -126,7 +126,7 @@ record ConfigApi(
         String text;
         try {
             text = UTF_8.newDecoder().decode(ByteBuffer.wrap(file)).toString();
-            settings.parseClusterOrigins(text);
+            settings.checkClusterOrigins(text);
         } catch (CharacterCodingException e) {
             throw new RequestException("the file is not valid UTF-8");
         } catch (ConfigException e) {

@@ -51,8 +51,18 @@ public final class ReloadApi {
         return !served.isEmpty();
     }
 
-    public void succeeded(boolean needsRestart) {
-        respond(200, needsRestart ? RESTART : "The new configuration is active.");
+    /**
+     * Reports that the new configuration is active.
+     *
+     * @param certificateProblems why some hosts did not get their certificates. The status is then
+     *     400, so that a script that has replaced them notices it
+     */
+    public void succeeded(boolean needsRestart, List<String> certificateProblems) {
+        if (certificateProblems.isEmpty()) {
+            respond(200, needsRestart ? RESTART : "The new configuration is active.");
+        } else {
+            respond(400, String.join("\n", certificateProblems) + "\nAll other changes are active.");
+        }
     }
 
     /** The old configuration stays active because of these errors. */

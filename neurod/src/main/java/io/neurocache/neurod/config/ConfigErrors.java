@@ -14,7 +14,29 @@ final class ConfigErrors {
     private static final int MAX_SHOWN_CHARS = 128;
 
     private final List<String> found = new ArrayList<>();
+    private final boolean checksCertificates;
     private int unlisted;
+
+    /** Collects all errors, for an operator who checks a configuration before it is used. */
+    ConfigErrors() {
+        this(true);
+    }
+
+    private ConfigErrors(boolean checksCertificates) {
+        this.checksCertificates = checksCertificates;
+    }
+
+    /**
+     * Collects the errors that keep a node from using a configuration. The unusable certificate of
+     * one site is none of them: {@link CertificateLoader} reports it, and the other sites go on.
+     */
+    static ConfigErrors forUse() {
+        return new ConfigErrors(false);
+    }
+
+    boolean checksCertificates() {
+        return checksCertificates;
+    }
 
     void add(String source, String message) {
         if (found.size() < MAX_ERRORS) {

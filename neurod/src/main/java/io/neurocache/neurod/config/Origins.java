@@ -60,82 +60,6 @@ public record Origins(
         listeners = List.copyOf(listeners);
     }
 
-    /**
-     * Loads the certificates of all hosts. Those without files, and those that still wait for their
-     * first one by ACME, get a development certificate.
-     *
-     * @param used replaces files that have become unusable; null to throw then
-     */
-    public ServerCertificates loadCertificates(
-            ServerCertificate own,
-            @Nullable ServerCertificates used,
-            Path directory,
-            ClusterAuthority authority,
-            Clock clock)
-            throws IOException {
-        if (routes.sites().hosts().isEmpty()) {
-            return ServerCertificates.of(own);
-        }
-        HostMap<ServerCertificate> fromFiles =
-                read(
-                        certificates,
-                        files -> files.load(authority, clock),
-                        used == null ? null : used.sites());
-        HostMap<List<X509Certificate>> authorities =
-                read(
-                        clientAuthorities,
-                        PemFiles::readAuthorities,
-                        used == null ? null : used.clientAuthorities());
-        Map<String, ServerCertificate> byHost = new HashMap<>();
-        Map<String, List<X509Certificate>> authoritiesByHost = new HashMap<>();
-        for (String host : routes.sites().hosts()) {
-            boolean needsClient = clientAuthorities.hosts().contains(host);
-            authoritiesByHost.put(
-                    host, needsClient ? Objects.requireNonNull(authorities.find(host)) : List.of());
-            ServerCertificate configured = fromFiles.findNamed(host);
-            if (configured == null && acme != null && acme.hosts().contains(host)) {
-                configured = issued(Acme.file(directory, host));
-            }
-            if (configured != null) {
-                byHost.put(host, configured);
-            } else if (HostMap.isName(host)) {
-                byHost.put(
-                        host,
-                        new DevelopmentCertificates(directory, authority, clock).ofHost(host));
-            } else if (routes.sites().hosts().contains(HostMap.ANY)) {
-                // Also an address: with the default site's context it would lose its client-ca.
-                byHost.put(host, own);
-            }
-        }
-        return new ServerCertificates(own, new HostMap<>(byHost), new HostMap<>(authoritiesByHost));
-    }
-
-    private static <F, T> HostMap<T> read(
-            HostMap<F> files,
-            HostMap.Converter<F, T, IOException> reader,
-            @Nullable HostMap<T> used)
-            throws IOException {
-        Map<F, String> hosts = new HashMap<>();
-        files.byHost().forEach((host, file) -> hosts.put(file, host));
-        return files.map(file -> {
-            try {
-                return reader.convert(file);
-            } catch (IOException e) {
-                return keep(used == null ? null : used.byHost().get(hosts.get(file)), e);
-            }
-        });
-    }
-
-    /** Returns what a file had, so that it does not let all other certificates expire. */
-    static <T> T keep(@Nullable T earlier, IOException failure) throws IOException {
-        if (earlier == null) {
-            throw failure;
-        }
-        LoggerFactory.getLogger(Origins.class)
-                .warn("keeping an old certificate: {}", failure.getMessage());
-        return earlier;
-    }
-
     /** Says where the certificate that a host uses is from, or that it still waits for one. */
     public String describeCertificate(String host, ServerCertificate used) {
         boolean isOwn = isOwn(used);
@@ -153,21 +77,6 @@ public record Origins(
     /** Returns whether the cluster has issued a certificate itself. */
     public static boolean isOwn(ServerCertificate certificate) {
         return certificate.leaf().getIssuerX500Principal().getName().contains("NeuroCache");
-    }
-
-    /** Returns the certificate that an authority has issued; null if there is no usable one. */
-    private static @Nullable ServerCertificate issued(Path file) throws IOException {
-        if (!Files.exists(file)) {
-            return null;
-        }
-        try {
-            return PemFiles.read(file, file);
-        } catch (InvalidCertificateException e) {
-            // Not in a field: the first logger starts Logback, and most configurations need none.
-            LoggerFactory.getLogger(Origins.class)
-                    .warn("ignored a damaged certificate: {}", e.getMessage());
-            return null;
-        }
     }
 
     /** Returns one line for each listener, site and route, in the order in which they apply. */

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import org.slf4j.LoggerFactory;
 import io.neurocache.base.x509.ClusterAuthority;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limits;
@@ -138,9 +139,17 @@ public record Settings(
         return origins.file().isEmpty() && Files.exists(clusterOrigins());
     }
 
-    /** Parses an origins.yaml for the whole cluster, as this node would use it. */
+    /** Checks an origins.yaml for the whole cluster, and all files of this node that it names. */
+    public void checkClusterOrigins(String text) throws ConfigException {
+        parseClusterOrigins(text, new ConfigErrors());
+    }
+
+    /** Parses an origins.yaml for the whole cluster. Does not read the certificates of sites. */
     public Origins parseClusterOrigins(String text) throws ConfigException {
-        ConfigErrors errors = new ConfigErrors();
+        return parseClusterOrigins(text, ConfigErrors.forUse());
+    }
+
+    private Origins parseClusterOrigins(String text, ConfigErrors errors) throws ConfigException {
         String name = OriginsFile.SHARED.toString();
         Origins parsed = OriginsFile.parseShared(text, sharedFiles, errors);
         String rejection = reject(parsed);
@@ -157,7 +166,7 @@ public record Settings(
      * copy. Returns the sites of the arguments if there is neither.
      */
     public Origins readOrigins() throws ConfigException {
-        ConfigErrors errors = new ConfigErrors();
+        ConfigErrors errors = ConfigErrors.forUse();
         Origins read = origins;
         if (Files.exists(clusterOrigins())) {
             read = OriginsFile.readShared(clusterOrigins(), sharedFiles, errors);
@@ -204,34 +213,19 @@ public record Settings(
     }
 
     /** Like {@link #readSecurity}, but keeps the one in use if a file has become unusable. */
-    public PortSecurity renewSecurity(PortSecurity used) throws IOException {
+    public PortSecurity renewSecurity(PortSecurity used) {
         try {
             return readSecurity();
         } catch (IOException e) {
-            return Origins.keep(used, e);
+            LoggerFactory.getLogger(Settings.class)
+                    .warn("keeping an old certificate: {}", e.getMessage());
+            return used;
         }
     }
 
-    /**
-     * Reads the certificates of the node and some sites, and renews those that it issues itself.
-     */
-    public ServerCertificates loadCertificates(Origins sites, Clock clock) throws IOException {
-        return loadCertificates(sites, null, SharedSecret.read(secretFile()), clock);
-    }
-
-    /** Does the same with a given secret. Certificates in use replace unusable files. */
-    public ServerCertificates loadCertificates(
-            Origins sites, @Nullable ServerCertificates used, SharedSecret secret, Clock clock)
-            throws IOException {
-        ClusterAuthority authority = secret.authority();
-        ServerCertificate own;
-        try {
-            own = certificates.load(authority, clock);
-        } catch (IOException e) {
-            own = Origins.keep(used == null ? null : used.own(), e);
-        }
-        return sites.loadCertificates(
-                own, used, dataDirectory.resolve(TLS_DIRECTORY), authority, clock);
+    /** Returns a loader for one attempt to read all certificates. */
+    public CertificateLoader certificateLoader(SharedSecret secret, Clock clock) {
+        return new CertificateLoader(dataDirectory.resolve(TLS_DIRECTORY), secret.authority(), clock);
     }
 
     private boolean isRaftPlain() {

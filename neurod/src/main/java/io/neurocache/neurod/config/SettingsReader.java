@@ -51,10 +51,11 @@ final class SettingsReader {
 
     private final Instant readAt = Instant.now();
     private final Options options;
-    private final ConfigErrors errors = new ConfigErrors();
+    private final ConfigErrors errors;
 
     SettingsReader(Options options) {
         this.options = options;
+        this.errors = options.isCheck() ? new ConfigErrors() : ConfigErrors.forUse();
     }
 
     Settings read() throws ConfigException {
@@ -69,7 +70,7 @@ final class SettingsReader {
         boolean isShared = Files.exists(clusterOrigins);
         Path activeOrigins = isShared ? clusterOrigins : originsFile;
         // Only a running node can receive a corrected version of the cluster's file.
-        ConfigErrors originsErrors = isShared && !options.isCheck() ? new ConfigErrors() : errors;
+        ConfigErrors originsErrors = isShared && !options.isCheck() ? ConfigErrors.forUse() : errors;
         int before = originsErrors.count();
         Origins parsed = Origins.NONE;
         SharedFiles sharedFiles = value(Flag.FILE_DIRS, SharedFiles::parse, SharedFiles.DEFAULT);

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.base.Check;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.OriginAddress;
@@ -148,20 +149,27 @@ final class SitesReader {
         if (site.has("key") && keyFile == null) {
             return null;
         }
-        return site.file(
-                "cert", file -> check(site, hosts, file, keyFile == null ? file : keyFile));
+        Path file = site.string("cert", site::path);
+        if (file == null) {
+            return null;
+        }
+        var files = new CertificateSource.Files(file, keyFile == null ? file : keyFile);
+        if (site.errors.checksCertificates()) {
+            site.file("cert", _ -> check(site, hosts, files));
+        }
+        return files;
     }
 
     private static CertificateSource.Files check(
-            YamlMapping site, List<String> hosts, Path file, Path keyFile) throws IOException {
-        List<String> names = PemFiles.read(file, keyFile).hosts();
+            YamlMapping site, List<String> hosts, CertificateSource.Files files) throws IOException {
+        ServerCertificate certificate = PemFiles.read(files.certificate(), files.key());
         for (String host : hosts) {
-            if (HostMap.isName(host) && !HostMap.covers(names, host)) {
-                site.addAtValue(
-                        "cert", file + " is for " + String.join(", ", names) + ", not for " + host);
+            String mismatch = CertificateLoader.mismatch(files, certificate, host);
+            if (!mismatch.isEmpty()) {
+                site.addAtValue("cert", mismatch);
             }
         }
-        return new CertificateSource.Files(file, keyFile);
+        return files;
     }
 
     private static Path clientAuthority(Path file) throws IOException {

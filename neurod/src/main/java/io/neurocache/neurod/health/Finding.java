@@ -28,6 +28,7 @@ record Finding(
         DISK_READ_ONLY(Severity.ERROR, 1),
         DISK_FAILED(Severity.ERROR, 0),
         CERTIFICATE_EXPIRING(Severity.WARNING, 1),
+        CERTIFICATE_UNUSABLE(Severity.WARNING, 0),
         RELOAD_FAILED(Severity.WARNING, 0),
         RESTART_NEEDED(Severity.WARNING, 0),
         BACKUP_FAILED(Severity.WARNING, 0),

@@ -71,6 +71,7 @@ public final class HealthMonitor {
 
     private volatile Reload reload = new Reload("", System.currentTimeMillis());
     private volatile boolean needsRestart;
+    private volatile List<String> certificateProblems = List.of();
     private volatile boolean isOpen;
     private volatile String backupError = "";
 
@@ -139,6 +140,15 @@ public final class HealthMonitor {
                             "Restart this node."));
         } else {
             ended.add(Finding.id(Kind.RESTART_NEEDED, ""));
+        }
+        List<String> unusable = certificateProblems;
+        if (unusable.isEmpty()) {
+            ended.add(Finding.id(Kind.CERTIFICATE_UNUSABLE, ""));
+        } else {
+            findings.add(
+                    Kind.CERTIFICATE_UNUSABLE.of(
+                            "A certificate cannot be loaded, so " + unusable.getFirst() + ".",
+                            "Correct the file. The node tries again every 30 seconds."));
         }
         if (!backupError.isEmpty()) {
             findings.add(
@@ -259,6 +269,11 @@ public final class HealthMonitor {
     public void reloaded(boolean hasOtherListeners) {
         needsRestart = hasOtherListeners;
         reload = new Reload("", System.currentTimeMillis());
+    }
+
+    /** Records why some certificates could not be loaded; an empty list if all could. */
+    public void certificatesLoaded(List<String> problems) {
+        certificateProblems = problems;
     }
 
     /** The node has begun to serve its sites. Until then a failed reload is an error. */

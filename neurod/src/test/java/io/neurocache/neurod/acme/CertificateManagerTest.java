@@ -188,4 +188,26 @@ final class CertificateManagerTest {
             assertEquals("", manager.find(HOST));
         }
     }
+
+    @Test
+    void aFileThatCannotBeWrittenStopsNoOtherAndADamagedOneIsReplaced() throws Exception {
+        SharedSecret secret = SharedSecret.of(List.of(OLD));
+        Set<String> hosts = Set.of("a.example.com", "b.example.com", "c.example.com");
+        var acme =
+                new Acme(ACME.email(), ACME.directory(), null, hosts, List.of(Scheme.HTTP), null, Duration.ZERO, null);
+        store.setSecret(secret);
+        for (String host : hosts) {
+            store.write("certificate/" + host, "for " + host);
+        }
+        Files.createDirectories(Acme.file(directory, "a.example.com").resolve("obstacle"));
+        Path damaged = Acme.file(directory, "b.example.com");
+        try (var manager = new CertificateManager(cluster, directory, Clock.systemUTC())) {
+            assertTrue(manager.copy(acme, secret));
+            assertEquals("for c.example.com", Files.readString(Acme.file(directory, "c.example.com")));
+
+            Files.write(damaged, new byte[] {-1});
+            assertTrue(manager.copy(acme, secret));
+            assertEquals("for b.example.com", Files.readString(damaged));
+        }
+    }
 }

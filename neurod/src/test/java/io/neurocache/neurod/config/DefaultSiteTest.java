@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.edge.tls.CertificateSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -77,7 +78,7 @@ final class DefaultSiteTest {
     @Test
     void itsCertificateIsNotThatOfOtherSites() throws Exception {
         ServerCertificate fallback = TestCertificates.in(folder).ofEdge();
-        ServerCertificate own = TestCertificates.in(folder).ofHost("node");
+        var ofNode = new CertificateSource.Development(folder.resolve("node"));
         Origins origins =
                 read(
                         """
@@ -88,18 +89,16 @@ final class DefaultSiteTest {
                           - { hosts: 192.0.2.1, origin: http://a, client-ca: ca.pem }
                         """);
         var loaded =
-                origins.loadCertificates(
-                        own,
-                        null,
+                new CertificateLoader(
                         folder.resolve("tls"),
                         TestCertificates.authority("a"),
-                        Clock.systemUTC());
+                        Clock.systemUTC()).load(ofNode, origins, null);
         var sites = Objects.requireNonNull(loaded.sites());
 
         assertEquals(Set.of("example.com"), Objects.requireNonNull(origins.acme()).hosts());
         assertEquals(fallback.leaf(), Objects.requireNonNull(sites.find("other.test")).leaf());
         assertNotEquals(fallback.leaf(), Objects.requireNonNull(sites.find("example.com")).leaf());
         // Only hosts with an entry get a TLS context that requires their client certificates.
-        assertEquals(own, sites.findNamed("192.0.2.1"));
+        assertEquals(loaded.own(), sites.findNamed("192.0.2.1"));
     }
 }
