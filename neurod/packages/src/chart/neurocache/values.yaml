@@ -43,6 +43,13 @@ service:
   http3: true
   annotations: {}
 
+networkPolicy:
+  # Lets only the pods of this release reach ports 7000 and 8080. Ports 80 and 443 are open to everyone.
+  enabled: true
+  # Who else may reach port 8080, such as applications that purge: [{ podSelector: { matchLabels: { app: shop } } }].
+  # If this is empty and the ServiceMonitor is enabled, all pods may. Otherwise, list Prometheus here, too.
+  adminFrom: []
+
 autoscaling:
   enabled: false
   minReplicas: 3

@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import java.net.Socket;
 import io.neurocache.neurod.config.Acme;
 import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.edge.tls.PemFiles;
@@ -172,9 +173,9 @@ final class DaemonIT {
             CompletableFuture<Node> started = new CompletableFuture<>();
             Daemon.Starter watched =
                     (settings, config, certificates, data, onFailure) -> {
-                        started.complete(
-                                starter.start(settings, config, certificates, data, onFailure));
-                        return started.join();
+                        Node next = starter.start(settings, config, certificates, data, onFailure);
+                        started.complete(next);
+                        return next;
                     };
             daemon = new Daemon(settings(), watched, clock, new SecureRandom());
             life =
@@ -521,6 +522,52 @@ final class DaemonIT {
                 TestCertificates.in(Files.createTempDirectory(directory, "issuer")).ofHost(host);
         Files.writeString(file, PemFiles.encode(certificate));
         return certificate;
+    }
+
+    @Test
+    void portsWithoutAHostListenOnLoopbackUntilTheFirstInvitation() throws Exception {
+        int edge = FreePorts.next();
+        int raft = FreePorts.next();
+        set("--edge-listen", edge);
+        set("--raft-listen", raft);
+        set("--drain-delay", "0s");
+        try (Running running = start()) {
+            assertFalse(isReachable(edge) || isReachable(raft));
+
+            writeOrigins("sites: 5");
+            assertEquals(409, invite(edge), "the node could not start again");
+            writeOrigins(ONE_ROUTE);
+            assertEquals(503, invite(edge));
+
+            Await.until(
+                    () -> isReachable(edge) && running.daemon.hasStarted(), log.list::toString);
+            assertTrue(isReachable(raft));
+            assertEquals(200, invite(edge));
+        }
+        assertTrue(settings().listen().isWildcard() && settings().raftListen().isWildcard());
+    }
+
+    /** A socket that is bound to 127.0.0.1 does not accept connections for another address. */
+    private static boolean isReachable(int port) {
+        try (var socket = new Socket("127.0.0.2", port)) {
+            return socket.isConnected();
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private int invite(int port) throws Exception {
+        String token = Files.readString(directory.resolve("data/token")).strip();
+        String body = "{\"ttl\":\"1h\",\"uses\":1,\"address\":\"127.0.0.2\"}";
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            HttpRequest request =
+                    HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/admin/invite"))
+                            .version(HttpClient.Version.HTTP_1_1)
+                            .header("Authorization", "Bearer " + token)
+                            .POST(HttpRequest.BodyPublishers.ofString(body))
+                            .build();
+            return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+        }
     }
 
     @Test

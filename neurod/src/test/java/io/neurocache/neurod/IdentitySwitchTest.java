@@ -78,7 +78,7 @@ final class IdentitySwitchTest {
     @ValueSource(strings = {"identity.tmp", "secret.tmp"})
     void theNextStartCompletesAnInterruptedSwitch(String obstacle) throws Exception {
         fill();
-        new Identity(State.JOINED, 3, "", PEERS, "", new Identity.Reset(7, SECRET), "").write(data);
+        new Identity(State.JOINED, 3, "", PEERS, "", new Identity.Reset(7, SECRET), "", false).write(data);
         write(obstacle + "/file", "");
         assertThrows(IOException.class, this::start);
         Files.delete(data.resolve(obstacle + "/file"));
@@ -90,7 +90,7 @@ final class IdentitySwitchTest {
     void aSwitchCanBeRepeatedUntilItsLastStep() throws Exception {
         fill();
         Identity joined =
-                new Identity(State.JOINED, 3, "", PEERS, "", new Identity.Reset(7, SECRET), "");
+                new Identity(State.JOINED, 3, "", PEERS, "", new Identity.Reset(7, SECRET), "", false);
         joined.write(data);
         start();
         joined.write(data);
@@ -116,7 +116,7 @@ final class IdentitySwitchTest {
     @ParameterizedTest
     @EnumSource(names = {"FOUNDER", "JOINED"})
     void aNodeWithPeersThatLostItsRaftDataWaits(State state) throws Exception {
-        new Identity(state, 1, "", PEERS, "", null, "").write(data);
+        new Identity(state, 1, "", PEERS, "", null, "", false).write(data);
 
         for (int i = 0; i < 2; i++) {
             Settings settings = start();
@@ -130,7 +130,7 @@ final class IdentitySwitchTest {
     @Test
     void aFounderWithPeersHasNoMembersInItsSettings() throws Exception {
         fill();
-        new Identity(State.FOUNDER, 1, "", PEERS, "", null, "").write(data);
+        new Identity(State.FOUNDER, 1, "", PEERS, "", null, "", false).write(data);
 
         Settings settings = start();
 
@@ -168,7 +168,7 @@ final class IdentitySwitchTest {
     void aSnapshotThatWasRestoredBesideTheDataReplacesItOnce() throws Exception {
         fill();
         giveJoinOption();
-        new Identity(State.JOINED, 3, "", PEERS, "", null, "fra").write(data);
+        new Identity(State.JOINED, 3, "", PEERS, "", null, "fra", false).write(data);
         RaftStorage.create(
                 Disk.real(), Files.createDirectories(data.resolve("restored/raft")), 1, 7);
 
@@ -188,7 +188,7 @@ final class IdentitySwitchTest {
     @Test
     void aNodeThatLeavesDropsTheSecret() throws Exception {
         fill();
-        new Identity(State.JOINED, 3, "", PEERS, "", null, "").founding().write(data);
+        new Identity(State.JOINED, 3, "", PEERS, "", null, "", false).founding().write(data);
 
         assertTrue(RaftSettings.isAlone(start()));
         assertFalse(Files.exists(data.resolve("secret")));

@@ -21,7 +21,7 @@ public sealed interface JoinCommand extends Action.OnEdge {
             name = "invite",
             header = "Print the command with which other hosts join this cluster.",
             footer = {"neuroctl invite", "neuroctl invite --uses 4 --address a.example.com"})
-    @Action.Timeout("30s")
+    @Action.Timeout("2m")
     final class Invite implements JoinCommand {
         @Option(
                 names = "--uses",
@@ -45,7 +45,7 @@ public sealed interface JoinCommand extends Action.OnEdge {
         public void run(Io io) throws IOException {
             Map<String, ?> request = Map.of("uses", uses, "ttl", ttl, "address", address);
             String invitation =
-                    post(io.edge(), "/admin/invite", request).path("invitation").asText();
+                    post(io, io.edge(), "/admin/invite", request).path("invitation").asText();
             String hosts = uses + (uses == 1 ? " host" : " hosts");
             io.info(
                     "run this on up to %s within %s; it gives full access to the cluster:"
@@ -120,8 +120,8 @@ public sealed interface JoinCommand extends Action.OnEdge {
             EdgeClient node = io.localEdge();
             record Request(String invitation, String address, String zone, boolean force) {}
             Request request = new Request(invitation, address, zone, isForced);
-            int id = post(node, "/admin/join", request).path("node").asInt();
-            awaitReady(node, io);
+            int id = post(io, node, "/admin/join", request).path("node").asInt();
+            awaitReady(node, io, "the node has changed its cluster");
             io.result(Map.of("node", id), "this node is n" + id + " of the cluster, and ready");
         }
     }
@@ -139,22 +139,32 @@ public sealed interface JoinCommand extends Action.OnEdge {
         public void run(Io io) throws IOException {
             EdgeClient node = io.localEdge();
             io.confirm("the node at " + node.address() + " would drop its sites, keys and cache");
-            int id = post(node, "/admin/leave", Map.of("force", isForced)).path("node").asInt();
-            awaitReady(node, io);
+            int id = post(io, node, "/admin/leave", Map.of("force", isForced)).path("node").asInt();
+            awaitReady(node, io, "the node has changed its cluster");
             io.result(Map.of("node", id), "n" + id + " has left, and is now a cluster of one");
         }
     }
 
-    private static JsonNode post(EdgeClient node, String path, Object request) throws IOException {
-        EdgeClient.Response response = node.post(path, AdminJson.write(request)).require(200, 409);
-        if (response.status() == 409) {
-            throw CommandException.failed(response.text().strip(), "nothing was changed");
+    /** Sends a request, and repeats it if the node restarts first to open its ports. */
+    private static JsonNode post(Io io, EdgeClient node, String path, Object request)
+            throws IOException {
+        String body = AdminJson.write(request);
+        String hint = "nothing was changed";
+        EdgeClient.Response response = node.post(path, body);
+        if (response.status() == 503 && response.text().contains("to open its ports")) {
+            io.info("the node restarts, and listens on all addresses from now on");
+            hint = "only the node's ports were opened";
+            awaitReady(node, io, "the node has opened its ports");
+            response = node.post(path, body);
+        }
+        if (response.require(200, 409).status() == 409) {
+            throw CommandException.failed(response.text().strip(), hint);
         }
         return Json.parse(response.text());
     }
 
     /** Waits until the node has restarted with its new identity. */
-    private static void awaitReady(EdgeClient node, Io io) throws IOException {
+    private static void awaitReady(EdgeClient node, Io io, String change) throws IOException {
         long end = System.nanoTime() + io.config().timeout().toNanos();
         String reason = "";
         while (System.nanoTime() - end < 0) {
@@ -170,7 +180,7 @@ public sealed interface JoinCommand extends Action.OnEdge {
             Io.sleep(Join.POLL_MILLIS);
         }
         throw CommandException.tryLater(
-                "the node has changed its cluster, but is not ready yet (" + reason + ")",
+                change + ", but is not ready yet (" + reason + ")",
                 "it continues by itself; see its log");
     }
 }

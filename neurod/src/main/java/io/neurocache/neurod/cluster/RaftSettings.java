@@ -99,6 +99,9 @@ public final class RaftSettings {
 
     /** Returns where peers reach the Raft port, given the host of the identity or "". */
     public static String host(Settings settings, String chosen) {
+        if (settings.join().closedPorts().contains(settings.raftListen())) {
+            return settings.raftListen().host();
+        }
         String given = settings.join().advertise().isEmpty() ? chosen : settings.join().advertise();
         if (!given.isEmpty() || !settings.raftListen().isWildcard()) {
             return given.isEmpty() ? settings.raftListen().host() : given;

@@ -18,7 +18,7 @@ enum Flag {
     CONFIG("FILE", "nodes.yaml: node addresses and limits. Default: none."),
     DATA_DIR("DIR", "Default: neurocache/<id> in $XDG_STATE_HOME or ~/.local/state."),
     SNAPSHOT_DIR("DIR", "Daily snapshots, or off. Default: snapshots in --data-dir."),
-    RAFT_LISTEN("ADDRESS", "mTLS unless on loopback. Default: from --config, or 127.0.0.1:7000."),
+    RAFT_LISTEN("ADDRESS", "Default: from --config, or 7000, on loopback until invite or join."),
     ADVERTISE("HOST", "Where other nodes reach this one. Default: detected."),
     ZONE("NAME", "The location that it shares with near nodes. Default: one for all."),
     JOIN("NAME[:PORT]", "DNS name of all nodes. An empty node joins their cluster."),
@@ -32,7 +32,7 @@ enum Flag {
     EVICTION("POLICY", "lru, s3fifo, gdsf, ppo. Default: ppo."),
     OBJECTIVE("GOAL", "Goal of learned eviction: hits, bytes, time or money. Default: hits."),
     PREFETCH_BUDGET("PCT", "Extra requests for each origin to keep the cache warm. Default: 25%%."),
-    EDGE_LISTEN("ADDRESS", "For HTTP, on TCP and UDP. Default: from --config, or 127.0.0.1:8080."),
+    EDGE_LISTEN("ADDRESS", "Default: from --config, or 8080, on loopback until invite or join."),
     TLS_CERT("FILE", "Certificate chain (PEM). Default: one from the cluster's CA."),
     TLS_KEY("FILE", "Private key for --tls-cert (PEM, not encrypted)."),
     LIMIT(

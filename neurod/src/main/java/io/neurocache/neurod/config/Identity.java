@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param vote while it waits, its vote for the founder of a new cluster; else empty
  * @param reset present until the data of the previous identity is deleted
  * @param zone the zone that it was given when it joined, or empty
+ * @param open whether {@code invite} or {@code join} has opened its ports to other hosts
  */
 public record Identity(
         State state,
@@ -29,7 +30,8 @@ public record Identity(
         List<String> peers,
         String vote,
         @Nullable Reset reset,
-        String zone) {
+        String zone,
+        boolean open) {
     /** The id of a waiting node. No member gets it, so no leader sends it a log. */
     public static final int WAITING_ID = Nodes.MAX_ID;
 
@@ -60,7 +62,7 @@ public record Identity(
     }
 
     static Identity first(int id) {
-        return new Identity(State.FOUNDER, id, "", List.of(), "", null, "");
+        return new Identity(State.FOUNDER, id, "", List.of(), "", null, "", false);
     }
 
     public static Optional<Identity> read(Path dataDirectory) throws IOException {
@@ -85,23 +87,28 @@ public record Identity(
 
     /** Returns this node without its data, looking for its cluster. */
     public Identity waiting() {
-        return new Identity(State.WAITING, WAITING_ID, host, peers, "", new Reset(0, ""), zone);
+        return new Identity(State.WAITING, WAITING_ID, host, peers, "", new Reset(0, ""), zone, open);
     }
 
-    /** Returns this node as the only member of a new cluster. */
+    /** Returns this node as the only member of a new cluster, whose ports are closed again. */
     public Identity founding() {
-        return new Identity(State.FOUNDER, 1, host, List.of(), "", new Reset(0, ""), zone);
+        return new Identity(State.FOUNDER, 1, host, List.of(), "", new Reset(0, ""), zone, false);
     }
 
     /** Returns a copy without a reset. */
     public Identity with(String newHost, List<String> newPeers, String newVote) {
-        return new Identity(state, id, newHost, newPeers, newVote, null, zone);
+        return new Identity(state, id, newHost, newPeers, newVote, null, zone, open);
+    }
+
+    /** Returns this node with ports that other hosts can reach. */
+    public Identity opened() {
+        return new Identity(state, id, host, peers, vote, reset, zone, true);
     }
 
     /** Returns this node as a new member, which keeps its zone unless another is given. */
     public Identity joined(
             int newId, String newHost, List<String> newPeers, Reset data, String newZone) {
         String inZone = newZone.isEmpty() ? zone : newZone;
-        return new Identity(State.JOINED, newId, newHost, newPeers, "", data, inZone);
+        return new Identity(State.JOINED, newId, newHost, newPeers, "", data, inZone, open);
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import java.util.stream.Stream;
 import static java.util.stream.Collectors.joining;
 
 import io.neurocache.base.Check;
@@ -43,7 +44,7 @@ final class SettingsReader {
     /** An object may take at most the slab size divided by this. */
     private static final int LARGEST_OBJECT_DIVISOR = 4;
 
-    private static final HostPort DEFAULT_RAFT_LISTEN = new HostPort("127.0.0.1", 7000);
+    private static final OwnPort DEFAULT_RAFT_PORT = OwnPort.of(7000);
     private static final int DEFAULT_EDGE_PORT = 8080;
 
     /** HAProxy's default checks need up to 6 s to notice a stop. */
@@ -88,13 +89,24 @@ final class SettingsReader {
         SecurityFiles raftSecurity = raftSecurity();
         Nodes.Member listed = nodes.find(id);
         HostPort edge = listed == null ? null : listed.edge();
-        HostPort listen =
+        OwnPort edgePort =
                 value(
                         Flag.EDGE_LISTEN,
-                        HostPort::parse,
-                        edge == null ? sites.loopback(DEFAULT_EDGE_PORT) : edge);
-        HostPort raftListen = raftListen(nodes, id, nodesFile, raftSecurity);
-        JoinSettings join = join(raftListen, raftSecurity, dataDirectory, id);
+                        OwnPort::parse,
+                        edge == null ? OwnPort.of(sites.loopback(DEFAULT_EDGE_PORT).port()) : OwnPort.fixed(edge));
+        OwnPort raftPort = raftPort(nodes, id, nodesFile, raftSecurity);
+        Identity identity = identity(dataDirectory, id);
+        // Other hosts have no use for a node whose Raft port is bound to loopback for good.
+        boolean mayOpen = nodesFile == null && !raftPort.open().isLoopback();
+        boolean isOpen = mayOpen && (identity.open() || !identity.peers().isEmpty() || options.has(Flag.JOIN));
+        HostPort listen = isOpen ? edgePort.open() : edgePort.closed();
+        HostPort raftListen = isOpen ? raftPort.open() : raftPort.closed();
+        List<HostPort> closedPorts =
+                Stream.of(edgePort, raftPort)
+                        .filter(port -> mayOpen && !isOpen && !port.closed().equals(port.open()))
+                        .map(OwnPort::closed)
+                        .toList();
+        JoinSettings join = join(raftListen, raftSecurity, identity, closedPorts);
         String zone = listed == null ? join.identity().zone() : listed.zone();
         Duration drainDelay = listen.isLoopback() ? Duration.ZERO : REMOTE_DRAIN_DELAY;
         Settings settings =
@@ -154,7 +166,7 @@ final class SettingsReader {
                 value(Flag.DEFAULT_TTL, CommandLineSites::word));
     }
 
-    private JoinSettings join(HostPort raftListen, SecurityFiles security, Path data, int id) {
+    private JoinSettings join(HostPort raftListen, SecurityFiles security, Identity identity, List<HostPort> closedPorts) {
         Function<String, HostPort> withPort =
                 text ->
                         text.contains(":")
@@ -170,14 +182,17 @@ final class SettingsReader {
         } else if (expect > 0 && !options.has(Flag.JOIN)) {
             reject(Flag.EXPECT, "requires --join");
         }
-        Identity identity = Identity.first(id);
+        return new JoinSettings(
+                name, (int) expect, value(Flag.ADVERTISE, JoinSettings::parseHost, ""), identity, closedPorts);
+    }
+
+    private Identity identity(Path dataDirectory, int id) {
         try {
-            identity = Identity.read(data).orElse(identity);
+            return Identity.read(dataDirectory).orElse(Identity.first(id));
         } catch (IOException e) {
             reject(Flag.DATA_DIR, String.valueOf(e.getMessage()));
+            return Identity.first(id);
         }
-        return new JoinSettings(
-                name, (int) expect, value(Flag.ADVERTISE, JoinSettings::parseHost, ""), identity);
     }
 
     private Objective objective(Eviction eviction) {
@@ -228,20 +243,20 @@ final class SettingsReader {
      * Returns the Raft listen address. Beyond loopback the nodes of a nodes.yaml must be given a
      * secret, because each would generate another one, and reject the others' tokens.
      */
-    private HostPort raftListen(
+    private OwnPort raftPort(
             Nodes nodes, int id, @Nullable Path nodesFile, SecurityFiles security) {
-        HostPort configured = value(Flag.RAFT_LISTEN, HostPort::parse);
+        OwnPort configured = value(Flag.RAFT_LISTEN, OwnPort::parse);
         Nodes.Member member = nodes.find(id);
-        HostPort listen = Objects.requireNonNullElse(configured, DEFAULT_RAFT_LISTEN);
+        OwnPort listen = Objects.requireNonNullElse(configured, DEFAULT_RAFT_PORT);
         String source = options.source(Flag.RAFT_LISTEN);
         if (configured == null && member != null) {
-            listen = member.raft();
+            listen = OwnPort.fixed(member.raft());
             source = nodesFile + ", node " + id;
         }
-        if (!listen.isLoopback() && security.secret() == null && nodes.list().size() > 1) {
+        if (!listen.closed().isLoopback() && security.secret() == null && nodes.list().size() > 1) {
             errors.add(
                     source,
-                    ConfigErrors.quoted(listen.toString())
+                    ConfigErrors.quoted(listen.closed().toString())
                             + " is not a loopback address; set --raft-secret-file to the same"
                             + " secret on all nodes");
         }

@@ -1,5 +1,12 @@
 package io.neurocache.neurod.join;
 
+import io.neurocache.neurod.config.ConfigException;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.address.HostPort;
+import java.net.ServerSocket;
+import java.net.NetworkInterface;
+import java.net.Inet4Address;
+import java.net.BindException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.cluster.admin.AdminJson;
@@ -36,7 +43,7 @@ import java.util.function.BiConsumer;
 /**
  * Serves {@code /admin/invite}, {@code /admin/invitations}, {@code /admin/join} and {@code
  * /admin/leave}, one request at a time. A rejection is one sentence with the status 409, and
- * changes nothing.
+ * changes nothing. A node that has to open its ports first responds with 503, and restarts.
  */
 public final class JoinApi {
     private static final int MAX_REQUESTS = 16;
@@ -127,7 +134,8 @@ public final class JoinApi {
         if (ttl.isZero() || ttl.compareTo(MAX_TTL) > 0 || body.uses < 1 || body.uses > MAX_USES) {
             throw new RequestException("An invitation lasts up to 7d, and admits 1 to 63 nodes.");
         }
-        requireOpenPort();
+        requireUsablePort();
+        openPorts();
         boolean isAlone = settings.nodes().isEmpty() && joiner.edges.members().size() == 1;
         if (isAlone && !joiner.isWaiting()) {
             // Later, a wrong address would partition this node from the others.
@@ -157,14 +165,57 @@ public final class JoinApi {
         return id;
     }
 
-    private void requireOpenPort() throws RequestException {
+    private void requireUsablePort() throws RequestException {
         rejectIf(
-                settings.raftListen().isLoopback(),
+                settings.raftListen().isLoopback() && settings.join().closedPorts().isEmpty(),
                 "The Raft port listens on loopback only: start neurod with --raft-listen"
                         + " 0.0.0.0:7000.");
         rejectIf(
                 settings.raftSecurity().tls() != null,
                 "A node with --raft-tls-cert takes part in no invitation: use nodes.yaml.");
+    }
+
+    /**
+     * Restarts a node that still listens on loopback, so that it listens on all addresses, and tells
+     * the client to repeat its request. The restart also turns on TLS for the Raft port, and ends the
+     * rights that local clients have without a token.
+     */
+    private void openPorts() throws RequestException, IOException {
+        List<HostPort> closed = settings.join().closedPorts();
+        if (closed.isEmpty()) {
+            return;
+        }
+        // The node may be serving sites, and must not stop for a start that would fail.
+        try {
+            Settings.read(settings.options());
+        } catch (ConfigException e) {
+            throw rejection("This node could not restart to open its ports: " + e.errors().getFirst());
+        }
+        for (HostPort each : closed) {
+            requireFreeElsewhere(each.port());
+        }
+        joiner.update(Identity::opened);
+        throw new RequestException(
+                503,
+                "This node restarts to open its ports to other hosts. Repeat the request.",
+                Fields.of("Retry-After", "1"));
+    }
+
+    private static void requireFreeElsewhere(int port) throws RequestException, IOException {
+        List<InetAddress> addresses =
+                NetworkInterface.networkInterfaces()
+                        .flatMap(NetworkInterface::inetAddresses)
+                        .filter(each -> each instanceof Inet4Address && !each.isLoopbackAddress())
+                        .toList();
+        for (InetAddress address : addresses) {
+            try {
+                new ServerSocket(port, 1, address).close();
+            } catch (BindException e) {
+                throw rejection(
+                        "This node cannot listen on %s:%d (%s)."
+                                .formatted(address.getHostAddress(), port, e.getMessage()));
+            }
+        }
     }
 
     /** Returns the host for the identity; empty if the listen address says it. */
@@ -176,7 +227,7 @@ public final class JoinApi {
 
     private int join(Invitation invitation, Body body)
             throws RequestException, IOException, InterruptedException {
-        requireOpenPort();
+        requireUsablePort();
         rejectIf(
                 !settings.nodes().isEmpty(),
                 "This node has a nodes.yaml: use neuroctl cluster add.");
@@ -204,6 +255,7 @@ public final class JoinApi {
                 "This node's cluster has "
                         + loss
                         + ", which it would lose: use --force to join anyway.");
+        openPorts();
         Endpoint server = invitation.server();
         String host;
         String secret;

@@ -62,7 +62,7 @@ final class SettingsTest {
     void theZoneComesFromTheOptionOrNodesYamlOrTheJoin() throws Exception {
         flag("--data-dir", directory.toString());
         assertEquals("", read().zone());
-        new Identity(Identity.State.JOINED, 2, "", List.of(), "", null, "sin").write(directory);
+        new Identity(Identity.State.JOINED, 2, "", List.of(), "", null, "sin", false).write(directory);
         assertEquals("sin", read().zone());
         flag(
                 "--config",
@@ -273,7 +273,7 @@ final class SettingsTest {
         flag("--id", "x");
         flag("--slab-size", "1m");
         flag("--eviction", "clock");
-        flag("--edge-listen", "8080");
+        flag("--edge-listen", "localhost");
         flag("--tls-cert", "cert.pem");
         flag("--limit", "idle", "idle-timeuot=1s", "max-uri=1");
         flag("--origins", file("origins.yaml", "x: 1").toString());
@@ -288,7 +288,7 @@ final class SettingsTest {
                         "origins.yaml:1:1: unknown key \"x\"",
                         "--slab-size: \"1m\": must be between 8MiB and 8192GiB",
                         "--eviction: \"clock\": must be lru, s3fifo, gdsf or ppo",
-                        "--edge-listen: \"8080\": no port",
+                        "--edge-listen: \"localhost\": no port",
                         "--tls-cert: requires --tls-key",
                         "--limit: \"idle\": must be KEY=VALUE",
                         "--limit: unknown limit \"idle-timeuot\" (did you mean \"idle-timeout\"?)",

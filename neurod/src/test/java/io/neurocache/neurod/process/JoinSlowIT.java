@@ -1,5 +1,8 @@
 package io.neurocache.neurod.process;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import java.net.ConnectException;
+import java.net.Socket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -156,6 +159,34 @@ class JoinSlowIT {
         for (String entry : List.of(id + " was created", id + " was revoked", address + " got")) {
             assertTrue(events.contains(entry), events);
         }
+    }
+
+    @Test
+    void inviteAndJoinOpenThePortsAndLeaveClosesThem() throws Exception {
+        NeurodProcess a = packaged("a");
+        NeurodProcess b = packaged("b");
+        nodes.forEach(NeurodProcess::awaitReady);
+        assertEquals(200, send(a, "PUT", "/admin/config", SITES, "If-Match", "\"0\"").statusCode());
+
+        String line = neuroctl(a, 0, "invite", "--quiet", "--address", "127.0.0.2").strip();
+        neuroctl(b, 0, "join", line.substring("sudo neuroctl join ".length()), "--address", "127.0.0.3");
+
+        assertTrue(text(send(b, "GET", "/admin/origins", "")).contains("shop/**"));
+        assertEquals(
+                List.of(
+                        "n1 127.0.0.2:%d 127.0.0.2:%d".formatted(a.raftPort(), a.port()),
+                        "n2 127.0.0.3:%d 127.0.0.3:%d".formatted(b.raftPort(), b.port())),
+                members("b", "127.0.0.3", b.raftPort()));
+
+        neuroctl(b, 0, "leave", "--yes");
+
+        assertThrows(ConnectException.class, () -> new Socket("127.0.0.3", b.port()).close());
+        assertTrue(neuroctl(b, 0, "status").contains("Single node"));
+    }
+
+    /** Starts a node as the packages do, but on free ports. */
+    private NeurodProcess packaged(String name) throws IOException {
+        return launch(name, "--raft-listen=" + FreePorts.next(), "--edge-listen=" + FreePorts.next());
     }
 
     @Test
