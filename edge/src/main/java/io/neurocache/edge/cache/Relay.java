@@ -337,8 +337,9 @@ final class Relay implements OriginListener {
             return;
         }
         receivedBytes += data.readableBytes();
-        exchange.writeBody(gzip == null ? data : gzip.compress(data));
-        if (!ended && !exchange.isWritable() && call != null) {
+        boolean hasTimeLeft =
+                exchange.spendTurn(() -> exchange.writeBody(gzip == null ? data : gzip.compress(data)));
+        if (!ended && !(hasTimeLeft && exchange.isWritable()) && call != null) {
             hold(CALL_BUFFER_BYTES);
             call.pause();
         }

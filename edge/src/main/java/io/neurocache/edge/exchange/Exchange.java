@@ -161,6 +161,19 @@ public interface Exchange {
      */
     boolean isWritable();
 
+    /**
+     * Does some work for the response at once, and charges its time to the client's turn on the
+     * event loop. This is for work that the client's own connection does not trigger, such as
+     * compressing what an origin has sent.
+     *
+     * @return whether the client has time left. If not, the caller should pause until {@link
+     *     Listener#writable} is called
+     */
+    default boolean spendTurn(Runnable work) {
+        work.run();
+        return true;
+    }
+
     /** Changes the fields of the final response, whichever part creates it. */
     default void changeResponse(IntFunction<FieldChanges> byStatus) {}
 

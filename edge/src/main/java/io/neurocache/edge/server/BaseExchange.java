@@ -95,6 +95,10 @@ abstract class BaseExchange extends RequestRecord implements Exchange, RequestBo
     private boolean isReplaced;
 
     private @Nullable Listener listener;
+
+    /** Waits in the client's queue of {@link Turns}; null if nothing does. */
+    private @Nullable Runnable nextTurn;
+
     private long heldBytes;
     private boolean isDisposed;
     private int bytesSeen;
@@ -470,6 +474,34 @@ abstract class BaseExchange extends RequestRecord implements Exchange, RequestBo
         }
     }
 
+    @Override
+    public final boolean spendTurn(Runnable work) {
+        Turns turns = client.server().turns(eventLoop);
+        Turns.Account outer = turns.begin(share.client());
+        try {
+            work.run();
+            if (phase == Phase.ENDED || turns.isTurnOf(share.client())) {
+                return true;
+            }
+        } finally {
+            turns.end(outer);
+        }
+        if (nextTurn == null) {
+            nextTurn = this::continueInTurn;
+            turns.await(share.client(), nextTurn);
+        }
+        return false;
+    }
+
+    private void continueInTurn() {
+        nextTurn = null;
+        if (phase == Phase.STREAMING && isWritable()) {
+            writable();
+            // The work follows at the next poll. One turn must not start that of many exchanges.
+            client.server().turns(eventLoop).endTurn();
+        }
+    }
+
     /**
      * The client disconnected, or the server closed the connection. The handler can no longer
      * respond.
@@ -538,6 +570,9 @@ abstract class BaseExchange extends RequestRecord implements Exchange, RequestBo
     private void notifyEnd(boolean wasComplete) {
         isComplete = wasComplete;
         nanos = System.nanoTime() - startNanos;
+        if (nextTurn != null) {
+            client.server().turns(eventLoop).cancel(share.client(), nextTurn);
+        }
         client.server().options.responses().responseEnded(this);
         body.drop();
         if (listener != null) {

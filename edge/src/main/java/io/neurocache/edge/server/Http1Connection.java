@@ -58,6 +58,8 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
 
     private final FlushConsolidator flush;
     private final Http1Decoder decoder;
+    private final TcpTurns turns;
+    private final Runnable decodeMore = this::decodeMore;
     private @Nullable Http1Exchange exchange;
     private State state = State.IDLE;
     private long sinceNanos = System.nanoTime();
@@ -72,6 +74,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         this.channel = client.channel();
         this.serverContext = client.server();
         this.flush = new FlushConsolidator(channel, client.share());
+        this.turns = TcpGuard.of(channel.pipeline()).turns;
         this.decoder = new Http1Decoder(this, serverContext.limits, client.isSecure());
     }
 
@@ -86,6 +89,11 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     @Override
     public boolean wantsHead() {
         return state == State.IDLE && client.share().isOpen() && channel.isWritable();
+    }
+
+    @Override
+    public boolean takeTurn() {
+        return turns.mayDecode(decodeMore);
     }
 
     @Override
@@ -253,7 +261,12 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         }
     }
 
+    /** Pipelined requests may follow, also when an event of an origin has ended the response. */
     private void resumeDecoder() {
+        turns.charge(decodeMore);
+    }
+
+    private void decodeMore() {
         try {
             decoder.resume();
         } catch (Exception e) {

@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import java.util.List;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -59,6 +60,8 @@ final class Http2Connection extends Http2ConnectionHandler {
 
     private final PropertyKey streamKey = connection().newKey();
     private final Channel channel;
+    private final TcpTurns turns;
+    private final Runnable decodeMore = this::decodeMore;
 
     private boolean hasSentData;
     private boolean isCompletingRead;
@@ -74,6 +77,7 @@ final class Http2Connection extends Http2ConnectionHandler {
         this.client = client;
         this.serverContext = client.server();
         this.channel = client.channel();
+        this.turns = TcpGuard.of(channel.pipeline()).turns;
         this.flush = new FlushConsolidator(channel, client.share());
         var frames = new Frames();
         decoder.frameListener(frames);
@@ -250,6 +254,24 @@ final class Http2Connection extends Http2ConnectionHandler {
                 .incrementWindowSize(
                         connection().connectionStream(),
                         CONNECTION_WINDOW_BYTES - DEFAULT_WINDOW_BYTES);
+    }
+
+    /** Decodes one frame, because {@link Http2StreamOrder} reads no more at a time. */
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out)
+            throws Exception {
+        if (turns.mayDecode(decodeMore)) {
+            super.decode(ctx, in, out);
+        }
+    }
+
+    private void decodeMore() {
+        try {
+            channelRead(context(), Unpooled.EMPTY_BUFFER);
+        } catch (Exception e) {
+            // ByteToMessageDecoder declares Exception, which the pipeline would pass on in this way.
+            exceptionCaught(context(), e);
+        }
     }
 
     /** Netty would flush here, and the responses once more at the end of the loop's iteration. */

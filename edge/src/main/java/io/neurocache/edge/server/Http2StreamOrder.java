@@ -1,5 +1,7 @@
 package io.neurocache.edge.server;
 
+import static io.netty.handler.codec.http2.Http2CodecUtil.FRAME_HEADER_LENGTH;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>After our reset, data and trailers that are in flight are discarded. Netty would take each
  * frame for an error, and end the connection at 200. So the last {@link #MAX_REMEMBERED} streams
  * that their client has not ended are remembered.
+ *
+ * <p>Each call reads at most one frame, so that the connection can wait for its {@linkplain Turns
+ * turn} between any two of them.
  */
 final class Http2StreamOrder extends DefaultHttp2FrameReader {
     private static final int MAX_SMALL_CONTINUATIONS = 16;
@@ -50,6 +55,9 @@ final class Http2StreamOrder extends DefaultHttp2FrameReader {
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
     private int countedIndex;
 
+    /** The unread bytes of the current frame; 0 between frames. */
+    private int frameBytesLeft;
+
     private @Nullable Tracker tracker;
 
     Http2StreamOrder(ClientConnection client, Http2Connection connection) {
@@ -68,7 +76,13 @@ final class Http2StreamOrder extends DefaultHttp2FrameReader {
             current = new Tracker(listener);
             tracker = current;
         }
-        input = frames;
+        if (frameBytesLeft == 0) {
+            if (frames.readableBytes() < FRAME_HEADER_LENGTH) {
+                return;
+            }
+            frameBytesLeft = FRAME_HEADER_LENGTH + frames.getUnsignedMedium(frames.readerIndex());
+        }
+        input = frames.slice(frames.readerIndex(), Math.min(frames.readableBytes(), frameBytesLeft));
         countedIndex = input.readerIndex();
         try {
             super.readFrame(ctx, input, current);
@@ -80,6 +94,8 @@ final class Http2StreamOrder extends DefaultHttp2FrameReader {
             throw e;
         } finally {
             undeliveredBytes += input.readerIndex() - countedIndex;
+            frameBytesLeft -= input.readerIndex();
+            frames.skipBytes(input.readerIndex());
             input = Unpooled.EMPTY_BUFFER;
         }
     }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import io.neurocache.base.Budget;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -41,6 +42,11 @@ final class Http3RequestStream extends RequestStream {
 
     private final QuicStreamChannel channel;
     private final QuicBuffers buffers;
+    private final Turns turns;
+
+    /** The client whose turn the request takes. */
+    private final Object sender;
+
     private boolean hadEmptyFrame;
 
     /**
@@ -58,6 +64,29 @@ final class Http3RequestStream extends RequestStream {
         super(client, waste);
         this.channel = channel;
         this.buffers = buffers;
+        this.turns = client.server().turns(channel.eventLoop());
+        this.sender = Budget.clientOf(client.address().getAddress());
+    }
+
+    /** One datagram can complete the requests of all streams, so each waits for a turn of its own. */
+    @Override
+    void handle(StreamExchange started) {
+        if (turns.isTurnOf(sender)) {
+            super.handle(started);
+            return;
+        }
+        Runnable later =
+                () -> {
+                    try {
+                        if (!started.ended()) {
+                            super.handle(started);
+                        }
+                    } catch (RuntimeException | Error e) {
+                        failed(e);
+                    }
+                };
+        turns.await(sender, later);
+        var _ = channel.closeFuture().addListener(_ -> turns.cancel(sender, later));
     }
 
     @Override

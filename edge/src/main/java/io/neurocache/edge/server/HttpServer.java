@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -38,6 +39,9 @@ public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final int BACKLOG = 4096;
     private static final int BIND_ATTEMPTS = 8;
+
+    /** The backlog knows no turns, so the loop empties it quickly, also while it is busy. */
+    private static final int ACCEPTS_PER_POLL = 64;
 
     /** Lets a response of 64 KiB out in one flush. */
     private static final WriteBufferWaterMark WATER_MARK =
@@ -91,7 +95,7 @@ public final class HttpServer implements AutoCloseable {
                         counters,
                         OpenFiles.ofProcess().httpClients());
         return new HttpServer(
-                new ServerContext(options, threads.group(), handler, counters, memory), threads);
+                new ServerContext(options, threads.turns(), handler, counters, memory), threads);
     }
 
     /**
@@ -103,7 +107,7 @@ public final class HttpServer implements AutoCloseable {
     public HttpServer startAnother(ServerOptions other, ExchangeHandler handler)
             throws IOException {
         return new HttpServer(
-                new ServerContext(other, threads.group(), handler, counters(), memory()), threads);
+                new ServerContext(other, threads.turns(), handler, counters(), memory()), threads);
     }
 
     private static ChannelGroup group() {
@@ -157,6 +161,7 @@ public final class HttpServer implements AutoCloseable {
                         .channel(threads.serverChannel())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
+                        .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_PER_POLL))
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                         .childHandler(Handlers.onInit(this::accept))
@@ -175,14 +180,16 @@ public final class HttpServer implements AutoCloseable {
             return;
         }
         ChannelPipeline pipeline = channel.pipeline();
-        pipeline.addLast(new TcpGuard(serverContext, channel, remote.getAddress()));
+        TcpGuard guard = new TcpGuard(serverContext, channel, remote.getAddress());
+        pipeline.addLast(guard);
         List<AddressRange> proxies = options.listener().proxies();
         if (!proxies.isEmpty() && !ProxyProtocol.addTo(pipeline, proxies)) {
             serverContext.counters.rejected.count(RejectReason.NOT_A_PROXY);
             var _ = channel.close();
             return;
         }
-        pipeline.addLast(new PortUnification(serverContext, channel));
+        // After the PROXY header, so that a handshake takes the turn of the real client.
+        pipeline.addLast(guard.turns, new PortUnification(serverContext, channel));
     }
 
     /** Returns the bound address. TCP and UDP use the same port. */

@@ -1,5 +1,10 @@
 package io.neurocache.edge.server;
 
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.channel.SingleThreadEventLoop;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
 import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -35,6 +40,7 @@ public final class IoThreads implements AutoCloseable {
 
     private final boolean epoll;
     private final EventLoopGroup group;
+    private final Map<EventExecutor, Turns> turns = new IdentityHashMap<>();
 
     private IoThreads(boolean epoll, int count) {
         this.epoll = epoll;
@@ -45,6 +51,7 @@ public final class IoThreads implements AutoCloseable {
                         : NioIoHandler.newFactory();
         AtomicInteger next = new AtomicInteger();
         this.group = new EventLoops(count, () -> "edge-io-" + next.getAndIncrement(), factory);
+        group.forEach(loop -> turns.put(loop, Turns.of((SingleThreadEventLoop) loop)));
     }
 
     /** The I/O mechanism of the event loops. */
@@ -62,6 +69,11 @@ public final class IoThreads implements AutoCloseable {
 
     public EventLoopGroup group() {
         return group;
+    }
+
+    /** Returns each loop with the turns that the clients of all listeners take on it. */
+    Map<EventExecutor, Turns> turns() {
+        return Collections.unmodifiableMap(turns);
     }
 
     public boolean epoll() {

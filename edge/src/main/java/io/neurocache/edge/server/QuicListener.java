@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -40,6 +41,14 @@ record QuicListener(ServerContext serverContext, IoThreads threads, ChannelGroup
     private static final Logger LOG = LoggerFactory.getLogger(QuicListener.class);
 
     private static final int RECEIVE_BUFFER_BYTES = 2 << 20;
+
+    private static final int DATAGRAM_BYTES = 2 << 10;
+
+    /**
+     * The socket must be emptied faster than one address can fill it, or the kernel would drop the
+     * datagrams of others. Those of an address without time left are only queued, which is cheap.
+     */
+    private static final int DATAGRAMS_PER_READ = 256;
 
     /** Fits the least MTU of IPv6, which some VPNs have. Segments are never fragmented. */
     private static final int MAX_PACKET_BYTES = 1232;
@@ -87,6 +96,7 @@ record QuicListener(ServerContext serverContext, IoThreads threads, ChannelGroup
                 .group(loop)
                 .channel(threads.datagramChannel())
                 .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(DATAGRAM_BYTES).maxMessagesPerRead(DATAGRAMS_PER_READ))
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .handler(Handlers.onInit(channel -> addHandlers(channel, socket)));
     }
@@ -98,7 +108,7 @@ record QuicListener(ServerContext serverContext, IoThreads threads, ChannelGroup
         var traffic =
                 Handlers.onRead(datagram -> memory.received(bytesOf(datagram), System.nanoTime()));
         channel.pipeline()
-                .addLast(socket, unproven, traffic)
+                .addLast(socket, new QuicTurns(serverContext.turns(channel.eventLoop())), unproven, traffic)
                 .addLast(codec(unproven).connectionIdAddressGenerator(socket).build())
                 .addLast(Handlers.onError(cause -> LOG.debug("cannot process a datagram", cause)));
     }

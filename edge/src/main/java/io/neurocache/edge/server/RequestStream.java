@@ -208,6 +208,11 @@ abstract class RequestStream extends DeadlineCheck {
             // The connections of a proxy or peer serve many visitors, and do not add up.
             client.share().moveTo(client.channel());
         }
+        handle(started);
+    }
+
+    /** Passes an exchange to the handler. Its body waits until the handler asks for it. */
+    void handle(StreamExchange started) {
         client.server().handler.handle(started);
     }
 

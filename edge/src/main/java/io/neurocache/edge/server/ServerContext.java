@@ -1,8 +1,8 @@
 package io.neurocache.edge.server;
 
+import java.util.Map;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.neurocache.edge.exchange.ExchangeHandler;
@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that all connections of a server share. Thread-safe, except that a {@link
- * DeadlineSweeper} is confined to its event loop.
+ * The state that all connections of a server share. Thread-safe, except that {@link Turns}
+ * and a {@link DeadlineSweeper} are confined to their event loop.
  */
 final class ServerContext {
 
@@ -40,6 +40,7 @@ final class ServerContext {
     final MemoryBudget memory;
     private final IdentityHashMap<EventExecutor, DeadlineSweeper> sweepers =
             new IdentityHashMap<>();
+    private final Map<EventExecutor, Turns> turns;
     private final List<Future<?>> ticks = new ArrayList<>();
     private volatile @Nullable String altSvc;
 
@@ -54,24 +55,29 @@ final class ServerContext {
 
     ServerContext(
             ServerOptions options,
-            EventLoopGroup loops,
+            Map<EventExecutor, Turns> loops,
             ExchangeHandler handler,
             ServerCounters counters,
             MemoryBudget memory) {
         this.counters = counters;
         this.memory = memory;
         this.options = options;
+        this.turns = loops;
         this.limits = options.limits();
         this.timeouts = options.timeouts();
         this.handler = handler;
         long period = timeouts.sweepPeriod().toNanos();
-        for (EventExecutor loop : loops) {
+        for (EventExecutor loop : loops.keySet()) {
             DeadlineSweeper deadlineSweeper = new DeadlineSweeper();
             sweepers.put(loop, deadlineSweeper);
             ticks.add(
                     loop.scheduleWithFixedDelay(
                             deadlineSweeper, period, period, TimeUnit.NANOSECONDS));
         }
+    }
+
+    Turns turns(EventLoop loop) {
+        return Objects.requireNonNull(turns.get(loop), "not an event loop of this server");
     }
 
     DeadlineSweeper sweeper(EventLoop loop) {

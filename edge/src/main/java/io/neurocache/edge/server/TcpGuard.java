@@ -35,6 +35,7 @@ final class TcpGuard extends ChannelDuplexHandler {
     private static final int MAX_INSPECTED_WRITES = 64;
 
     final Share share;
+    final TcpTurns turns;
     final InputMeter frameInput = new InputMeter();
     private final InputMeter tlsInput = new InputMeter();
     private final ServerContext serverContext;
@@ -52,6 +53,7 @@ final class TcpGuard extends ChannelDuplexHandler {
         this.serverContext = serverContext;
         this.channel = channel;
         this.share = serverContext.memory.openTcp(channel.eventLoop(), address, this::reset);
+        this.turns = new TcpTurns(serverContext.turns(channel.eventLoop()), this);
         share.charge(CONNECTION_BYTES);
     }
 
@@ -103,6 +105,11 @@ final class TcpGuard extends ChannelDuplexHandler {
     public void channelRead(ChannelHandlerContext ctx, Object bytes) {
         share.touch();
         ctx.fireChannelRead(bytes);
+        afterInput();
+    }
+
+    /** Charges what the handlers hold after they have worked on input. None may be running. */
+    void afterInput() {
         afterRead();
         share.evictLosers();
     }
@@ -131,7 +138,7 @@ final class TcpGuard extends ChannelDuplexHandler {
      * equal one whose client reads.
      */
     private void measure() {
-        long input = (long) tlsInput.bytes() + frameInput.bytes();
+        long input = (long) tlsInput.bytes() + frameInput.bytes() + turns.heldBytes();
         long output = queuedBytes() + (isStalled ? UNSENT_BYTES : 0);
         share.measured(input + output + protocolBytes.getAsLong());
     }

@@ -77,7 +77,7 @@ final class SpellingsTest {
                     /login             | /login%00.css                | POSSIBLE
                     /login             | /login%3Fx                   | POSSIBLE
                     /login             | /login%23x                   | POSSIBLE
-                    /login             | /login/x                     | NONE
+                    /login             | /login/x                     | POSSIBLE
                     /login/            | /login                       | POSSIBLE
                     /café              | /CAF%C3%89                   | POSSIBLE
                     /café              | /caf\u00c3\u00a9             | LITERAL

@@ -206,6 +206,15 @@ final class Http3RawClient implements AutoCloseable {
         return response.text;
     }
 
+    /** Sends some GET requests without waiting for their responses. Returns this client. */
+    Http3RawClient getAtOnce(String path, int count) throws Exception {
+        for (int sent = 0; sent < count; sent++) {
+            QuicStreamChannel stream = open(request("GET", path, new Answer()));
+            writeLast(stream, new DefaultHttp3DataFrame(Unpooled.EMPTY_BUFFER)).sync();
+        }
+        return this;
+    }
+
     /** Sends a GET request. Returns the body of the response, followed by its trailers. */
     String get(String path) throws Exception {
         Answer response = new Answer();

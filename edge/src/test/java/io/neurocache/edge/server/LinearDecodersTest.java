@@ -52,6 +52,11 @@ class LinearDecodersTest {
         Http1Decoder.Demand always =
                 new Http1Decoder.Demand() {
                     @Override
+                    public boolean takeTurn() {
+                        return true;
+                    }
+
+                    @Override
                     public boolean wantsHead() {
                         return true;
                     }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import java.util.Map;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.AttributeKey;
@@ -18,15 +19,17 @@ public final class MemoryServer {
     public MemoryServer(ServerOptions options, EventLoop loop, ExchangeHandler handler) {
         var counters = new ServerCounters();
         var memory = new MemoryBudget(options.limits(), loop, counters, MAX_RELAYS);
-        context = new ServerContext(options, loop, handler, counters, memory);
+        // No time passes for the turns, so no client ever waits for one.
+        var turns = new Turns(loop, _ -> {}, () -> 0);
+        context = new ServerContext(options, Map.of(loop, turns), handler, counters, memory);
         context.stopTicks();
     }
 
     /** Serves a registered channel, as a connection of the node's own user. */
     public void accept(Channel channel) {
         channel.attr(AttributeKey.<Boolean>valueOf(SocketOwner.class, "isOwn")).set(true);
-        channel.pipeline()
-                .addLast(new TcpGuard(context, channel, InetAddress.getLoopbackAddress()));
+        var guard = new TcpGuard(context, channel, InetAddress.getLoopbackAddress());
+        channel.pipeline().addLast(guard, guard.turns);
         Http1Connection.addTo(new PortUnification(context, channel).client(false));
     }
 

@@ -46,6 +46,12 @@ public final class Http1Decoder extends HttpRequestDecoder {
         /** Whether the next request may be decoded. */
         boolean wantsHead();
 
+        /**
+         * Whether the event loop has time for another request of this client. If not, the
+         * connection calls {@link Http1Decoder#resume} when it has.
+         */
+        boolean takeTurn();
+
         /** Whether more of the body may be decoded. */
         boolean wantsBody();
     }
@@ -200,7 +206,7 @@ public final class Http1Decoder extends HttpRequestDecoder {
             if (demand.wantsBody()) {
                 decodeBody(ctx, in, out);
             }
-        } else if (demand.wantsHead()) {
+        } else if (demand.wantsHead() && demand.takeTurn()) {
             decodeHead(ctx, in, out);
         }
     }
