@@ -1,7 +1,5 @@
 package io.neurocache.edge;
 
-import io.neurocache.edge.http.UpstreamFields.Sender;
-import java.util.List;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.cache.SyntheticResponses;
@@ -17,9 +15,11 @@ import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.UpstreamFields.Sender;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.upstream.ClientRequest;
 import io.neurocache.edge.upstream.UpstreamSelector;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +34,16 @@ final class AuthRequest implements OriginListener {
 
     /** The service would take these for statements about its own request and response. */
     private static final List<String> NOT_FOR_SERVICE =
-            List.of("Content-Length", "Expect", "TE", "If-Match", "If-None-Match", "If-Modified-Since", "If-Unmodified-Since", "If-Range", "Range");
+            List.of(
+                    "Content-Length",
+                    "Expect",
+                    "TE",
+                    "If-Match",
+                    "If-None-Match",
+                    "If-Modified-Since",
+                    "If-Unmodified-Since",
+                    "If-Range",
+                    "Range");
 
     private final Exchange exchange;
     private final ForwardAuth service;

@@ -1,6 +1,5 @@
 package io.neurocache.neurod;
 
-import io.neurocache.neurod.config.CertificateLoader;
 import io.neurocache.base.Version;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
@@ -8,6 +7,7 @@ import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.admin.Greeting;
+import io.neurocache.neurod.config.CertificateLoader;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;

@@ -228,7 +228,15 @@ public final class DataDirectory implements AutoCloseable {
         LOG.warn("replacing the data of this node by {}: it is a new cluster now", restored);
         Identity old = settings.join().identity();
         int id = RaftStorage.nodeId(restored);
-        new Identity(Identity.State.FOUNDER, id, old.host(), List.of(), "", null, old.zone(), old.open())
+        new Identity(
+                        Identity.State.FOUNDER,
+                        id,
+                        old.host(),
+                        List.of(),
+                        "",
+                        null,
+                        old.zone(),
+                        old.open())
                 .write(path);
         deleteClusterData(settings);
         Files.move(restored, raft(), StandardCopyOption.REPLACE_EXISTING);

@@ -1,6 +1,5 @@
 package io.neurocache.neurod;
 
-import io.neurocache.neurod.config.CertificateLoader;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.AtomicFiles;
@@ -10,6 +9,7 @@ import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ConfigGate;
 import io.neurocache.neurod.config.Acme;
+import io.neurocache.neurod.config.CertificateLoader;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;
@@ -187,8 +187,7 @@ final class Reloader {
      * Stores the cluster's version and then activates it, so that the next start uses the same one
      * as this process. If it throws, both keep the old one.
      */
-    private void storeAndActivate(Origins next, PortSecurity security)
-            throws IOException {
+    private void storeAndActivate(Origins next, PortSecurity security) throws IOException {
         Path copy = settings.clusterOrigins();
         byte @Nullable [] old = Files.exists(copy) ? Files.readAllBytes(copy) : null;
         byte[] stored = shared.stored().getBytes(UTF_8);

@@ -1,12 +1,5 @@
 package io.neurocache.neurod;
 
-import java.net.Socket;
-import io.neurocache.neurod.config.Acme;
-import io.neurocache.edge.testing.TestCertificates;
-import io.neurocache.edge.tls.PemFiles;
-import io.neurocache.edge.tls.ServerCertificate;
-import java.security.cert.X509Certificate;
-import java.util.Objects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -28,8 +21,12 @@ import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.server.ListenException;
 import io.neurocache.edge.testing.Await;
+import io.neurocache.edge.testing.TestCertificates;
+import io.neurocache.edge.tls.PemFiles;
+import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ConfigGate;
+import io.neurocache.neurod.config.Acme;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
@@ -42,6 +39,7 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -49,6 +47,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,6 +57,7 @@ import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -463,7 +463,9 @@ final class DaemonIT {
         Path page = Files.writeString(directory.resolve("down.html"), "down");
         set("--file-dirs", directory);
         try (Running running = start()) {
-            apply(running.node, "origins: [{ pattern: a, origin: 3000, error-page: " + page + " }]");
+            apply(
+                    running.node,
+                    "origins: [{ pattern: a, origin: 3000, error-page: " + page + " }]");
             running.awaitReport(1, "");
         }
         assertFalse(settings().lacksClusterOrigins());
@@ -504,7 +506,13 @@ final class DaemonIT {
             assertEquals(found.leaf(), running.certificateOf("a.example.com"));
             assertEquals(first.leaf(), running.certificateOf("b.example.com"));
             Await.until(
-                    () -> running.node.metrics.health().problems().toString().contains("certificate-unusable"),
+                    () ->
+                            running.node
+                                    .metrics
+                                    .health()
+                                    .problems()
+                                    .toString()
+                                    .contains("certificate-unusable"),
                     log.list::toString);
 
             ServerCertificate renewed = writeCertificate(lost, "a.example.com");
@@ -539,8 +547,7 @@ final class DaemonIT {
             writeOrigins(ONE_ROUTE);
             assertEquals(503, invite(edge));
 
-            Await.until(
-                    () -> isReachable(edge) && running.daemon.hasStarted(), log.list::toString);
+            Await.until(() -> isReachable(edge) && running.daemon.hasStarted(), log.list::toString);
             assertTrue(isReachable(raft));
             assertEquals(200, invite(edge));
         }

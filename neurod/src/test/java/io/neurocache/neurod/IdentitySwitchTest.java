@@ -78,7 +78,8 @@ final class IdentitySwitchTest {
     @ValueSource(strings = {"identity.tmp", "secret.tmp"})
     void theNextStartCompletesAnInterruptedSwitch(String obstacle) throws Exception {
         fill();
-        new Identity(State.JOINED, 3, "", PEERS, "", new Identity.Reset(7, SECRET), "", false).write(data);
+        new Identity(State.JOINED, 3, "", PEERS, "", new Identity.Reset(7, SECRET), "", false)
+                .write(data);
         write(obstacle + "/file", "");
         assertThrows(IOException.class, this::start);
         Files.delete(data.resolve(obstacle + "/file"));
@@ -90,7 +91,8 @@ final class IdentitySwitchTest {
     void aSwitchCanBeRepeatedUntilItsLastStep() throws Exception {
         fill();
         Identity joined =
-                new Identity(State.JOINED, 3, "", PEERS, "", new Identity.Reset(7, SECRET), "", false);
+                new Identity(
+                        State.JOINED, 3, "", PEERS, "", new Identity.Reset(7, SECRET), "", false);
         joined.write(data);
         start();
         joined.write(data);

@@ -1,6 +1,5 @@
 package io.neurocache.neurod;
 
-import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -252,9 +252,11 @@ final class NeurodTest {
             })
     void theCheckWarnsOfRulesThatProbablyMissTheirAim(String route, @Nullable String warning)
             throws Exception {
-        String site = "sites:\n  example.com:\n    origin: 3000\n    preset: wordpress\n    routes:\n";
+        String site =
+                "sites:\n  example.com:\n    origin: 3000\n    preset: wordpress\n    routes:\n";
         Path file =
-                Files.writeString(directory.resolve("origins.yaml"), site + "      - { " + route + " }");
+                Files.writeString(
+                        directory.resolve("origins.yaml"), site + "      - { " + route + " }");
 
         assertEquals(0, run("--check-config", "--origins", file.toString()), this::err);
 

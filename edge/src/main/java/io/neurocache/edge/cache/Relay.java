@@ -338,7 +338,8 @@ final class Relay implements OriginListener {
         }
         receivedBytes += data.readableBytes();
         boolean hasTimeLeft =
-                exchange.spendTurn(() -> exchange.writeBody(gzip == null ? data : gzip.compress(data)));
+                exchange.spendTurn(
+                        () -> exchange.writeBody(gzip == null ? data : gzip.compress(data)));
         if (!ended && !(hasTimeLeft && exchange.isWritable()) && call != null) {
             hold(CALL_BUFFER_BYTES);
             call.pause();

@@ -114,7 +114,9 @@ public record FieldChanges(List<String> names, Fields added) {
                         .collect(Collectors.joining(", "))
                         .replace('_', '-');
         Fields added =
-                vary.isEmpty() ? changes.added : changes.added.toBuilder().add("Vary", vary).build();
+                vary.isEmpty()
+                        ? changes.added
+                        : changes.added.toBuilder().add("Vary", vary).build();
         List<String> removed =
                 changes.names.stream().filter(name -> !name.equalsIgnoreCase("Vary")).toList();
         return new FieldChanges(removed, added);

@@ -52,7 +52,11 @@ public final class Rule {
     }
 
     private Rule(
-            Glob pattern, Conditions conditions, Source source, Map<RouteKey<?>, Object> values, boolean isExact) {
+            Glob pattern,
+            Conditions conditions,
+            Source source,
+            Map<RouteKey<?>, Object> values,
+            boolean isExact) {
         this.isExact = isExact;
         this.pattern = pattern;
         this.conditions = conditions;
@@ -182,7 +186,11 @@ public final class Rule {
     }
 
     private Match matchPath(UrlPath path) {
-        boolean isPossible = restricts && (isExact ? pattern.matchesAnyReading(path) : pattern.coversAnyReading(path));
+        boolean isPossible =
+                restricts
+                        && (isExact
+                                ? pattern.matchesAnyReading(path)
+                                : pattern.coversAnyReading(path));
         // Without escapes, the loose match includes the literal one. That saves most hits a pass.
         boolean isExcluded = restricts && !isPossible && path.target().indexOf('%') < 0;
         if (isExcluded || !pattern.matches(path.literal())) {
@@ -218,6 +226,8 @@ public final class Rule {
     /** Returns its pattern and conditions, without secrets. */
     @Override
     public String toString() {
-        return pattern + (isExact ? ", exact" : "") + (conditions.isEmpty() ? "" : ", " + conditions);
+        return pattern
+                + (isExact ? ", exact" : "")
+                + (conditions.isEmpty() ? "" : ", " + conditions);
     }
 }

@@ -1,6 +1,5 @@
 package io.neurocache.edge.server;
 
-import java.util.List;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -22,6 +21,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.neurocache.edge.server.limits.RejectReason;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -269,7 +269,8 @@ final class Http2Connection extends Http2ConnectionHandler {
         try {
             channelRead(context(), Unpooled.EMPTY_BUFFER);
         } catch (Exception e) {
-            // ByteToMessageDecoder declares Exception, which the pipeline would pass on in this way.
+            // ByteToMessageDecoder declares Exception, which the pipeline would pass on in this
+            // way.
             exceptionCaught(context(), e);
         }
     }

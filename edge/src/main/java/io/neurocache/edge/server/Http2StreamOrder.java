@@ -82,7 +82,9 @@ final class Http2StreamOrder extends DefaultHttp2FrameReader {
             }
             frameBytesLeft = FRAME_HEADER_LENGTH + frames.getUnsignedMedium(frames.readerIndex());
         }
-        input = frames.slice(frames.readerIndex(), Math.min(frames.readableBytes(), frameBytesLeft));
+        input =
+                frames.slice(
+                        frames.readerIndex(), Math.min(frames.readableBytes(), frameBytesLeft));
         countedIndex = input.readerIndex();
         try {
             super.readFrame(ctx, input, current);

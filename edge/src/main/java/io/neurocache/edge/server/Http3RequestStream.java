@@ -1,6 +1,5 @@
 package io.neurocache.edge.server;
 
-import io.neurocache.base.Budget;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -24,6 +23,7 @@ import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.util.AsciiString;
+import io.neurocache.base.Budget;
 import io.neurocache.edge.exchange.MappedCopy;
 import io.neurocache.edge.server.limits.InputMeter;
 import io.neurocache.edge.server.limits.QuicBuffers;
@@ -68,7 +68,9 @@ final class Http3RequestStream extends RequestStream {
         this.sender = Budget.clientOf(client.address().getAddress());
     }
 
-    /** One datagram can complete the requests of all streams, so each waits for a turn of its own. */
+    /**
+     * One datagram can complete the requests of all streams, so each waits for a turn of its own.
+     */
     @Override
     void handle(StreamExchange started) {
         if (turns.isTurnOf(sender)) {

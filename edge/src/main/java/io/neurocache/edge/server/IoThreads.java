@@ -1,13 +1,9 @@
 package io.neurocache.edge.server;
 
-import io.netty.util.concurrent.EventExecutor;
-import io.netty.channel.SingleThreadEventLoop;
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Map;
 import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.SingleThreadEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -20,8 +16,12 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.EventExecutor;
 import io.neurocache.base.Check;
 import io.neurocache.loops.EventLoops;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -40,7 +40,7 @@ public final class IoThreads implements AutoCloseable {
 
     private final boolean epoll;
     private final EventLoopGroup group;
-    private final Map<EventExecutor, Turns> turns = new IdentityHashMap<>();
+    private final Map<EventExecutor, Turns> turns = new HashMap<>();
 
     private IoThreads(boolean epoll, int count) {
         this.epoll = epoll;

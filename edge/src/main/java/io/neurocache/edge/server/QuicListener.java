@@ -1,12 +1,12 @@
 package io.neurocache.edge.server;
 
-import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -96,7 +96,10 @@ record QuicListener(ServerContext serverContext, IoThreads threads, ChannelGroup
                 .group(loop)
                 .channel(threads.datagramChannel())
                 .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
-                .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(DATAGRAM_BYTES).maxMessagesPerRead(DATAGRAMS_PER_READ))
+                .option(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new FixedRecvByteBufAllocator(DATAGRAM_BYTES)
+                                .maxMessagesPerRead(DATAGRAMS_PER_READ))
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .handler(Handlers.onInit(channel -> addHandlers(channel, socket)));
     }
@@ -108,7 +111,11 @@ record QuicListener(ServerContext serverContext, IoThreads threads, ChannelGroup
         var traffic =
                 Handlers.onRead(datagram -> memory.received(bytesOf(datagram), System.nanoTime()));
         channel.pipeline()
-                .addLast(socket, new QuicTurns(serverContext.turns(channel.eventLoop())), unproven, traffic)
+                .addLast(
+                        socket,
+                        new QuicTurns(serverContext.turns(channel.eventLoop())),
+                        unproven,
+                        traffic)
                 .addLast(codec(unproven).connectionIdAddressGenerator(socket).build())
                 .addLast(Handlers.onError(cause -> LOG.debug("cannot process a datagram", cause)));
     }

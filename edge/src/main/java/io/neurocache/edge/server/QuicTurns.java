@@ -13,10 +13,10 @@ import java.util.Queue;
  * Makes the datagrams of a UDP socket wait for the {@linkplain Turns turn} of their sender's
  * address. It comes before the QUIC codec, so handshakes wait as requests do.
  *
- * <p>All clients share the socket, so it cannot stop reading for one of them. Instead, the datagrams
- * of an address are dropped once it has as many waiting as there is room left. That always leaves
- * room for other addresses, and QUIC reacts to the loss by sending less. Confined to the event
- * loop.
+ * <p>All clients share the socket, so it cannot stop reading for one of them. Instead, the
+ * datagrams of an address are dropped once it has as many waiting as there is room left. That
+ * always leaves room for other addresses, and QUIC reacts to the loss by sending less. Confined to
+ * the event loop.
  */
 final class QuicTurns extends ChannelInboundHandlerAdapter {
     /** The limit for all addresses together. Each datagram takes 2 KiB. */

@@ -1,6 +1,5 @@
 package io.neurocache.edge.server;
 
-import java.util.Map;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
@@ -13,14 +12,15 @@ import io.neurocache.edge.server.limits.ServerTimeouts;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that all connections of a server share. Thread-safe, except that {@link Turns}
- * and a {@link DeadlineSweeper} are confined to their event loop.
+ * The state that all connections of a server share. Thread-safe, except that {@link Turns} and a
+ * {@link DeadlineSweeper} are confined to their event loop.
  */
 final class ServerContext {
 

@@ -104,7 +104,8 @@ final class ServerNameHandler extends SniHandler {
                         answer.isEmpty()
                                 ? null
                                 : TlsContexts.tcpBuilder(
-                                                AcmeCertificates.ofChallenge(name, answer), ACME_TLS)
+                                                AcmeCertificates.ofChallenge(name, answer),
+                                                ACME_TLS)
                                         .build());
     }
 

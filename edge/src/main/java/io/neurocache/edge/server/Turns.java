@@ -21,9 +21,9 @@ import java.util.function.LongSupplier;
  * arrives after that waits in the address's queue until a later round. Between two rounds the loop
  * polls its sockets, so it notices other clients at once.
  *
- * <p>Work is never interrupted. An address that has used more than its quantum and wants more skips rounds until
- * it has paid the rest back. A round in which nobody works costs only one system call, so the loop
- * never idles while work is waiting, and a client that is alone gets all of its time.
+ * <p>Work is never interrupted. An address that has used more than its quantum and wants more skips
+ * rounds until it has paid the rest back. A round in which nobody works costs only one system call,
+ * so the loop never idles while work is waiting, and a client that is alone gets all of its time.
  *
  * <p>A client is a key as in {@link io.neurocache.base.Budget}. An address takes memory here only
  * while it is working or waiting. Confined to its event loop.
@@ -120,8 +120,8 @@ final class Turns {
 
     /**
      * Runs some work once, in a later turn of a client and at its expense. Work that is already
-     * waiting keeps its place. Each piece of work belongs to a connection or stream, so their limits
-     * also bound the queues.
+     * waiting keeps its place. Each piece of work belongs to a connection or stream, so their
+     * limits also bound the queues.
      */
     void await(Object client, Runnable work) {
         account(client).waiting.add(work);

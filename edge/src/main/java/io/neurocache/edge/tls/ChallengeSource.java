@@ -2,8 +2,8 @@ package io.neurocache.edge.tls;
 
 /**
  * Finds the responses to the challenges with which certificate authorities check who controls a
- * host (RFC 8555 §8). Any client can cause a call, so it must not block or queue work. Safe from any
- * thread.
+ * host (RFC 8555 §8). Any client can cause a call, so it must not block or queue work. Safe from
+ * any thread.
  */
 @FunctionalInterface
 public interface ChallengeSource {

@@ -1,6 +1,5 @@
 package io.neurocache.edge.server;
 
-import java.util.Map;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.AttributeKey;
@@ -8,6 +7,7 @@ import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.ServerCounters;
 import java.net.InetAddress;
+import java.util.Map;
 
 /** The HTTP/1.1 server for channels that are no sockets. Confined to its event loop. */
 public final class MemoryServer {

@@ -58,7 +58,8 @@ final class TurnsIT {
         var sites = new HostMap<>(Map.of("example.com", own));
         TestOptions options =
                 TestOptions.on(new HostPort("127.0.0.1", 0))
-                        .withCertificates(new ServerCertificates(own, sites, new HostMap<>(Map.of())))
+                        .withCertificates(
+                                new ServerCertificates(own, sites, new HostMap<>(Map.of())))
                         .withChallenges(_ -> {
                             work();
                             return "token.key";
@@ -122,7 +123,9 @@ final class TurnsIT {
 
     private Socket connect(String source) throws IOException {
         var address = server.address();
-        var socket = new Socket(address.getAddress(), address.getPort(), InetAddress.ofLiteral(source), 0);
+        var socket =
+                new Socket(
+                        address.getAddress(), address.getPort(), InetAddress.ofLiteral(source), 0);
         socket.setTcpNoDelay(true);
         clients.add(socket);
         return socket;
@@ -179,7 +182,8 @@ final class TurnsIT {
                 () -> send(socket, (REQUEST.repeat(PIECES - 1) + last).getBytes(US_ASCII)));
 
         String responses = new String(socket.getInputStream().readAllBytes(), US_ASCII);
-        assertEquals(PIECES, responses.lines().filter(line -> line.startsWith("HTTP/1.1 200")).count());
+        assertEquals(
+                PIECES, responses.lines().filter(line -> line.startsWith("HTTP/1.1 200")).count());
     }
 
     @Test
@@ -209,7 +213,16 @@ final class TurnsIT {
         assertBystanderGoesEarly(() -> {
             for (int stream = 1; stream < 2 * PIECES; stream += 2) {
                 client.headers(
-                        stream, true, ":method", "GET", ":scheme", "http", ":authority", "a", ":path", "/costly");
+                        stream,
+                        true,
+                        ":method",
+                        "GET",
+                        ":scheme",
+                        "http",
+                        ":authority",
+                        "a",
+                        ":path",
+                        "/costly");
             }
             return client;
         });

@@ -141,7 +141,8 @@ final class TurnsTest {
         socket.writeInbound(datagram("192.0.2.2"), datagram("192.0.2.2"));
         finish();
 
-        assertEquals(List.of("192.0.2.1", "192.0.2.2", "192.0.2.1", "192.0.2.2"), done.subList(0, 4));
+        assertEquals(
+                List.of("192.0.2.1", "192.0.2.2", "192.0.2.1", "192.0.2.2"), done.subList(0, 4));
         assertEquals(3 + QuicTurns.MAX_WAITING / 2, done.size());
         assertFalse(socket.finish());
     }

@@ -59,7 +59,8 @@ final class SealedStore {
                         ByteString.utf8(key),
                         found ->
                                 callback.accept(
-                                        found.map(content -> open(key, content).text()).orElse("")));
+                                        found.map(content -> open(key, content).text())
+                                                .orElse("")));
     }
 
     /** Reads this node's copy, which may be slightly out of date. */

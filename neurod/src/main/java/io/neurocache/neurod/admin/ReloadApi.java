@@ -61,7 +61,9 @@ public final class ReloadApi {
         if (certificateProblems.isEmpty()) {
             respond(200, needsRestart ? RESTART : "The new configuration is active.");
         } else {
-            respond(400, String.join("\n", certificateProblems) + "\nAll other changes are active.");
+            respond(
+                    400,
+                    String.join("\n", certificateProblems) + "\nAll other changes are active.");
         }
     }
 

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Loads the certificates of a node and its sites, and renews those that the node issues itself.
  *
- * <p>Each host is loaded on its own. If its file cannot be used, the host keeps the certificate that
- * it has. If it has none yet, it gets a development certificate, like a host that still waits for
- * ACME. Either way the other hosts are not affected, and the failure is among the {@link
+ * <p>Each host is loaded on its own. If its file cannot be used, the host keeps the certificate
+ * that it has. If it has none yet, it gets a development certificate, like a host that still waits
+ * for ACME. Either way the other hosts are not affected, and the failure is among the {@link
  * #problems}.
  *
  * <p>An instance is for one attempt, on one thread. Its methods block on file access.
@@ -78,7 +78,8 @@ public final class CertificateLoader {
             try {
                 authorities.put(each.getKey(), PemFiles.readAuthorities(each.getValue()));
             } catch (IOException e) {
-                problems.add(each.getKey() + " keeps its old client-ca: " + StartException.reason(e));
+                problems.add(
+                        each.getKey() + " keeps its old client-ca: " + StartException.reason(e));
             }
         }
         return forSites(ofNode, sites, authorities, used);
@@ -106,7 +107,8 @@ public final class CertificateLoader {
                     ofHost(host, sites, old == null ? null : old.byHost().get(host));
             if (certificate != null) {
                 byHost.put(host, certificate);
-            } else if (HostMap.isName(host) || sites.routes().sites().hosts().contains(HostMap.ANY)) {
+            } else if (HostMap.isName(host)
+                    || sites.routes().sites().hosts().contains(HostMap.ANY)) {
                 // Also an address: with the default site's context it would lose its client-ca.
                 byHost.put(host, own);
             }
@@ -125,7 +127,9 @@ public final class CertificateLoader {
         } catch (IOException e) {
             problems.add(
                     host
-                            + (old != null ? " keeps its old certificate: " : " has a development certificate for now: ")
+                            + (old != null
+                                    ? " keeps its old certificate: "
+                                    : " has a development certificate for now: ")
                             + StartException.reason(e));
             if (old != null) {
                 return old;
@@ -136,7 +140,8 @@ public final class CertificateLoader {
                     ? new DevelopmentCertificates(directory, authority, clock).ofHost(host)
                     : null;
         } catch (IOException e) {
-            problems.add(host + " gets no new development certificate: " + StartException.reason(e));
+            problems.add(
+                    host + " gets no new development certificate: " + StartException.reason(e));
             return old;
         }
     }
@@ -164,7 +169,8 @@ public final class CertificateLoader {
     }
 
     /** Returns why a certificate is not for a host; empty if it is. */
-    static String mismatch(CertificateSource.Files files, ServerCertificate certificate, String host) {
+    static String mismatch(
+            CertificateSource.Files files, ServerCertificate certificate, String host) {
         List<String> names = certificate.hosts();
         return HostMap.isName(host) && !HostMap.covers(names, host)
                 ? files.certificate() + " is for " + String.join(", ", names) + ", not for " + host

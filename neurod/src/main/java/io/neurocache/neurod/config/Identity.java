@@ -87,7 +87,8 @@ public record Identity(
 
     /** Returns this node without its data, looking for its cluster. */
     public Identity waiting() {
-        return new Identity(State.WAITING, WAITING_ID, host, peers, "", new Reset(0, ""), zone, open);
+        return new Identity(
+                State.WAITING, WAITING_ID, host, peers, "", new Reset(0, ""), zone, open);
     }
 
     /** Returns this node as the only member of a new cluster, whose ports are closed again. */

@@ -1,8 +1,8 @@
 package io.neurocache.neurod.config;
 
-import java.util.List;
 import io.neurocache.base.Check;
 import io.neurocache.edge.address.HostPort;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,11 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param expect how many empty nodes may found a cluster; 0 if this node never does
  * @param advertise the host at which other nodes reach this one; empty for the default
  * @param identity the identity in the data directory when the settings were read
- * @param closedPorts the addresses on loopback that {@code invite} and {@code join} replace with all
- *     addresses of the host; empty if there are none, or none are left
+ * @param closedPorts the addresses on loopback that {@code invite} and {@code join} replace with
+ *     all addresses of the host; empty if there are none, or none are left
  */
 public record JoinSettings(
-        @Nullable HostPort name, int expect, String advertise, Identity identity, List<HostPort> closedPorts) {
+        @Nullable HostPort name,
+        int expect,
+        String advertise,
+        Identity identity,
+        List<HostPort> closedPorts) {
     /** Parses the host of a node, or throws {@link IllegalArgumentException}. */
     public static String parseHost(String text) {
         HostPort address = new HostPort(text, 0);

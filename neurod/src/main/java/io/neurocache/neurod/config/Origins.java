@@ -1,30 +1,18 @@
 package io.neurocache.neurod.config;
 
-import io.neurocache.base.x509.ClusterAuthority;
-import io.neurocache.base.x509.InvalidCertificateException;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.CertificateSource;
-import io.neurocache.edge.tls.DevelopmentCertificates;
-import io.neurocache.edge.tls.PemFiles;
 import io.neurocache.edge.tls.ServerCertificate;
-import io.neurocache.edge.tls.ServerCertificates;
-import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
-import java.time.Clock;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * The contents of origins.yaml: the sites, where they are served, and where their pages come from.

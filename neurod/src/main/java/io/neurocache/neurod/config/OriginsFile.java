@@ -60,8 +60,13 @@ public final class OriginsFile {
         return origins(file, new YamlFile(file, EXPECTED, errors).parse(text), null, errors);
     }
 
-    private static Origins origins(Path file, @Nullable Node root, @Nullable SharedFiles sharedFiles, ConfigErrors errors) {
-        YamlMapping mapping = YamlMapping.of(file, errors, root, "the file", FILE_KEYS, sharedFiles);
+    private static Origins origins(
+            Path file,
+            @Nullable Node root,
+            @Nullable SharedFiles sharedFiles,
+            ConfigErrors errors) {
+        YamlMapping mapping =
+                YamlMapping.of(file, errors, root, "the file", FILE_KEYS, sharedFiles);
         if (mapping == null) {
             return Origins.NONE;
         }
@@ -130,8 +135,7 @@ public final class OriginsFile {
             Stream<List<OriginAddress>> origins = Stream.ofNullable(rule.find(RouteKey.ORIGIN));
             Stream<ForwardAuth> service = Stream.ofNullable(rule.find(RouteKey.FORWARD_AUTH));
             if (Stream.concat(origins.flatMap(List::stream), service.map(ForwardAuth::address))
-                    .anyMatch(
-                            each -> each.isSocket() && !isSharedSocket(each.socket()))) {
+                    .anyMatch(each -> each.isSocket() && !isSharedSocket(each.socket()))) {
                 file.addAtRule(
                         rule,
                         "in the configuration of the cluster, a socket must be in "

@@ -71,7 +71,11 @@ final class RuleReader {
 
     /** Reads the routes of a site or preset. */
     List<Rule> routes(YamlMapping site, Function<YamlMapping, Rule.Source> source) {
-        return list(site, "routes", routeKeys("path", "exact"), each -> siteRoute(each, source.apply(each)));
+        return list(
+                site,
+                "routes",
+                routeKeys("path", "exact"),
+                each -> siteRoute(each, source.apply(each)));
     }
 
     private List<Rule> siteRoute(YamlMapping mapping, Rule.Source source) {

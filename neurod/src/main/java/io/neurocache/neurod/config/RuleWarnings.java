@@ -50,7 +50,8 @@ final class RuleWarnings {
         }
         if (rule.get(RouteKey.HEADERS, Map.of()).entrySet().stream()
                 .anyMatch(each ->
-                        each.getKey().name().equalsIgnoreCase("Vary") && each.getValue().isEmpty())) {
+                        each.getKey().name().equalsIgnoreCase("Vary")
+                                && each.getValue().isEmpty())) {
             warnings.add("headers cannot remove Vary, because other caches depend on it");
         }
         return warnings;

@@ -1,15 +1,11 @@
 package io.neurocache.neurod.config;
 
-import org.slf4j.LoggerFactory;
-import io.neurocache.base.x509.ClusterAuthority;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.CertificateSource;
-import io.neurocache.edge.tls.ServerCertificate;
-import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.predict.eviction.Objective;
 import io.neurocache.raft.auth.ClusterTls;
 import io.neurocache.raft.auth.PortSecurity;
@@ -32,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The configuration of this node, merged from flags, environment, files and defaults, in this order
@@ -225,7 +222,8 @@ public record Settings(
 
     /** Returns a loader for one attempt to read all certificates. */
     public CertificateLoader certificateLoader(SharedSecret secret, Clock clock) {
-        return new CertificateLoader(dataDirectory.resolve(TLS_DIRECTORY), secret.authority(), clock);
+        return new CertificateLoader(
+                dataDirectory.resolve(TLS_DIRECTORY), secret.authority(), clock);
     }
 
     private boolean isRaftPlain() {

@@ -1,6 +1,5 @@
 package io.neurocache.neurod.config;
 
-import java.util.stream.Stream;
 import static java.util.stream.Collectors.joining;
 
 import io.neurocache.base.Check;
@@ -31,6 +30,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Merges flags, environment, files and defaults. Collects all errors before it throws. */
@@ -71,7 +71,8 @@ final class SettingsReader {
         boolean isShared = Files.exists(clusterOrigins);
         Path activeOrigins = isShared ? clusterOrigins : originsFile;
         // Only a running node can receive a corrected version of the cluster's file.
-        ConfigErrors originsErrors = isShared && !options.isCheck() ? ConfigErrors.forUse() : errors;
+        ConfigErrors originsErrors =
+                isShared && !options.isCheck() ? ConfigErrors.forUse() : errors;
         int before = originsErrors.count();
         Origins parsed = Origins.NONE;
         SharedFiles sharedFiles = value(Flag.FILE_DIRS, SharedFiles::parse, SharedFiles.DEFAULT);
@@ -93,12 +94,18 @@ final class SettingsReader {
                 value(
                         Flag.EDGE_LISTEN,
                         OwnPort::parse,
-                        edge == null ? OwnPort.of(sites.loopback(DEFAULT_EDGE_PORT).port()) : OwnPort.fixed(edge));
+                        edge == null
+                                ? OwnPort.of(sites.loopback(DEFAULT_EDGE_PORT).port())
+                                : OwnPort.fixed(edge));
         OwnPort raftPort = raftPort(nodes, id, nodesFile, raftSecurity);
         Identity identity = identity(dataDirectory, id);
         // Other hosts have no use for a node whose Raft port is bound to loopback for good.
         boolean mayOpen = nodesFile == null && !raftPort.open().isLoopback();
-        boolean isOpen = mayOpen && (identity.open() || !identity.peers().isEmpty() || options.has(Flag.JOIN));
+        boolean isOpen =
+                mayOpen
+                        && (identity.open()
+                                || !identity.peers().isEmpty()
+                                || options.has(Flag.JOIN));
         HostPort listen = isOpen ? edgePort.open() : edgePort.closed();
         HostPort raftListen = isOpen ? raftPort.open() : raftPort.closed();
         List<HostPort> closedPorts =
@@ -166,7 +173,11 @@ final class SettingsReader {
                 value(Flag.DEFAULT_TTL, CommandLineSites::word));
     }
 
-    private JoinSettings join(HostPort raftListen, SecurityFiles security, Identity identity, List<HostPort> closedPorts) {
+    private JoinSettings join(
+            HostPort raftListen,
+            SecurityFiles security,
+            Identity identity,
+            List<HostPort> closedPorts) {
         Function<String, HostPort> withPort =
                 text ->
                         text.contains(":")
@@ -183,7 +194,11 @@ final class SettingsReader {
             reject(Flag.EXPECT, "requires --join");
         }
         return new JoinSettings(
-                name, (int) expect, value(Flag.ADVERTISE, JoinSettings::parseHost, ""), identity, closedPorts);
+                name,
+                (int) expect,
+                value(Flag.ADVERTISE, JoinSettings::parseHost, ""),
+                identity,
+                closedPorts);
     }
 
     private Identity identity(Path dataDirectory, int id) {

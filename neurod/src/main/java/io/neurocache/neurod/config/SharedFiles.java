@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 
 /**
  * Decides which files the configuration of the cluster may name. That configuration arrives over
- * the network, and the node opens its files with its own rights. So its author may choose only among
- * files that the operator of this host has set aside for that.
+ * the network, and the node opens its files with its own rights. So its author may choose only
+ * among files that the operator of this host has set aside for that.
  *
  * @param directories absolute and normalized
  */
@@ -37,7 +37,9 @@ public record SharedFiles(List<Path> directories) {
         // This comes first, so that errors say nothing about the files in other directories.
         Check.argument(
                 directories.stream().anyMatch(path::startsWith),
-                "must be in " + this + ", because all nodes use this configuration; see --file-dirs");
+                "must be in "
+                        + this
+                        + ", because all nodes use this configuration; see --file-dirs");
         Path target = real(path);
         Check.argument(
                 directories.stream().map(SharedFiles::real).anyMatch(target::startsWith),

@@ -1,6 +1,5 @@
 package io.neurocache.neurod.config;
 
-import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.base.Check;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.OriginAddress;
@@ -11,6 +10,7 @@ import io.neurocache.edge.config.Site;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.edge.tls.PemFiles;
+import io.neurocache.edge.tls.ServerCertificate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -161,7 +161,8 @@ final class SitesReader {
     }
 
     private static CertificateSource.Files check(
-            YamlMapping site, List<String> hosts, CertificateSource.Files files) throws IOException {
+            YamlMapping site, List<String> hosts, CertificateSource.Files files)
+            throws IOException {
         ServerCertificate certificate = PemFiles.read(files.certificate(), files.key());
         for (String host : hosts) {
             String mismatch = CertificateLoader.mismatch(files, certificate, host);

@@ -79,7 +79,12 @@ final class YamlMapping implements Mapping {
     /** The files that the configuration of the cluster may name; null in a file of this node. */
     private final @Nullable SharedFiles sharedFiles;
 
-    private YamlMapping(Path file, ConfigErrors errors, Node mapping, String subject, @Nullable SharedFiles sharedFiles) {
+    private YamlMapping(
+            Path file,
+            ConfigErrors errors,
+            Node mapping,
+            String subject,
+            @Nullable SharedFiles sharedFiles) {
         this.sharedFiles = sharedFiles;
         this.subject = subject;
         this.file = file;
@@ -127,7 +132,8 @@ final class YamlMapping implements Mapping {
         return sharedFiles != null;
     }
 
-    private @Nullable YamlMapping nested(@Nullable Node node, String name, Collection<String> known) {
+    private @Nullable YamlMapping nested(
+            @Nullable Node node, String name, Collection<String> known) {
         return of(file, errors, node, name, known, sharedFiles);
     }
 
@@ -331,7 +337,10 @@ final class YamlMapping implements Mapping {
         Check.argument(
                 path.isAbsolute(),
                 "must be an absolute path, such as "
-                        + sharedFiles.directories().getFirst().resolve(String.valueOf(path.getFileName()))
+                        + sharedFiles
+                                .directories()
+                                .getFirst()
+                                .resolve(String.valueOf(path.getFileName()))
                         + ", because all nodes use this configuration");
         return sharedFiles.check(path);
     }

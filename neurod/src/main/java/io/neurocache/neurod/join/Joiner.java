@@ -100,7 +100,9 @@ public final class Joiner implements AutoCloseable {
         }
     }
 
-    /** Returns whether the data directory has a new identity or other ports, which need a new node. */
+    /**
+     * Returns whether the data directory has a new identity or other ports, which need a new node.
+     */
     public boolean isSwitching() {
         return identity.reset() != null || identity.open() != settings.join().identity().open();
     }

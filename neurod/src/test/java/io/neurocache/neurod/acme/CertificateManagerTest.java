@@ -1,6 +1,5 @@
 package io.neurocache.neurod.acme;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -28,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -194,7 +194,15 @@ final class CertificateManagerTest {
         SharedSecret secret = SharedSecret.of(List.of(OLD));
         Set<String> hosts = Set.of("a.example.com", "b.example.com", "c.example.com");
         var acme =
-                new Acme(ACME.email(), ACME.directory(), null, hosts, List.of(Scheme.HTTP), null, Duration.ZERO, null);
+                new Acme(
+                        ACME.email(),
+                        ACME.directory(),
+                        null,
+                        hosts,
+                        List.of(Scheme.HTTP),
+                        null,
+                        Duration.ZERO,
+                        null);
         store.setSecret(secret);
         for (String host : hosts) {
             store.write("certificate/" + host, "for " + host);
@@ -203,7 +211,8 @@ final class CertificateManagerTest {
         Path damaged = Acme.file(directory, "b.example.com");
         try (var manager = new CertificateManager(cluster, directory, Clock.systemUTC())) {
             assertTrue(manager.copy(acme, secret));
-            assertEquals("for c.example.com", Files.readString(Acme.file(directory, "c.example.com")));
+            assertEquals(
+                    "for c.example.com", Files.readString(Acme.file(directory, "c.example.com")));
 
             Files.write(damaged, new byte[] {-1});
             assertTrue(manager.copy(acme, secret));

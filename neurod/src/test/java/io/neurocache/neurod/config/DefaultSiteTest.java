@@ -1,6 +1,5 @@
 package io.neurocache.neurod.config;
 
-import io.neurocache.edge.tls.CertificateSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -12,6 +11,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.testing.TestCertificates;
+import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.edge.tls.ServerCertificate;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,9 +90,10 @@ final class DefaultSiteTest {
                         """);
         var loaded =
                 new CertificateLoader(
-                        folder.resolve("tls"),
-                        TestCertificates.authority("a"),
-                        Clock.systemUTC()).load(ofNode, origins, null);
+                                folder.resolve("tls"),
+                                TestCertificates.authority("a"),
+                                Clock.systemUTC())
+                        .load(ofNode, origins, null);
         var sites = Objects.requireNonNull(loaded.sites());
 
         assertEquals(Set.of("example.com"), Objects.requireNonNull(origins.acme()).hosts());

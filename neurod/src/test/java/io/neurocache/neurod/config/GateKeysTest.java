@@ -340,7 +340,12 @@ final class GateKeysTest {
 
     @ParameterizedTest
     @CsvSource({
-        "X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override", "X_HTTP_Method_Override", "Content-Type", "api_key"
+        "X-HTTP-Method-Override",
+        "X-HTTP-Method",
+        "X-Method-Override",
+        "X_HTTP_Method_Override",
+        "Content-Type",
+        "api_key"
     })
     void theServiceSeesTheHeadersThatTheOriginGets(String name) throws Exception {
         try (VirtualEdge rig = start(COPYING)) {

@@ -373,8 +373,10 @@ final class RulesAddUpTest {
         "/*/edit, /a/edit/1, true",
         "*.sql, /a/dump.sql/b, true",
         "/, /any/page, true",
-        "'/{a-long-name-of-a-directory,another-long-name-of-a-directory,and-admin}', /and-admin/a, true",
-        "'/{a-long-name-of-a-directory,another-long-name-of-a-directory,and-admin}', /and-admins/a, false"
+        "'/{a-long-name-of-a-directory,another-long-name-of-a-directory,and-admin}', /and-admin/a,"
+                + " true",
+        "'/{a-long-name-of-a-directory,another-long-name-of-a-directory,and-admin}', /and-admins/a,"
+                + " false"
     })
     void aRestrictionCoversEverythingBelowItsPath(String path, String target, boolean isCovered)
             throws Exception {

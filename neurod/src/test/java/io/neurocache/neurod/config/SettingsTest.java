@@ -62,7 +62,8 @@ final class SettingsTest {
     void theZoneComesFromTheOptionOrNodesYamlOrTheJoin() throws Exception {
         flag("--data-dir", directory.toString());
         assertEquals("", read().zone());
-        new Identity(Identity.State.JOINED, 2, "", List.of(), "", null, "sin", false).write(directory);
+        new Identity(Identity.State.JOINED, 2, "", List.of(), "", null, "sin", false)
+                .write(directory);
         assertEquals("sin", read().zone());
         flag(
                 "--config",

@@ -53,7 +53,8 @@ final class SharedFilesTest {
                 "sites: { a: { origin: 'https://b', origin-tls: { pin: 'FILE' } } }",
                 "sites: { a: { origin: 'https://b', origin-tls: { cert: 'FILE' } } }",
                 "sites: { a: { origin: 'https://b', origin-tls: { key: 'FILE' } } }",
-                "sites: { a: { origin: 1, forward-auth: { url: 'https://b', origin-tls: { ca: 'FILE' } } } }",
+                "sites: { a: { origin: 1, forward-auth: { url: 'https://b', origin-tls: { ca:"
+                        + " 'FILE' } } } }",
                 "sites: { a: { origin: 'https://b/c', s3-region: d, s3-credentials: 'FILE' } }",
                 "{ sites: { a: 1 }, acme: { email: a@b, ca: 'FILE' } }"
             })
@@ -63,7 +64,8 @@ final class SharedFilesTest {
                         secret,
                         known + "/../known-not/secret.html",
                         known + "/${NEURO_VAR_NOT_SET:-..}/known-not/secret.html",
-                        Files.createSymbolicLink(root.resolve("in.html"), known.resolve("a.html")))) {
+                        Files.createSymbolicLink(
+                                root.resolve("in.html"), known.resolve("a.html")))) {
             String errors = errors(text, path);
             assertTrue(errors.contains("must be in " + known), errors);
         }
@@ -83,7 +85,8 @@ final class SharedFilesTest {
         Path page = Files.createDirectory(known.resolve("..data")).resolve("down.html");
         Files.writeString(page, "down");
 
-        assertEquals("", errors(ERROR_PAGE, Files.createSymbolicLink(known.resolve("a.html"), page)));
+        assertEquals(
+                "", errors(ERROR_PAGE, Files.createSymbolicLink(known.resolve("a.html"), page)));
     }
 
     @Test

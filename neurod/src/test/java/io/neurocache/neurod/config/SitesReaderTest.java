@@ -344,7 +344,11 @@ final class SitesReaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/run/docker.sock, 3", "/etc/neurocache/sockets/../../../run/docker.sock, 3", "/etc/neurocache/sockets/app, 0"})
+    @CsvSource({
+        "/run/docker.sock, 3",
+        "/etc/neurocache/sockets/../../../run/docker.sock, 3",
+        "/etc/neurocache/sockets/app, 0"
+    })
     void theClusterMayOnlyNameSocketsThatWereMeantForIt(String socket, int errorCount) {
         String origin = "'unix:" + socket + "'";
         String text =

@@ -1,13 +1,11 @@
 package io.neurocache.neurod.process;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import java.net.ConnectException;
-import java.net.Socket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.admin.AdminJson;
@@ -22,6 +20,8 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,7 +169,13 @@ class JoinSlowIT {
         assertEquals(200, send(a, "PUT", "/admin/config", SITES, "If-Match", "\"0\"").statusCode());
 
         String line = neuroctl(a, 0, "invite", "--quiet", "--address", "127.0.0.2").strip();
-        neuroctl(b, 0, "join", line.substring("sudo neuroctl join ".length()), "--address", "127.0.0.3");
+        neuroctl(
+                b,
+                0,
+                "join",
+                line.substring("sudo neuroctl join ".length()),
+                "--address",
+                "127.0.0.3");
 
         assertTrue(text(send(b, "GET", "/admin/origins", "")).contains("shop/**"));
         assertEquals(
@@ -186,7 +192,8 @@ class JoinSlowIT {
 
     /** Starts a node as the packages do, but on free ports. */
     private NeurodProcess packaged(String name) throws IOException {
-        return launch(name, "--raft-listen=" + FreePorts.next(), "--edge-listen=" + FreePorts.next());
+        return launch(
+                name, "--raft-listen=" + FreePorts.next(), "--edge-listen=" + FreePorts.next());
     }
 
     @Test
