@@ -34,9 +34,9 @@ public final class OriginsFile {
 
     private OriginsFile() {}
 
-    /** Reads and validates the file, and the certificates that it names. */
+    /** Reads and validates the file. {@link CertificateLoader} reads the certificates of sites. */
     public static Origins read(Path file) throws ConfigException {
-        ConfigErrors errors = new ConfigErrors();
+        ConfigErrors errors = ConfigErrors.forUse();
         Origins origins = read(file, errors);
         errors.throwIfAny();
         return origins;

@@ -163,13 +163,11 @@ public record Settings(
      * copy. Returns the sites of the arguments if there is neither.
      */
     public Origins readOrigins() throws ConfigException {
-        ConfigErrors errors = ConfigErrors.forUse();
-        Origins read = origins;
-        if (Files.exists(clusterOrigins())) {
-            read = OriginsFile.readShared(clusterOrigins(), sharedFiles, errors);
-        } else if (originsFile != null) {
-            read = OriginsFile.read(originsFile, errors);
+        if (!Files.exists(clusterOrigins())) {
+            return originsFile == null ? origins : OriginsFile.read(originsFile);
         }
+        ConfigErrors errors = ConfigErrors.forUse();
+        Origins read = OriginsFile.readShared(clusterOrigins(), sharedFiles, errors);
         errors.throwIfAny();
         return read;
     }

@@ -75,8 +75,9 @@ final class SitesReaderTest {
     }
 
     private List<String> errors(String text) throws Exception {
-        Path file = write(text);
-        return assertThrows(ConfigException.class, () -> OriginsFile.read(file)).errors().stream()
+        ConfigErrors errors = new ConfigErrors();
+        OriginsFile.read(write(text), errors);
+        return assertThrows(ConfigException.class, errors::throwIfAny).errors().stream()
                 .map(error -> error.replace(directory + "/", ""))
                 .toList();
     }
