@@ -715,7 +715,10 @@ final class Fill implements OriginListener {
             validation.notStored(head.status());
         }
         state = State.RELAYING;
-        isRefused = head.status() < 500 && reason != Storability.Reason.NO_ROOM && reason != Storability.Reason.OVER_ALLOWANCE;
+        isRefused =
+                head.status() < 500
+                        && reason != Storability.Reason.NO_ROOM
+                        && reason != Storability.Reason.OVER_ALLOWANCE;
         detach();
         WaitingRequest initiator = waiting.takeInitiator();
         waiting.takeJoined().forEach(WaitingRequest::retry);

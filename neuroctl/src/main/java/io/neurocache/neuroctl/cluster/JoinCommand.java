@@ -87,7 +87,7 @@ public sealed interface JoinCommand extends Action.OnEdge {
 
         @Override
         public void run(Io io) throws IOException {
-            post(io.edge(), "/admin/invitations/revoke", Map.of("id", id));
+            post(io, io.edge(), "/admin/invitations/revoke", Map.of("id", id));
             io.result(Map.of("id", id), "revoked invitation " + id);
         }
     }

@@ -1,12 +1,5 @@
 package io.neurocache.neurod.join;
 
-import io.neurocache.neurod.config.ConfigException;
-import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.address.HostPort;
-import java.net.ServerSocket;
-import java.net.NetworkInterface;
-import java.net.Inet4Address;
-import java.net.BindException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.cluster.admin.AdminJson;
@@ -14,11 +7,14 @@ import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.config.Zones;
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.neurod.cluster.ClusterStore;
 import io.neurocache.neurod.cluster.RaftSettings;
+import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Identity;
 import io.neurocache.neurod.config.JoinSettings;
 import io.neurocache.neurod.config.Settings;
@@ -30,7 +26,11 @@ import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.raft.wire.ErrorCode;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HexFormat;
@@ -176,9 +176,9 @@ public final class JoinApi {
     }
 
     /**
-     * Restarts a node that still listens on loopback, so that it listens on all addresses, and tells
-     * the client to repeat its request. The restart also turns on TLS for the Raft port, and ends the
-     * rights that local clients have without a token.
+     * Restarts a node that still listens on loopback, so that it listens on all addresses, and
+     * tells the client to repeat its request. The restart also turns on TLS for the Raft port, and
+     * ends the rights that local clients have without a token.
      */
     private void openPorts() throws RequestException, IOException {
         List<HostPort> closed = settings.join().closedPorts();
@@ -189,7 +189,8 @@ public final class JoinApi {
         try {
             Settings.read(settings.options());
         } catch (ConfigException e) {
-            throw rejection("This node could not restart to open its ports: " + e.errors().getFirst());
+            throw rejection(
+                    "This node could not restart to open its ports: " + e.errors().getFirst());
         }
         for (HostPort each : closed) {
             requireFreeElsewhere(each.port());
