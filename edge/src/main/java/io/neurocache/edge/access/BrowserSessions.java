@@ -11,9 +11,13 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,11 +31,14 @@ import org.jspecify.annotations.Nullable;
  * the field {@value SessionCookie#KEY_FIELD}.
  *
  * <p>Both are signatures of the session's id and its token's hash. So a session is valid on every
- * node that has the signing key and accepts the token, for 12 hours. Nodes only keep the ids of the
- * last {@value #MAX_ENDED} sessions that logged out; with that many, all older ones end, too.
+ * node that has the signing key and accepts the token, for 12 hours. For each token, nodes keep the
+ * ids of the last {@value #MAX_ENDED} sessions that logged out. With that many, the older sessions
+ * of that token end, too. Logouts never affect the sessions of another token.
  */
 public final class BrowserSessions {
-    static final int MAX_ENDED = 256;
+    /** The ids of all tokens of a cluster must fit into one value of the key-value store. */
+    static final int MAX_ENDED = 32;
+
     private static final Duration MAX_AGE = Duration.ofHours(12);
 
     /** An id is the session's end in milliseconds since the epoch, and then these bits. */
@@ -40,6 +47,10 @@ public final class BrowserSessions {
     /** The start of the token's hash, the id, and the signature. */
     private static final Pattern COOKIE =
             Pattern.compile("(\\w{16})-([0-7]\\p{XDigit}{15})-(\\w+)");
+
+    /** The start of a token's hash, and the ids of its sessions that have ended. */
+    private static final Pattern ENDED =
+            Pattern.compile("\\w{16}( [0-8]?\\d{1,18}){1," + MAX_ENDED + "}");
 
     private final AccessTokens tokens;
     final InstantSource clock;
@@ -50,10 +61,14 @@ public final class BrowserSessions {
     private volatile Runnable onEnd = () -> {};
 
     // Guarded by this.
-    private final NavigableSet<Long> ended = new TreeSet<>();
+    private final Map<String, NavigableSet<Long>> ended = new TreeMap<>();
     private int serial;
 
-    private record Session(String token, long id) {}
+    private record Session(String token, long id) {
+        String tokenPrefix() {
+            return token.substring(0, 16);
+        }
+    }
 
     /** Creates sessions that no other instance accepts, until {@link #replaceKeys}. */
     BrowserSessions(AccessTokens tokens, InstantSource clock) {
@@ -88,7 +103,8 @@ public final class BrowserSessions {
         long id = (end << SERIAL_BITS) + Math.floorMod(serial++, 1 << SERIAL_BITS);
         Session session = new Session(token, id);
         byte[] key = keys.getFirst();
-        String value = "%.16s-%016x-%s".formatted(token, id, sign(key, "cookie", session));
+        String value =
+                "%s-%016x-%s".formatted(session.tokenPrefix(), id, sign(key, "cookie", session));
         return Fields.of(
                 "Set-Cookie",
                 cookie(request, value, MAX_AGE.toSeconds(), isSecure),
@@ -100,21 +116,39 @@ public final class BrowserSessions {
     public String end(RequestHead request, boolean isSecure) {
         Session session = find(request);
         if (session != null) {
-            var _ = mergeEnded(Long.toString(session.id()));
+            var _ = mergeEnded(session.tokenPrefix() + " " + session.id());
             onEnd.run();
         }
         return cookie(request, "", 0, isSecure);
     }
 
-    /** Ends the sessions whose ids are the lines of a text. Returns all ended ones in that form. */
-    public synchronized String mergeEnded(String ids) {
-        ids.lines()
-                .filter(id -> id.matches("[0-8]?\\d{1,18}"))
-                .forEach(id -> ended.add(Long.parseLong(id)));
-        while (ended.size() > MAX_ENDED) {
-            ended.removeFirst();
+    /**
+     * Ends the sessions that another node has reported, and returns all ended ones in the same
+     * form. Each line has the start of a token's hash and the ids of its sessions, separated by
+     * spaces. Other lines are ignored.
+     */
+    public synchronized String mergeEnded(String lines) {
+        lines.lines().filter(ENDED.asMatchPredicate()).forEach(this::addEnded);
+        // Measured from the latest logout, so that nodes whose clocks differ keep the same lines.
+        long latest = ended.values().stream().mapToLong(NavigableSet::last).max().orElse(0);
+        long expiredMillis = Math.min(clock.millis(), endMillis(latest) - MAX_AGE.toMillis());
+        ended.values().removeIf(ids -> endMillis(ids.last()) <= expiredMillis);
+
+        StringJoiner text = new StringJoiner("\n");
+        ended.forEach((token, ids) ->
+                text.add(token + ids.stream().map(id -> " " + id).collect(Collectors.joining())));
+        return text.toString();
+    }
+
+    private void addEnded(String line) {
+        String[] words = line.split(" ", -1);
+        NavigableSet<Long> ids = ended.computeIfAbsent(words[0], _ -> new TreeSet<>());
+        for (int i = 1; i < words.length; i++) {
+            ids.add(Long.parseLong(words[i]));
         }
-        return ended.stream().map(String::valueOf).collect(Collectors.joining("\n"));
+        while (ids.size() > MAX_ENDED) {
+            ids.removeFirst();
+        }
     }
 
     /** Returns the token that a request's session began with; null without its cookie and key. */
@@ -141,15 +175,22 @@ public final class BrowserSessions {
         return tokens.all()
                 .filter(token -> token.startsWith(cookie.group(1)))
                 .map(token -> new Session(token, id))
-                .filter(session -> isSigned(cookie.group(3), "cookie", session) && !hasEnded(id))
+                .filter(session -> isSigned(cookie.group(3), "cookie", session))
+                .filter(session -> !hasEnded(session))
                 .findFirst()
                 .orElse(null);
     }
 
-    private synchronized boolean hasEnded(long id) {
-        return clock.millis() >= id >> SERIAL_BITS
-                || ended.contains(id)
-                || (ended.size() == MAX_ENDED && id < ended.first());
+    private synchronized boolean hasEnded(Session session) {
+        NavigableSet<Long> ids =
+                ended.getOrDefault(session.tokenPrefix(), Collections.emptyNavigableSet());
+        return clock.millis() >= endMillis(session.id())
+                || ids.contains(session.id())
+                || (ids.size() == MAX_ENDED && session.id() < ids.first());
+    }
+
+    private static long endMillis(long id) {
+        return id >> SERIAL_BITS;
     }
 
     private boolean isSigned(String signature, String purpose, Session session) {

@@ -130,7 +130,13 @@ class BrowserSessionsTest {
         assertNull(node(new byte[] {2}).tokenOf(session), "another cluster");
 
         browserSessions.end(session, false);
-        rotating.mergeEnded("not an id\n" + "9".repeat(19) + "\n" + browserSessions.mergeEnded(""));
+        rotating.mergeEnded(
+                "not an id\n"
+                        + TOKEN.substring(0, 16)
+                        + " "
+                        + "9".repeat(19)
+                        + "\n"
+                        + browserSessions.mergeEnded(""));
         assertNull(rotating.tokenOf(session));
     }
 
@@ -152,9 +158,37 @@ class BrowserSessionsTest {
             pairs.add(pair(start(false)));
             browserSessions.end(request("Cookie", pairs.getLast()), false);
         }
-        assertEquals(BrowserSessions.MAX_ENDED, browserSessions.mergeEnded("").lines().count());
+        assertEquals(
+                BrowserSessions.MAX_ENDED + 1,
+                browserSessions.mergeEnded("").split(" ", -1).length,
+                "the token and its ids");
         assertTrue(pairs.stream().noneMatch(this::has));
         assertTrue(has(pair(start(false))));
+    }
+
+    @Test
+    void logoutsEndNoSessionOfAnotherToken() {
+        String cookie = pair(browserSessions.start(request(), tokens.own, false).value(0));
+        for (int i = 0; i < 300; i++) {
+            clock.millis++;
+            browserSessions.end(request("Cookie", pair(start(false))), false);
+        }
+        BrowserSessions other = node(KEY);
+        other.mergeEnded(browserSessions.mergeEnded(""));
+
+        assertEquals(tokens.own, browserSessions.tokenOfCookie(request("Cookie", cookie)));
+        assertEquals(tokens.own, other.tokenOfCookie(request("Cookie", cookie)));
+    }
+
+    @Test
+    void theLogoutsOfATokenAreForgottenOnceItsSessionsHaveExpired() {
+        browserSessions.end(request("Cookie", pair(start(false))), false);
+        String earlier = browserSessions.mergeEnded("");
+        clock.millis += 12 * 3_600_000L;
+        String cookie = pair(browserSessions.start(request(), tokens.own, false).value(0));
+        browserSessions.end(request("Cookie", cookie), false);
+
+        assertEquals(1, browserSessions.mergeEnded(earlier).lines().count());
     }
 
     private String start(boolean isSecure) {
