@@ -135,6 +135,8 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
             storedFields.add("Content-Type", type);
         }
 
+        // The dashboard may share the upload's origin, where a script could use its session.
+        storedFields.add("Content-Security-Policy", "sandbox");
         storedFields.add("Date", HttpDate.format(now));
         storedFields.add("Last-Modified", HttpDate.format(now));
         storedFields.add("ETag", tag());
