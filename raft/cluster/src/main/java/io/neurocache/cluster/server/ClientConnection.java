@@ -60,6 +60,11 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
             malformed(e);
             return;
         }
+        if (isAnonymous() && !AnonymousRights.allow(request)) {
+            send(request.id(), AnonymousRights.DENIED);
+            pauseOrResume();
+            return;
+        }
         boolean readsFile = request instanceof ServerRequest.ReadSnapshot;
         int held = REQUEST_BYTES + length + (readsFile ? RequestHandler.SNAPSHOT_PIECE_BYTES : 0);
         if (!admit(held)) {
@@ -100,6 +105,11 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
             connection.memory().releaseRequest(bytes);
         }
         return isAdmitted;
+    }
+
+    @Override
+    public boolean isAnonymous() {
+        return connection.isAnonymous();
     }
 
     /** No client reads the replies of a closed connection, so they need not be created either. */

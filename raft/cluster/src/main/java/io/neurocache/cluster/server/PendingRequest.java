@@ -32,6 +32,11 @@ final class PendingRequest implements Confirmation {
         default boolean isFull() {
             return false;
         }
+
+        /** Returns whether the reply goes to a client with only the {@link AnonymousRights}. */
+        default boolean isAnonymous() {
+            return false;
+        }
     }
 
     /** The handler creates the reply once the cluster has confirmed the request. */
@@ -44,6 +49,10 @@ final class PendingRequest implements Confirmation {
         this.handler = handler;
     }
 
+    boolean isAnonymous() {
+        return sink.isAnonymous();
+    }
+
     @Override
     public long deadlineNanos() {
         return deadlineNanos;
@@ -52,7 +61,7 @@ final class PendingRequest implements Confirmation {
     @Override
     public void confirmed(long index) {
         boolean isRead = request instanceof KvRequest || request instanceof EdgeRequest;
-        reply(isRead && sink.isFull() ? FULL : handler.replyOrError(request, index));
+        reply(isRead && sink.isFull() ? FULL : handler.replyOrError(this, index));
     }
 
     @Override

@@ -204,9 +204,11 @@ final class RequestHandler implements RaftListener {
     }
 
     /** Replies to a request that the cluster has confirmed. Writes get their reply when applied. */
-    private Reply replyTo(Request request, long index) {
-        return switch (request) {
+    private Reply replyTo(PendingRequest pendingRequest, long index) {
+        return switch (pendingRequest.request) {
             case KvRequest.Get get -> state.kv().get(get, index);
+            case KvRequest.Scan scan when pendingRequest.isAnonymous() ->
+                    state.kv().scanOrdinaryKeys(scan, index);
             case KvRequest.Scan scan -> state.kv().scan(scan, index);
 
             case LeaseRequest.Renew renew -> caches.grant(renew, index);
@@ -226,9 +228,9 @@ final class RequestHandler implements RaftListener {
 
     // An error in a single request is reported in the reply and stops nothing else.
     @SuppressWarnings("CatchingUnchecked")
-    Reply replyOrError(Request request, long index) {
+    Reply replyOrError(PendingRequest pendingRequest, long index) {
         try {
-            return replyTo(request, index);
+            return replyTo(pendingRequest, index);
         } catch (RuntimeException | Error e) {
             driver.internalError(e);
             return INTERNAL_ERROR;

@@ -10,6 +10,7 @@ import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.RequestReader;
+import io.neurocache.cluster.protocol.ReservedKeys;
 import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.raft.ByteString;
@@ -37,10 +38,10 @@ import org.jspecify.annotations.Nullable;
 public final class KvStateMachine {
 
     /** The nodes keep their configuration, certificates and tokens under keys with this prefix. */
-    private static final ByteString CONFIG_PREFIX = ByteString.utf8("neurocache/");
 
     // Snapshots read and write these.
     final KvTable table;
+
     final SessionTable sessions;
     final PurgeHistory purges;
     final Catalog catalog;
@@ -270,7 +271,7 @@ public final class KvStateMachine {
     }
 
     private Reply write(long index, KvRequest.KeyWrite write) {
-        if (write.key().startsWith(CONFIG_PREFIX)) {
+        if (ReservedKeys.contains(write.key())) {
             configIndex = index;
         }
         return switch (write) {
@@ -317,7 +318,13 @@ public final class KvStateMachine {
      */
     public Reply scan(KvRequest.Scan scan, long readIndex) {
         Check.state(appliedIndex >= readIndex, "the read index has not been applied");
-        return ScanPage.ofKeys(table, scan);
+        return ScanPage.ofKeys(table, scan, _ -> true);
+    }
+
+    /** Does the same as {@link #scan}, as if the {@link ReservedKeys} did not exist. */
+    public Reply scanOrdinaryKeys(KvRequest.Scan scan, long readIndex) {
+        Check.state(appliedIndex >= readIndex, "the read index has not been applied");
+        return ScanPage.ofKeys(table, scan, key -> !ReservedKeys.contains(key));
     }
 
     /**

@@ -3,8 +3,10 @@ package io.neurocache.cluster.state;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.raft.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Collects the items of one reply to a scan, up to the request's limit and {@link #MAX_BYTES}. One
@@ -25,11 +27,15 @@ final class ScanPage {
         this.scan = scan;
     }
 
-    static Reply.Scanned ofKeys(KvTable table, KvRequest.Scan scan) {
+    static Reply.Scanned ofKeys(
+            KvTable table, KvRequest.Scan scan, Predicate<ByteString> isVisible) {
         ScanPage page = new ScanPage(scan);
         // Purges and catalog cells are in the same table, before the first key.
         boolean isAll = scan.prefix().length() == 0 && scan.after().length() == 0;
-        table.scan(scan.prefix(), isAll ? CatalogCells.END : scan.after(), page::offer);
+        table.scan(
+                scan.prefix(),
+                isAll ? CatalogCells.END : scan.after(),
+                entry -> !isVisible.test(entry.key()) || page.offer(entry));
         return new Reply.Scanned(page.items, page.hasMore);
     }
 

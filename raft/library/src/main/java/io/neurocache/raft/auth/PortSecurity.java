@@ -9,10 +9,27 @@ import org.jspecify.annotations.Nullable;
  *
  * @param secret the cluster's secret, for sealing and signing; null if this side does not have it
  * @param tls the certificates, from the secret or from files; null for unencrypted connections
+ * @param admitsAnonymous whether a port with certificates also accepts connections without TLS.
+ *     Their clients are anonymous: they can never act as a server, and the application decides what
+ *     else they may do
  */
-public record PortSecurity(@Nullable SharedSecret secret, @Nullable ClusterTls tls) {
-    /** No authentication; only for loopback. */
+public record PortSecurity(
+        @Nullable SharedSecret secret, @Nullable ClusterTls tls, boolean admitsAnonymous) {
+    /**
+     * No authentication. A client with it is anonymous. A server with it trusts every connection
+     * completely, which is only safe on a simulated network.
+     */
     public static final PortSecurity NONE = new PortSecurity(null, null);
+
+    /** Creates the security of a side that admits no anonymous clients. */
+    public PortSecurity(@Nullable SharedSecret secret, @Nullable ClusterTls tls) {
+        this(secret, tls, false);
+    }
+
+    /** Returns the same security for a port that also accepts connections without TLS. */
+    public PortSecurity admittingAnonymous() {
+        return new PortSecurity(secret, tls, true);
+    }
 
     /** Returns the secret of a side that is known to have one, as every node does. */
     public SharedSecret requireSecret() {

@@ -81,10 +81,7 @@ public final class PortConnection extends FrameConnection {
     private void peerFrame(PeerFrame frame) throws WireException {
         switch (frame) {
             case PeerFrame.Hello hello -> {
-                String rejection =
-                        mayBeServer()
-                                ? driver.peers().rejectionOfIncoming(hello)
-                                : "its certificate is for clients only (no serverAuth)";
+                String rejection = rejectionOf(hello);
                 if (rejection.isEmpty()) {
                     peer = hello.from();
                     directoryId = hello.directoryId();
@@ -106,6 +103,15 @@ public final class PortConnection extends FrameConnection {
                     rejectPeer(ErrorCode.UNAUTHORIZED, "the sender's id does not match its Hello");
             case PeerFrame other -> driver.received(peer, other);
         }
+    }
+
+    private String rejectionOf(PeerFrame.Hello hello) {
+        if (mayBeServer()) {
+            return driver.peers().rejectionOfIncoming(hello);
+        }
+        return isAnonymous()
+                ? "a server must use TLS, with a certificate of the cluster"
+                : "its certificate is for clients only (no serverAuth)";
     }
 
     private void rejectPeer(ErrorCode code, String message) {

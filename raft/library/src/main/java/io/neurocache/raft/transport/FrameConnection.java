@@ -85,7 +85,12 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
         maxFrameBytes = bytes;
     }
 
-    /** Returns whether the peer may be a server by its certificate; always true without TLS. */
+    /** Returns whether the peer has connected without TLS to a port that has certificates. */
+    public boolean isAnonymous() {
+        return PortPipelines.isAnonymous(channel);
+    }
+
+    /** Returns whether the peer may be a server by its certificate. */
     protected boolean mayBeServer() {
         return PortPipelines.mayBeServer(channel);
     }

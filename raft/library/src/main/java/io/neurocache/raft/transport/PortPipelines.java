@@ -6,6 +6,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
 import io.neurocache.raft.auth.ClusterTls;
 import io.neurocache.raft.auth.GuestHandler;
 import io.neurocache.raft.auth.PortSecurity;
@@ -42,6 +43,9 @@ public final class PortPipelines {
     /** The frame of a guest, and the TLS records around it. */
     private static final int GUEST_BYTES = GuestHandler.MAX_REQUEST_BYTES + 256;
 
+    private static final AttributeKey<Boolean> ANONYMOUS =
+            AttributeKey.valueOf(PortPipelines.class, "anonymous");
+
     private final Supplier<PortSecurity> security;
     private final LoopBuffers buffers;
     private final PendingHandshakes incoming;
@@ -72,7 +76,7 @@ public final class PortPipelines {
     /**
      * Sets up an incoming connection.
      *
-     * @param frames called when the client is authenticated
+     * @param frames called when the client is authenticated, or known to be anonymous
      * @param onTlsFailure gets the reason if one side rejects the other's certificate
      */
     public void initServer(
@@ -80,12 +84,29 @@ public final class PortPipelines {
             Function<LoopBuffers, FrameConnection> frames,
             Consumer<String> onTlsFailure) {
         keepAlive(channel.config());
-        ChannelPipeline pipeline = channel.pipeline();
-        ClusterTls tls = security.get().tls();
+        PortSecurity current = security.get();
+        ClusterTls tls = current.tls();
         if (tls == null) {
-            pipeline.addLast(frames.apply(buffers));
-            return;
+            channel.pipeline().addLast(frames.apply(buffers));
+        } else if (current.admitsAnonymous()) {
+            Runnable secure = () -> initTlsServer(channel, tls, frames, onTlsFailure);
+            Runnable anonymous =
+                    () -> {
+                        channel.attr(ANONYMOUS).set(true);
+                        channel.pipeline().addLast(frames.apply(buffers));
+                    };
+            channel.pipeline().addLast(new TlsDetector(buffers, secure, anonymous));
+        } else {
+            initTlsServer(channel, tls, frames, onTlsFailure);
         }
+    }
+
+    private void initTlsServer(
+            Channel channel,
+            ClusterTls tls,
+            Function<LoopBuffers, FrameConnection> frames,
+            Consumer<String> onTlsFailure) {
+        ChannelPipeline pipeline = channel.pipeline();
         incoming.add(channel, TLS_HANDSHAKE_BYTES);
         SSLEngine engine = tls.serverEngine();
         // Every client is a guest until its certificate is known.
@@ -139,9 +160,17 @@ public final class PortPipelines {
                 : TLS_CONNECTION_BYTES;
     }
 
-    /** Returns whether the peer's certificate allows it to act as a server; true without TLS. */
+    /** Returns whether a client has connected without TLS to a port that has certificates. */
+    static boolean isAnonymous(Channel channel) {
+        return channel.hasAttr(ANONYMOUS);
+    }
+
+    /**
+     * Returns whether the peer's certificate allows it to act as a server. On a port without any
+     * certificates, every peer may.
+     */
     static boolean mayBeServer(Channel channel) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
-        return tls == null || ClusterTls.isServer(tls.engine().getSession());
+        return tls == null ? !isAnonymous(channel) : ClusterTls.isServer(tls.engine().getSession());
     }
 }

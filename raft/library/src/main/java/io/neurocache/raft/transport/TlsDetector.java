@@ -1,0 +1,70 @@
+package io.neurocache.raft.transport;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Waits for the first byte of a connection, and then replaces itself with the handlers for TLS or
+ * for unencrypted frames. Until then the connection is charged to its address like any idle client.
+ */
+final class TlsDetector extends ChannelInboundHandlerAdapter {
+    private static final Logger log = LoggerFactory.getLogger(TlsDetector.class);
+
+    /**
+     * The type of the record that starts TLS (RFC 8446 §5.1). No frame starts with this byte,
+     * because its length would be far above the limit.
+     */
+    private static final byte HANDSHAKE = 22;
+
+    private final ConnectionMemory memory;
+    private final Runnable onTls;
+    private final Runnable onPlaintext;
+
+    /** Creates a detector. Each action adds its handlers to the end of the pipeline. */
+    TlsDetector(LoopBuffers buffers, Runnable onTls, Runnable onPlaintext) {
+        this.memory = new ConnectionMemory(buffers);
+        this.onTls = onTls;
+        this.onPlaintext = onPlaintext;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        memory.open(ctx.channel(), ctx::close);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        ByteBuf in = (ByteBuf) message;
+        if (!in.isReadable()) {
+            in.release();
+            return;
+        }
+        memory.close();
+        (in.getByte(in.readerIndex()) == HANDSHAKE ? onTls : onPlaintext).run();
+        ChannelPipeline pipeline = ctx.pipeline().remove(this);
+        pipeline.fireChannelActive().fireChannelRead(in);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            var _ = ctx.close();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        log.debug("{} failed before its first byte: {}", ctx.channel(), cause.toString());
+        var _ = ctx.close();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        memory.close();
+    }
+}
