@@ -3,7 +3,7 @@
 sites:
   # A host, and the server that has its pages.
   docs.example: https://backend.example
-  # "*" is every other host, and also fetches objects under /cache/ of the node's own port.
+  # "*" is every other host.
   "*":
     origin: localhost:9000
     # Otherwise http is redirected to https.

@@ -404,6 +404,9 @@ demo_purge() {
 
 metric() { curl "$1/metrics.json" | sed -n "s/.*\"$2\":\([0-9]*\).*/\1/p"; }
 
+# Asks the first node, whatever cluster the user has logged in to.
+neuroctl() { NEURO_BUILD=never NEURO_URL=$edge NEURO_DATA_DIR=$state/data-1 "$root/bin/neuroctl" "$@" --timeout 30s; }
+
 kv_demo() { "$JAVA_HOME/bin/java" "${helper_options[@]}" io.neurocache.neurod.demo.KvDemo "$@"; }
 
 demo_leader() {
@@ -450,8 +453,8 @@ demo_prediction() {
   else
     say "     the models do not run here, so the rule \"rate\" decided; see .playground/neurod-1.log"
   fi
-  show curl "$edge/admin/explain?as=text&url=$edge/shop/warm/5"
-  curl "$edge/admin/explain?as=text&url=$edge/shop/warm/5" | grep -iE 'chance|refreshed' | sed 's/^/     /' || true
+  show bin/neuroctl explain "$edge/shop/warm/5" --edge "${edge#http://}"
+  neuroctl explain "$edge/shop/warm/5" | grep -iE 'chance|refreshed' | sed 's/^/     /' || true
 }
 
 demo_restart() {
@@ -504,7 +507,9 @@ next_steps() {
 
 ${bold}The cluster is still running.${plain} What to try next:
    open $edge/ in a browser: a page that shows how each resource was loaded
-   open $edge/ui/: the dashboard, where simulated visitors use shop.example
+   open $(neuroctl ui)
+      the dashboard, where simulated visitors use shop.example. The link signs in once;
+      for another one, run bin/neuroctl ui --endpoints $raft_nodes
    bin/neuroctl status --endpoints $raft_nodes
    bin/neuroctl predict status --endpoints $raft_nodes
    curl -i '$edge/slow?ms=1500'        twice: 1.5 s, then immediately

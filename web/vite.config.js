@@ -5,7 +5,7 @@ import { defineConfig } from "vitest/config";
 const node = process.env.NEURO_EDGE ?? "http://127.0.0.1:8080";
 const proxied = ["/wire", "/metrics.json", "/health", "/admin", "/purge", "/cache"];
 
-/** The node trusts browsers under this host, even if it serves a site under all others. */
+/** The node accepts sessions under this host, even if it serves a site under all others. */
 const proxy = { target: node, headers: { host: "neurocache-ui.localhost" } };
 
 export default defineConfig({

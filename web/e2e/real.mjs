@@ -1,6 +1,7 @@
 // Tests the dashboard of real nodes, which must be running.
 //
 //     NEURO_EDGES="http://127.0.0.1:8080,http://127.0.0.1:8081,…"   in the order of ids from 1
+//     NEURO_TOKEN=TOKEN             has the scope admin on all nodes
 //     NEURO_KILL_LEADER="command"   kills the leader, whose id is in NEURO_LEADER
 //     NEURO_PIDS="101,102,103"      process ids in order of node ids, as an alternative to the command
 //     NEURO_SHOTS=DIRECTORY         takes a screenshot after each step
@@ -14,9 +15,24 @@ import { assert, assertEqual, eventually, textOf } from "./harness.mjs";
 const HEALTH = '[data-testid="health"]';
 
 const edges = (process.env.NEURO_EDGES ?? "").split(",").filter(Boolean);
-if (edges.length === 0) {
-    console.log("NEURO_EDGES is not set");
+if (edges.length === 0 || !process.env.NEURO_TOKEN) {
+    console.log("NEURO_EDGES and NEURO_TOKEN must be set");
     process.exit(2);
+}
+const credentials = { authorization: `Bearer ${process.env.NEURO_TOKEN}` };
+
+/** Opens a page of the dashboard with a one-time code, as the link of `neuroctl ui` does. */
+async function openSignedIn(page, edge, path) {
+    const reply = await fetch(`${edge}/admin/link`, { method: "POST", headers: credentials });
+    const { hash } = new URL((await reply.json()).path, edge);
+    await page.goto("about:blank");
+    // The page reloads itself once it has its session.
+    const signedIn = page
+        .waitForResponse((each) => each.request().method() === "POST" && each.status() === 204)
+        .then(() => page.waitForEvent("load"));
+    await page.goto(`${edge}${path}${hash}`, { waitUntil: "commit" });
+    await signedIn;
+    assert(!page.url().includes("code="), "the code has left the address bar");
 }
 
 /** Returns the id of the leader, as reported by the nodes. */
@@ -68,7 +84,7 @@ async function purge(page, edge, key) {
     const object = `${edge}/cache/${key}`;
     const put = await fetch(object, { method: "PUT", body: "x" });
     assertEqual(put.status, 201, `${key} is stored`);
-    await page.goto(`${edge}/ui/cache/key/${encodeURIComponent(key)}`);
+    await openSignedIn(page, edge, `/ui/cache/key/${encodeURIComponent(key)}`);
     await page.getByRole("button", { name: "Purge…" }).click();
     await page.locator("dialog").getByRole("button", { name: "Purge", exact: true }).click();
     await page.waitForSelector("text=Done.");
@@ -86,7 +102,7 @@ async function startOrigin() {
     const origin = `http://127.0.0.1:${server.address().port}`;
     const applied = await fetch(`${edges[0]}/admin/config`, {
         method: "PUT",
-        headers: { "if-match": '"0"' },
+        headers: { ...credentials, "if-match": '"0"' },
         body: `listen: []\nsites: { "*": "${origin}" }\n`,
     });
     assert(applied.ok, `the origin is configured: ${applied.status} ${await applied.text()}`);
@@ -103,7 +119,7 @@ async function watchOrigin(page) {
         for (const edge of edges) void fetch(`${edge}/page`).catch(() => null);
     }, 100);
     try {
-        await page.goto(`${edges[0]}/ui/`);
+        await openSignedIn(page, edges[0], "/ui/");
         await page.getByRole("button", { name: "Skip" }).click();
         await page.waitForSelector("h1 >> text=All origins answer.");
         server.close();
@@ -139,9 +155,8 @@ async function weighLoad(page) {
             return isDone && all.reduce((sum, each) => sum + each.transferSize, 0);
         }),
     );
-    const lines = (await (await fetch(`${edges[0]}/wire/history?types=snapshot`)).text()).split(
-        "\n",
-    );
+    const history = `${edges[0]}/wire/history?types=snapshot`;
+    const lines = (await (await fetch(history, { headers: credentials })).text()).split("\n");
     const total = bytes + Math.max(...lines.map((line) => line.length));
     assert(total <= 300_000, `a page load fetches ${total} bytes`);
     console.log(`ok: a page load fetches ${total} bytes`);
@@ -163,7 +178,7 @@ async function run(page) {
     // A busy machine may have caused an election since.
     const leader = await eventually("a leader", leaderId);
     const edge = edges[leader % edges.length];
-    await page.goto(`${edge}/ui/cluster`);
+    await openSignedIn(page, edge, "/ui/cluster");
     await eventually(
         `${edges.length} nodes`,
         async () => (await page.locator("[data-node]").count()) === edges.length,

@@ -8,7 +8,7 @@
  * 9001 to 9003 must be free.
  */
 import { fork, spawn } from "node:child_process";
-import { mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -59,6 +59,11 @@ function portOf(id) {
 
 function edgeOf(id) {
     return `http://127.0.0.1:${portOf(id)}`;
+}
+
+function credentialsOf(id) {
+    const token = readFileSync(join(folder, `node-${id}`, "token"), "utf8").trim();
+    return { authorization: `Bearer ${token}` };
 }
 
 async function startOrigin(name) {
@@ -120,7 +125,10 @@ class Recorder {
     }
 
     async #read() {
-        const response = await fetch(`${edgeOf(this.id)}/wire`, { signal: this.#stop.signal });
+        const response = await fetch(`${edgeOf(this.id)}/wire`, {
+            headers: credentialsOf(this.id),
+            signal: this.#stop.signal,
+        });
         const decoder = new TextDecoder();
         for await (const bytes of response.body)
             this.#text += decoder.decode(bytes, { stream: true });
@@ -131,6 +139,7 @@ class Recorder {
         for (const by of ["requests", "errors"]) {
             const response = await fetch(
                 `${edgeOf(this.id)}/admin/traffic?window=5m&limit=6&by=${by}`,
+                { headers: credentialsOf(this.id) },
             );
             this.#lists.push({ t: Date.now(), by, body: await response.json() });
         }

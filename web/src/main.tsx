@@ -7,6 +7,7 @@ import "./styles/overview.css";
 import "./styles/parts.css";
 import "./styles/data.css";
 import { App } from "./App";
+import { signInByLink } from "./api/http";
 import { DEFAULT_CAPACITY, MAX_CAPACITY } from "./domain/eventLog";
 import { Dashboard, HIDDEN_MS } from "./store/dashboard";
 import { DashboardContext } from "./store/hooks";
@@ -53,6 +54,8 @@ function suspendWhileHidden(dashboard: Dashboard): void {
 const dashboard = new Dashboard(logCapacity());
 const root = document.getElementById("root");
 if (root !== null) {
+    void signInByLink();
+    window.addEventListener("hashchange", signInByLink);
     start(dashboard);
     suspendWhileHidden(dashboard);
     createRoot(root).render(

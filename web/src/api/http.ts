@@ -86,6 +86,17 @@ export async function signIn(token: string): Promise<Outcome<unknown>> {
     });
 }
 
+/**
+ * Starts a new session if the address has a one-time code, and removes the code from the address
+ * bar. If the code is no longer valid, the browser keeps the session that it has.
+ */
+export async function signInByLink(): Promise<void> {
+    const code = /^#code=([\w-]+)$/.exec(window.location.hash)?.[1];
+    if (code === undefined) return;
+    window.history.replaceState(null, "", window.location.pathname + window.location.search);
+    if ((await signIn(code)).ok) window.location.reload();
+}
+
 export function hasSession(): boolean {
     return localStorage.getItem(SESSION) !== null;
 }

@@ -24,7 +24,8 @@ export function SignIn({ isOpen, onClose }: { isOpen: boolean; onClose: () => vo
     return (
         <Modal isOpen={isOpen} title="Sign in to this node" onClose={onClose}>
             <p>
-                The dashboard needs a token. <code>neuroctl token create</code> prints one.
+                Open the link that <code>neuroctl ui</code> prints, or enter a token from{" "}
+                <code>neuroctl token create</code>.
             </p>
             <form onSubmit={onSubmit} className="stack">
                 <label>

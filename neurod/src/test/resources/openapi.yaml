@@ -217,12 +217,17 @@ paths:
       responses: { "200": { description: OK, json: { record: cluster.admin.AdminReply$Session } } }
     post:
       operationId: startSession
-      summary: Exchanges a token for the cookie of the dashboard.
+      summary: Exchanges a token or a sign-in code for the cookie of the dashboard.
       responses: { "204": { description: Signed in. } }
     delete:
       operationId: endSession
       summary: Ends the session of that cookie.
       responses: { "204": { description: Signed out. } }
+  /admin/link:
+    post:
+      operationId: createLink
+      summary: Creates a link that signs in to the dashboard once, with the rights of the token.
+      responses: { "200": { description: OK, json: { record: cluster.admin.AdminReply$Link } } }
 components:
   securitySchemes:
     token: { type: http, scheme: bearer, description: From neuroctl token create. }

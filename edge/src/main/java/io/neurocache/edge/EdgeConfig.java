@@ -1,6 +1,8 @@
 package io.neurocache.edge;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.access.AccessToken;
+import io.neurocache.edge.access.LoopbackRight;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limits;
 
@@ -8,6 +10,13 @@ import io.neurocache.edge.config.Limits;
  * The settings an edge starts with. A change needs a restart.
  *
  * @param listen the address of the TCP and UDP port; port 0 picks any free one
- * @param token authorizes remote clients to write and to use the operator pages
+ * @param isLoopbackOnly whether all of the node's own ports listen only on loopback, so that their
+ *     clients have the {@link LoopbackRight}s without a token
+ * @param token authorizes clients to write and to use the operator pages
  */
-public record EdgeConfig(HostPort listen, AccessToken token, Limits limits) {}
+public record EdgeConfig(
+        HostPort listen, boolean isLoopbackOnly, AccessToken token, Limits limits) {
+    public EdgeConfig {
+        Check.argument(!isLoopbackOnly || listen.isLoopback(), "the edge listens beyond loopback");
+    }
+}

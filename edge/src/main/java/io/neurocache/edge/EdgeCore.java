@@ -122,8 +122,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         environment, limits, cluster, objectCatalog, counters, observers.cache());
 
         accessControl =
-                new AccessControl(
-                        new AccessTokens(config.token()), config.listen().isLoopback(), clock);
+                new AccessControl(new AccessTokens(config.token()), config.isLoopbackOnly(), clock);
         store =
                 ResponseStore.open(
                         storage.slab(), storage.policy(), observers.evictions(), counters);

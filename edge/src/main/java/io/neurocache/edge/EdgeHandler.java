@@ -2,6 +2,7 @@ package io.neurocache.edge;
 
 import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.access.AccessTokens.Scope;
+import io.neurocache.edge.access.LoopbackRight;
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.cache.Cache;
 import io.neurocache.edge.cache.CacheRequest;
@@ -127,17 +128,17 @@ final class EdgeHandler implements ExchangeHandler {
             responses.text(
                     exchange, 503, "This node does not have the configuration of its cluster yet.");
         } else if (!isReserved(path.literal()) || isPageForPeer(request)) {
-            handlePage(exchange, path);
+            handlePageAtOwnPort(exchange, path);
         } else if (request.target().startsWith(CacheRequest.CACHE_PATH)) {
             handleObject(exchange, request.target().substring(CacheRequest.CACHE_PATH.length()));
         } else if (path.literal().equals("purge")) {
-            if (isAllowed(exchange, Scope.PURGE)) {
+            if (isAllowed(exchange, LoopbackRight.PURGE)) {
                 objectApi.purge(exchange);
             }
         } else if (isOwnPageOfHost(request, path.literal())) {
-            handlePage(exchange, path);
+            handlePageAtOwnPort(exchange, path);
         } else if (path.literal().startsWith(PURGE_STATUS)) {
-            if (isAllowed(exchange, Scope.PURGE)) {
+            if (isAllowed(exchange, LoopbackRight.PURGE)) {
                 objectApi.purgeStatus(exchange, path.literal().substring(PURGE_STATUS.length()));
             }
         } else {
@@ -231,25 +232,47 @@ final class EdgeHandler implements ExchangeHandler {
             return;
         }
         switch (request.method()) {
-            case "GET", "HEAD" -> {
-                CacheRequest cacheRequest =
-                        CacheRequest.ofKey(routes.get(), request, key, cache.fills().lastNumber());
-                exchange.routed(cacheRequest.route(), cacheRequest.key());
-                gate.enter(exchange, cacheRequest, () -> cache.serve(exchange, cacheRequest));
-            }
+            case "GET", "HEAD" -> readObject(exchange, key);
             case "PUT" -> {
-                if (isAllowed(exchange, Scope.ADMIN)) {
+                if (isAllowed(exchange, LoopbackRight.UPLOAD)) {
                     objectApi.put(exchange, key);
                 }
             }
             case "DELETE" -> {
-                if (isAllowed(exchange, Scope.PURGE)) {
+                if (isAllowed(exchange, LoopbackRight.PURGE)) {
                     objectApi.delete(exchange, key);
                 }
             }
             case "OPTIONS" -> responses.empty(exchange, 204, ALLOW);
             default -> responses.text(exchange, 405, "Use one of " + OBJECT_METHODS + ".", ALLOW);
         }
+    }
+
+    /**
+     * Serves an object. If the rules are those of the site "*", its origin has that site's pages.
+     * Visitors must pass the rules all the same, but they only get uploads.
+     */
+    private void readObject(Exchange exchange, String key) {
+        Routes active = routes.get();
+        CacheRequest routed =
+                CacheRequest.ofKey(active, exchange.request(), key, cache.fills().lastNumber());
+        Route route = routed.route();
+        exchange.routed(route, routed.key());
+        if (route == null || !active.objectsUseSite() || isPeerOrOperator(exchange)) {
+            gate.enter(exchange, routed, () -> cache.serve(exchange, routed));
+        } else if (route.origins().isEmpty()) {
+            responses.text(exchange, 404, "No such object is cached.");
+        } else {
+            gate.enter(exchange, routed, () -> cache.serve(exchange, routed.withoutRoute()));
+        }
+    }
+
+    private boolean isPeerOrOperator(Exchange exchange) {
+        RequestHead sent = exchange.sent();
+        return exchange.request().fields().contains(PeerRequestInfo.NAME)
+                || (hasToken(sent)
+                        && accessControl.check(Scope.READ, sent) == null
+                        && accessControl.checkTransport(sent, exchange.visitor()) == null);
     }
 
     /** Handles a request of a peer for an upload, to which no route applies here. */
@@ -264,9 +287,8 @@ final class EdgeHandler implements ExchangeHandler {
         }
     }
 
-    private boolean isAllowed(Exchange exchange, Scope scope) {
-        return !isDenied(
-                exchange, accessControl.check(scope, exchange.request(), exchange::isFromOwnUser));
+    private boolean isAllowed(Exchange exchange, LoopbackRight right) {
+        return !isDenied(exchange, accessControl.check(right, exchange.request()));
     }
 
     private boolean isDenied(Exchange exchange, AccessControl.@Nullable Denial denial) {
@@ -286,6 +308,31 @@ final class EdgeHandler implements ExchangeHandler {
                 && exchange.upgrade().isEmpty()
                 && Tokens.isAscii(cacheRequest.target())
                 && !cache.namesUser(exchange, cacheRequest.head());
+    }
+
+    /**
+     * Sends the visitors of a site to its own listeners, if it has any. Only those redirect to
+     * https, expect the PROXY protocol, and listen where the operator wants the site to be public.
+     */
+    private void handlePageAtOwnPort(Exchange exchange, UrlPath path) {
+        RequestHead request = exchange.request();
+        Routes active = routes.get();
+        Site site = active.sitesHaveListeners() ? active.sites().find(request.authority()) : null;
+        if (site == null || PurgeMethod.matches(request) || mayBypassListeners(exchange, site)) {
+            handlePage(exchange, path);
+        } else if (path.literal().isEmpty()
+                && active.sites().findNamed(request.authority()) == null) {
+            operate(exchange);
+        } else {
+            responses.text(exchange, 421, "This port serves no sites: use a listener of the site.");
+        }
+    }
+
+    private boolean mayBypassListeners(Exchange exchange, Site site) {
+        return isPeerOrOperator(exchange)
+                && (site.servesHttp()
+                        || exchange.secure()
+                        || exchange.request().fields().contains(PeerRequestInfo.NAME));
     }
 
     /** Handles a request for a page of a site, whatever its path. */
@@ -359,12 +406,10 @@ final class EdgeHandler implements ExchangeHandler {
         List<AddressRange> permitted = route == null ? List.of() : route.get(RouteKey.PURGE_FROM);
         InetAddress connection = exchange.remoteAddress().getAddress();
         InetAddress client = exchange.visitor().address();
-        if (accessControl.mayPurge(
-                request, exchange::isFromOwnUser, connection, client, permitted)) {
+        if (accessControl.mayPurge(request, connection, client, permitted)) {
             boolean mayPurgeAll =
                     routes.get().mayPurgeAll(client)
-                            || accessControl.check(Scope.PURGE, request, exchange::isFromOwnUser)
-                                    == null;
+                            || accessControl.check(LoopbackRight.PURGE, request) == null;
             PurgeMethod.start(objectApi, exchange, mayPurgeAll);
         } else {
             String text =

@@ -146,6 +146,7 @@ class FillLivesTest {
                     new EdgeCore(
                             new EdgeConfig(
                                     new HostPort("127.0.0.1", 0),
+                                    true,
                                     AccessToken.of("a-token-for-the-tests-0123"),
                                     limits),
                             new EdgeCore.Storage(

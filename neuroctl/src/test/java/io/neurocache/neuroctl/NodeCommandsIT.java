@@ -470,8 +470,9 @@ class NodeCommandsIT {
         assertEquals(0, run("cache", "slabs"));
         assertTrue(out.toString(UTF_8).endsWith("64 B           1      9      2\n"), out::toString);
         out.reset();
+        pages.put("/admin/link", "{\"path\":\"/ui/#code=nc_a\"}");
         assertEquals(0, run("ui"));
-        assertEquals("http://" + address() + "/ui/\n", out.toString(UTF_8));
+        assertEquals("http://" + address() + "/ui/#code=nc_a\n", out.toString(UTF_8));
     }
 
     @Test
@@ -581,11 +582,18 @@ class NodeCommandsIT {
         pages.put("/admin/logs", "{\"last\":0,\"lines\":[]}");
         Path file = Files.writeString(folder.resolve("secret"), "nc_other\n");
         assertEquals(0, run("logs", "--token-file", file.toString()));
-        Path own = Files.createDirectories(folder.resolve("state/neurocache/1"));
+        Path own = Files.createDirectories(folder.resolve("data"));
         Files.writeString(own.resolve("local-token"), "nc_own\n");
+        Path links = Files.createDirectories(folder.resolve("state/neurocache/nodes"));
+        Files.createSymbolicLink(links.resolve("a"), own);
         environment.put("XDG_STATE_HOME", folder.resolve("state").toString());
-        assertEquals(0, run("logs"));
-        assertEquals(List.of("Bearer nc_other", "Bearer nc_own"), credentials);
+        int port = edge.getAddress().getPort();
+        // Another user may listen at every address to which the node is not bound.
+        for (String bound : List.of("127.0.0.1:1", "127.0.0.2:" + port, "127.0.0.1:" + port)) {
+            Files.writeString(own.resolve("bound"), bound + ",127.0.0.1:2\n");
+            assertEquals(0, run("logs"));
+        }
+        assertEquals(Arrays.asList("Bearer nc_other", null, null, "Bearer nc_own"), credentials);
         assertEquals(4, run("logs", "--token-file", folder.resolve("none").toString()));
         assertTrue(err.toString(UTF_8).contains("cannot read the token"), err::toString);
     }

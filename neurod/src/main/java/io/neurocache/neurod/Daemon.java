@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Version;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
@@ -13,9 +14,13 @@ import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
-import java.security.SecureRandom;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -72,7 +77,6 @@ public final class Daemon {
 
     private final Starter starter;
     private final Clock clock;
-    private final SecureRandom random;
     private final Systemd systemd = Systemd.ofEnvironment();
 
     /** Holds at most one request of each kind, since a pending one covers later ones. */
@@ -112,11 +116,10 @@ public final class Daemon {
         STOP
     }
 
-    Daemon(Settings settings, Starter starter, Clock clock, SecureRandom random) {
+    Daemon(Settings settings, Starter starter, Clock clock) {
         this.settings = settings;
         this.starter = starter;
         this.clock = clock;
-        this.random = random;
     }
 
     public void requestReload() {
@@ -156,7 +159,7 @@ public final class Daemon {
     public void run() throws StartException, IOException, InterruptedException {
         LOG.info("starting neurod {}: {}", Version.text(), settings.describe());
         try (DataDirectory data = DataDirectory.open(settings.dataDirectory())) {
-            AccessToken token = DataDirectory.ensureToken(data.token(), random);
+            AccessToken token = DataDirectory.ensureToken(data.token());
             do {
                 settleIdentity(data);
             } while (runNode(token, data));
@@ -234,15 +237,35 @@ public final class Daemon {
                 "see --raft-secret-file in neurod --help",
                 () -> {
                     if (settings.raftSecurity().secret() == null) {
-                        SharedSecret.createIfMissing(settings.secretFile());
+                        generateSecret(settings.secretFile());
                     }
                     return SharedSecret.read(settings.secretFile());
                 });
     }
 
+    /** The nodes of a nodes.yaml share the file, and may start at the same moment. */
+    private static synchronized void generateSecret(Path file) throws IOException {
+        if (Files.notExists(file)) {
+            Files.createDirectories(file.resolveSibling(""), AtomicFiles.mode("rwx------"));
+            Path lock = file.resolveSibling(file.getFileName() + ".lock");
+            try (FileChannel channel =
+                            FileChannel.open(
+                                    lock,
+                                    Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                                    AtomicFiles.mode("rw-------"));
+                    var _ = channel.lock()) {
+                SharedSecret.createIfMissing(file);
+            }
+            // Whoever comes later finds the secret, with or without the lock.
+            Files.deleteIfExists(lock);
+        }
+    }
+
     private Node start(AccessToken token, ServerCertificates certificates, DataDirectory data)
             throws StartException {
-        EdgeConfig config = new EdgeConfig(settings.listen(), token, settings.limits());
+        EdgeConfig config =
+                new EdgeConfig(
+                        settings.listen(), settings.isLoopbackOnly(), token, settings.limits());
         try {
             return starter.start(settings, config, certificates, data, this::fail);
         } catch (IOException e) {
@@ -260,9 +283,7 @@ public final class Daemon {
         }
         reloader.warnOfIgnoredSites();
 
-        if (!settings.listen().isLoopback()) {
-            LOG.info("remote writes and admin requests need the token in {}", data.token());
-        }
+        LOG.info("administration needs neuroctl on this host, or the token in {}", data.token());
     }
 
     /** A node that waits for its cluster is ready, too: the others may start much later. */

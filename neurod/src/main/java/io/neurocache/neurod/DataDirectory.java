@@ -6,8 +6,10 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.LockFile;
+import io.neurocache.base.Sha256;
 import io.neurocache.cluster.recovery.DataFormats;
 import io.neurocache.edge.access.AccessToken;
+import io.neurocache.edge.access.AccessTokens;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.neurod.config.Identity;
 import io.neurocache.neurod.config.Settings;
@@ -19,7 +21,6 @@ import io.neurocache.raft.store.StorageException;
 import io.neurocache.slab.Slab;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -34,9 +35,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
-import java.security.SecureRandom;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +57,6 @@ public final class DataDirectory implements AutoCloseable {
     private static final String VERSION_PREFIX = "neurocache-data ";
     private static final String LOCK_FILE = "lock";
     private static final int MAX_SMALL_FILE_BYTES = 256;
-    private static final int TOKEN_BYTES = 32;
 
     private static final String RAFT = "raft";
 
@@ -135,14 +133,14 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Reads the token that remote writes and admin requests need, which only its owner may read.
-     * The first start creates it, and operators may replace it with their own.
+     * Reads the token that administers this node, which only its owner may read. The first start
+     * creates it, and operators may replace it with their own.
      */
-    static AccessToken ensureToken(Path file, SecureRandom random) throws StartException {
+    static AccessToken ensureToken(Path file) throws StartException {
         try {
             if (!Files.exists(file)) {
-                AtomicFiles.writeSecret(file, (newToken(random) + "\n").getBytes(US_ASCII));
-                LOG.info("created a token for remote requests in {}", file);
+                AtomicFiles.writeSecret(file, (AccessTokens.generate() + "\n").getBytes(US_ASCII));
+                LOG.info("created a token for administration in {}", file);
             }
             return readToken(file);
         } catch (IOException e) {
@@ -151,12 +149,6 @@ public final class DataDirectory implements AutoCloseable {
                     "give the user that runs neurod read and write permission",
                     e);
         }
-    }
-
-    static String newToken(SecureRandom random) {
-        byte[] secret = new byte[TOKEN_BYTES];
-        random.nextBytes(secret);
-        return "nc_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
     }
 
     private static AccessToken readToken(Path file) throws IOException, StartException {
@@ -273,28 +265,65 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Writes the address and a token for neuroctl on this host.
+     * Writes the node's addresses and a token for neuroctl on this host.
      *
      * @param token valid only until the edge closes: then any user of the host can listen at its
      *     address, and get it
      */
-    void writeAddress(InetSocketAddress edge, String token) {
-        InetAddress bound = edge.getAddress();
-        String host = bound.isAnyLocalAddress() ? "127.0.0.1" : bound.getHostAddress();
-        byte[] line = (new HostPort(host, edge.getPort()) + "\n").getBytes(US_ASCII);
-        Path file = path.resolve("address");
-        try (FileChannel out =
-                FileChannel.open(
-                        path.resolve("local-token"),
-                        Set.of(CREATE, WRITE),
-                        AtomicFiles.mode("rw-------"))) {
-            // In place, which also works on a full disk.
-            out.write(ByteBuffer.wrap((token + "\n").getBytes(US_ASCII)));
-            if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), line)) {
-                AtomicFiles.writePublic(file, line);
+    void writeAddresses(InetSocketAddress edge, InetSocketAddress raft, String token) {
+        String host = edge.getAddress().isAnyLocalAddress() ? "127.0.0.1" : literal(edge).host();
+        try {
+            // The addresses come first, so that the new token never appears beside old ones.
+            writeIfChanged("address", new HostPort(host, edge.getPort()) + "\n");
+            writeIfChanged("bound", literal(edge) + "," + literal(raft) + "\n");
+            try (FileChannel out =
+                    FileChannel.open(
+                            path.resolve("local-token"),
+                            Set.of(CREATE, WRITE),
+                            AtomicFiles.mode("rw-------"))) {
+                // In place, which also works on a full disk.
+                out.write(ByteBuffer.wrap((token + "\n").getBytes(US_ASCII)));
             }
         } catch (IOException e) {
             LOG.warn("neuroctl may not find this node by itself: {}", StartException.reason(e));
+        }
+    }
+
+    private static HostPort literal(InetSocketAddress address) {
+        return new HostPort(address.getAddress().getHostAddress(), address.getPort());
+    }
+
+    private void writeIfChanged(String name, String text) throws IOException {
+        Path file = path.resolve(name);
+        byte[] content = text.getBytes(US_ASCII);
+        if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
+            AtomicFiles.writePublic(file, content);
+        }
+    }
+
+    /**
+     * Links to this directory from the user's state directory, so that neuroctl finds it whatever
+     * {@code --data-dir} is. Removes the links to directories that no longer exist.
+     */
+    void register(Path stateDirectory) {
+        Path links = stateDirectory.resolve("nodes");
+        if (links.startsWith(path)) {
+            return; // This is the home of a service's user, who runs no neuroctl.
+        }
+        try {
+            Files.createDirectories(links, AtomicFiles.mode("rwx------"));
+            for (Path link : entries(links)) {
+                if (Files.notExists(link)) {
+                    Files.deleteIfExists(link);
+                }
+            }
+            Path own = links.resolve(Sha256.hex(path.toString()).substring(0, 16));
+            if (!Files.isSymbolicLink(own)) {
+                Files.createSymbolicLink(own, path);
+            }
+        } catch (IOException e) {
+            // That is normal for a service, which has no home that it may write to.
+            LOG.debug("neuroctl needs NEURO_DATA_DIR for this node: {}", StartException.reason(e));
         }
     }
 

@@ -11,7 +11,6 @@ import io.neurocache.neurod.config.StartException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.security.Security;
 import java.time.Clock;
 import java.util.List;
@@ -93,7 +92,7 @@ public record Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
 
     private int serve(Settings settings) {
         Logging.start(settings.log(), settings.id());
-        Daemon daemon = new Daemon(settings, starter, Clock.systemUTC(), new SecureRandom());
+        Daemon daemon = new Daemon(settings, starter, Clock.systemUTC());
         handleSignals(daemon);
         try {
             daemon.run();

@@ -10,6 +10,7 @@ import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.access.AccessToken;
+import io.neurocache.edge.access.AccessTokens;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
@@ -51,7 +52,6 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -223,12 +223,14 @@ final class Node implements AutoCloseable {
                                     events.archive().add(EventArchive.Kind.CLUSTER, text, note));
             operators = new OperatorHandler(metrics, membership, clusterConfig, settings, joinApi);
             edge.listen(
-                    wasConfigured ? settings.origins().routes() : Routes.PENDING,
+                    wasConfigured ? settings.origins().routesWithListeners() : Routes.PENDING,
                     certificates.own(),
                     operators);
-            String localToken = DataDirectory.newToken(new SecureRandom());
+            reserveLocalhost(open);
+            String localToken = AccessTokens.generate();
             edge.accessControl().tokens().replaceLocal(AccessToken.of(localToken));
-            data.writeAddress(edge.address(), localToken);
+            data.writeAddresses(edge.address(), raft.address(), localToken);
+            settings.options().stateDirectory().ifPresent(data::register);
             var reporter =
                     new CatalogReporter(raft, cluster, settings.id(), membership::zoneSize, edge);
             reporter.start();
@@ -241,6 +243,19 @@ final class Node implements AutoCloseable {
 
             publish(settings.origins(), certificates.own());
             open.moveTo(parts);
+        }
+    }
+
+    private void reserveLocalhost(Closers open) {
+        try {
+            open.add("reservation of localhost", LocalhostReservation.open(edge.address()));
+            operators.allowRedirectsToLocalhost();
+        } catch (IOException e) {
+            LOG.warn(
+                    "requests for localhost:{} may reach another program on ::1 ({}); use"
+                            + " 127.0.0.1, or choose another port with --edge-listen",
+                    edge.address().getPort(),
+                    StartException.reason(e));
         }
     }
 

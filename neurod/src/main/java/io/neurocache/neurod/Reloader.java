@@ -397,7 +397,7 @@ final class Reloader {
                 throw new IOException(retried(e), e);
             }
         }
-        Routes routes = next.routes();
+        Routes routes = next.routesWithListeners();
         node.edge.replace(
                 node.wasConfigured || isOpen() ? routes : Routes.PENDING, nextCertificates);
         origins = next;
@@ -458,7 +458,7 @@ final class Reloader {
             return;
         }
         try {
-            node.edge.replace(origins.routes(), certificates);
+            node.edge.replace(origins.routesWithListeners(), certificates);
         } catch (IOException e) {
             throw BindErrors.of(settings.listen(), "--edge-listen", e);
         }

@@ -46,7 +46,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
@@ -177,7 +176,7 @@ final class DaemonIT {
                         started.complete(next);
                         return next;
                     };
-            daemon = new Daemon(settings(), watched, clock, new SecureRandom());
+            daemon = new Daemon(settings(), watched, clock);
             life =
                     new FutureTask<>(() -> {
                         daemon.run();
@@ -235,7 +234,7 @@ final class DaemonIT {
     }
 
     private Daemon daemon(Daemon.Starter starter) throws ConfigException {
-        return new Daemon(settings(), starter, Clock.systemUTC(), new SecureRandom());
+        return new Daemon(settings(), starter, Clock.systemUTC());
     }
 
     private boolean logged(String part) {

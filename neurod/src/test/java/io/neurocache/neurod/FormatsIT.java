@@ -23,7 +23,6 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -83,11 +82,7 @@ final class FormatsIT {
                         "--slab-size", List.of("8m"),
                         "--edge-listen", List.of("127.0.0.1:0"),
                         "--raft-listen", List.of("127.0.0.1:0"));
-        return new Daemon(
-                TestSettings.read(options, Map.of()),
-                starter,
-                Clock.systemUTC(),
-                new SecureRandom());
+        return new Daemon(TestSettings.read(options, Map.of()), starter, Clock.systemUTC());
     }
 
     @ParameterizedTest

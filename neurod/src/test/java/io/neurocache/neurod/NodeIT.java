@@ -25,7 +25,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -63,6 +62,7 @@ class NodeIT {
                     "models",
                     "prediction",
                     "joiner",
+                    "reservation of localhost",
                     "metrics",
                     "events",
                     "backups");
@@ -111,7 +111,7 @@ class NodeIT {
 
     private void run(Daemon.Starter starter) throws Exception {
         Settings settings = TestSettings.read(options, Map.of());
-        Daemon daemon = new Daemon(settings, starter, Clock.systemUTC(), new SecureRandom());
+        Daemon daemon = new Daemon(settings, starter, Clock.systemUTC());
         daemon.requestStop();
         daemon.run();
     }

@@ -16,7 +16,6 @@ import io.neurocache.raft.auth.TlsFiles;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -174,7 +173,7 @@ final class ReloadProperties {
         LOGGER.addAppender(OUTCOME_LISTENER);
         LOGGER.setAdditive(false);
         Settings settings = TestSettings.read(flags, Map.of());
-        daemon = new Daemon(settings, Node::new, Clock.systemUTC(), new SecureRandom());
+        daemon = new Daemon(settings, Node::new, Clock.systemUTC());
         life =
                 new FutureTask<>(() -> {
                     daemon.run();

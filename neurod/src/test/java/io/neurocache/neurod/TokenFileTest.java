@@ -10,7 +10,6 @@ import io.neurocache.neurod.config.StartException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +27,7 @@ final class TokenFileTest {
     }
 
     private AccessToken ensure() throws StartException {
-        return DataDirectory.ensureToken(file, new SecureRandom());
+        return DataDirectory.ensureToken(file);
     }
 
     private void write(String text, String permissions) throws Exception {

@@ -7,36 +7,32 @@ import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.http.SessionCookie;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which requests may change the cache or use the operator pages.
  *
- * <p>If the edge listens on loopback only, the user who runs it needs no credentials on this host.
- * Other users do: a reverse proxy is one, and forwards requests from anywhere. There are three more
- * exceptions: a proxy forwarded the request ({@code Via}, {@code X-Forwarded-For} and the like),
- * its host is not a loopback name (DNS rebinding), or it is a write from a page of another site
- * ({@code Origin}). If the edge can be reached remotely, a loopback address proves nothing, because
- * a load balancer on this host may forward requests from anywhere.
+ * <p>Rights come from a credential: a bearer token whose {@link Scope} allows the request, or a
+ * {@linkplain BrowserSessions session} that was started with one. Pages of other sites cannot write
+ * with a session. The node never tries to find out which user or program has sent a request.
  *
- * <p>All other requests need a bearer token whose {@link Scope} allows them, or a {@linkplain
- * BrowserSessions session} that was started with it. Pages of other sites cannot write with a
- * session either.
+ * <p>If the node listens only on loopback, every client there also has the {@link LoopbackRight}s.
+ * They are withheld if a proxy says that it forwarded the request ({@code Via}, {@code
+ * X-Forwarded-For} and the like), if its host is not a loopback name (DNS rebinding), or if it is a
+ * write from a page of another site ({@code Origin}).
  *
  * <p>A valid token that has crossed a network in clear text is rejected, so that its owner finds
  * out.
  *
- * <p>A browser has a session or the privilege of this host only under the {@link DashboardHosts},
- * and pages of other sites may only link to the dashboard.
+ * <p>A browser has a session or the rights of loopback only under the {@link DashboardHosts}, and
+ * pages of other sites may only link to the dashboard.
  */
 public final class AccessControl {
     public static final String CHALLENGE = "Bearer realm=\"neurocache\"";
@@ -51,7 +47,8 @@ public final class AccessControl {
 
     private final AccessTokens tokens;
     private final BrowserSessions browserSessions;
-    private final boolean trustsLoopback;
+    private final SignInCodes codes;
+    private final boolean isLoopbackOnly;
     private volatile DashboardHosts hosts = new DashboardHosts(Routes.NONE);
 
     /**
@@ -95,11 +92,17 @@ public final class AccessControl {
         }
     }
 
-    /** Creates one that trusts loopback if the edge listens on nothing else. */
-    public AccessControl(AccessTokens tokens, boolean trustsLoopback, InstantSource clock) {
+    /**
+     * Creates the access control of a listener.
+     *
+     * @param isLoopbackOnly whether the node listens only on loopback, so that its clients have the
+     *     {@link LoopbackRight}s
+     */
+    public AccessControl(AccessTokens tokens, boolean isLoopbackOnly, InstantSource clock) {
         this.tokens = tokens;
         this.browserSessions = new BrowserSessions(tokens, clock);
-        this.trustsLoopback = trustsLoopback;
+        this.codes = new SignInCodes(clock);
+        this.isLoopbackOnly = isLoopbackOnly;
     }
 
     /**
@@ -127,16 +130,33 @@ public final class AccessControl {
     }
 
     /**
-     * Decides whether a request may do what needs this scope.
+     * Decides whether a request may use a right that loopback clients have without a token.
      *
-     * @param isOwnUser returns whether the user who runs this node sent the request, or root
      * @return null if it may
      */
-    public @Nullable Denial check(Scope needed, RequestHead request, BooleanSupplier isOwnUser) {
+    public @Nullable Denial check(LoopbackRight right, RequestHead request) {
+        return hasLoopbackRights(request) ? null : check(right.scope, request);
+    }
+
+    private boolean hasLoopbackRights(RequestHead request) {
+        return isLoopbackOnly
+                && isDirect(request)
+                && isLoopbackHost(request.authority())
+                && isFromOwnPage(request)
+                && !isFromOtherSite(request)
+                && !(isFromBrowser(request) && hosts.isShared(request.authority()));
+    }
+
+    /**
+     * Decides whether a request has a token or a session with this scope.
+     *
+     * @return null if it has
+     */
+    public @Nullable Denial check(Scope needed, RequestHead request) {
         if (isFromOtherSite(request) && !isForDashboard(request)) {
             return Denial.OTHER_SITE;
         }
-        @Nullable Scope granted = scopeOf(request, isOwnUser);
+        @Nullable Scope granted = scopeOf(request);
         if (granted == null) {
             boolean isMisdirected =
                     (isFromBrowser(request) || isForDashboard(request))
@@ -168,24 +188,53 @@ public final class AccessControl {
         }
     }
 
-    /** Returns what a request may do; null if it has no valid token and needs one. */
-    public @Nullable Scope scopeOf(RequestHead request, BooleanSupplier isOwnUser) {
-        @Nullable String token = identify(request, isOwnUser);
+    /** Returns what a request may do; null if it has no valid token or session. */
+    public @Nullable Scope scopeOf(RequestHead request) {
+        @Nullable String token = identify(request);
         return token == null ? null : tokens.scopeOf(token);
     }
 
     /**
-     * Starts a session for a browser. It may do what the request's token allows, as long as that is
-     * valid.
+     * Starts a session for a browser that presents a token or a sign-in code as its bearer token.
+     * The session may do what the token allows, as long as that is valid.
      *
      * @param isSecure whether the browser may send the cookie over encrypted connections only
-     * @return the fields of the response; null without a token, as a session cannot prolong itself
+     * @return the fields of the response; null without a valid token or code, because a session
+     *     must not prolong itself
      */
-    public @Nullable Fields startSession(
-            RequestHead request, BooleanSupplier isOwnUser, boolean isSecure) {
-        RequestHead bare = request.withFields(SessionCookie.removeFrom(request.fields()));
-        @Nullable String token = identify(bare, isOwnUser);
-        return token == null ? null : browserSessions.start(request, token, isSecure);
+    public @Nullable Fields startSession(RequestHead request, boolean isSecure) {
+        @Nullable String secret = bearer(request);
+        if (secret == null || isFromOtherSite(request)) {
+            return null;
+        }
+        @Nullable String token = tokens.find(secret);
+        if (token == null) {
+            token = codes.redeem(secret);
+        }
+        return token == null || tokens.scopeOf(token) == null
+                ? null
+                : browserSessions.start(request, token, isSecure);
+    }
+
+    /**
+     * Returns the path and fragment of a link that signs in to this node's dashboard with the
+     * rights of a request's token. The link works once, within 15 minutes.
+     *
+     * @return null without a valid token, because a session must not prolong itself
+     */
+    public @Nullable String signInLink(RequestHead request) {
+        @Nullable String token = tokens.find(bearer(request));
+        return token == null ? null : signInLink(token);
+    }
+
+    /** Returns such a link with the rights of the node's own token, for the user who started it. */
+    public String ownSignInLink() {
+        return signInLink(tokens.own);
+    }
+
+    /** Browsers send a fragment to no server, so the code reaches neither proxies nor logs. */
+    private String signInLink(String token) {
+        return DASHBOARD_PATH + "#code=" + codes.issue(token);
     }
 
     /** Returns the token of a request, unless it has none that other nodes may accept. */
@@ -210,15 +259,9 @@ public final class AccessControl {
     }
 
     /** Returns the hash of the token that authorizes a request. */
-    private @Nullable String identify(RequestHead request, BooleanSupplier isOwnUser) {
-        // What a browser sends by itself does not show that its user wants this write.
-        boolean isOwnPage = request.isRead() || !hasForeignOrigin(request);
-        boolean isShared = hosts.isShared(request.authority());
-        if (isOwnPage && !(isShared && isFromBrowser(request)) && isLocal(request, isOwnUser)) {
-            return tokens.own;
-        }
+    private @Nullable String identify(RequestHead request) {
         @Nullable String token = tokens.find(bearer(request));
-        if (token != null || !isOwnPage || isShared) {
+        if (token != null || !isFromOwnPage(request) || hosts.isShared(request.authority())) {
             return token;
         }
         return isForDashboard(request)
@@ -247,14 +290,12 @@ public final class AccessControl {
     /**
      * Returns whether a request may purge pages of a site with the method PURGE or BAN.
      *
-     * @param isOwnUser as for {@link #check}
      * @param connection the remote address of the connection
      * @param client the address of the client; another one if a trusted proxy reported it
      * @param permitted client addresses that need no token for this
      */
     public boolean mayPurge(
             RequestHead request,
-            BooleanSupplier isOwnUser,
             InetAddress connection,
             InetAddress client,
             List<AddressRange> permitted) {
@@ -262,14 +303,12 @@ public final class AccessControl {
         boolean isKnown = !client.equals(connection) || isDirect(request);
         boolean isPermitted =
                 isKnown && AddressRange.anyContains(permitted, client) && !isFromBrowser(request);
-        return isPermitted || check(Scope.PURGE, request, isOwnUser) == null;
+        return isPermitted || check(LoopbackRight.PURGE, request) == null;
     }
 
-    private boolean isLocal(RequestHead request, BooleanSupplier isOwnUser) {
-        return trustsLoopback
-                && isDirect(request)
-                && isLoopbackHost(request.authority())
-                && isOwnUser.getAsBoolean();
+    /** What a browser sends by itself does not show that its user wants a write. */
+    private static boolean isFromOwnPage(RequestHead request) {
+        return request.isRead() || !hasForeignOrigin(request);
     }
 
     /** Returns whether no header shows that a proxy forwarded the request. */

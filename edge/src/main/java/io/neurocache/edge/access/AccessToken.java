@@ -5,7 +5,7 @@ import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Tokens;
 
 /**
- * A token that authorizes remote clients to write to the cache and to use the operator pages.
+ * A token that authorizes clients to write to the cache and to use the operator pages.
  *
  * @param hash the SHA-256 of its secret, in lower-case hexadecimal
  */

@@ -1,6 +1,8 @@
 package io.neurocache.edge.access;
 
 import io.neurocache.base.Sha256;
+import java.security.SecureRandom;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AccessTokens {
     private static final Pattern GENERATED = Pattern.compile("nc_[\\w-]{43}(\\.\\p{XDigit}{32})?");
+    private static final int SECRET_BYTES = 32;
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     final String own;
 
@@ -50,6 +54,13 @@ public final class AccessTokens {
     /** Sets a token that counts as the node's own; null for none. */
     public void replaceLocal(@Nullable AccessToken token) {
         local = token == null ? "" : token.hash();
+    }
+
+    /** Returns the secret of a new token, with 256 random bits. */
+    public static String generate() {
+        byte[] secret = new byte[SECRET_BYTES];
+        RANDOM.nextBytes(secret);
+        return "nc_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
     }
 
     /** Returns whether a secret has the form of those that nodes and neuroctl generate. */

@@ -182,9 +182,12 @@ public record CacheRequest(
      * has no route. Routes differ for a moment while they are replaced on one edge after another.
      */
     CacheRequest forPeer(PeerRequestInfo peer) {
-        return peer.routeIdentity() == routeIdentity()
-                ? this
-                : new CacheRequest(head, key, target, null, fillsAtArrival, peer);
+        return peer.routeIdentity() == routeIdentity() ? this : withoutRoute();
+    }
+
+    /** Returns the same request without a route, so that only an upload can satisfy it. */
+    public CacheRequest withoutRoute() {
+        return new CacheRequest(head, key, target, null, fillsAtArrival, peer);
     }
 
     /** Returns the request for a slice of the response, without preconditions and ranges. */

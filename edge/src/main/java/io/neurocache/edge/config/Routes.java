@@ -48,6 +48,7 @@ public final class Routes {
     private final HostMap<RuleList> ofSites;
     private final RuleList general;
     private final List<Listed> all;
+    private final boolean sitesHaveListeners;
 
     /** The normalizers of earlier configurations, by {@link KeyRule#host}. */
     private final Map<String, Set<KeyNormalizer>> former;
@@ -72,13 +73,14 @@ public final class Routes {
      *     believed
      */
     public Routes(HostMap<Site> sites, List<Rule> list, List<AddressRange> trustedProxies) {
-        this(sites, list, trustedProxies, _ -> 0);
+        this(sites, list, trustedProxies, false, _ -> 0);
     }
 
     private Routes(
             HostMap<Site> sites,
             List<Rule> list,
             List<AddressRange> trustedProxies,
+            boolean sitesHaveListeners,
             ToIntFunction<String> series) {
         if (sites.values().stream().mapToInt(site -> site.rules().size()).sum() + list.size()
                 > MAX_ROUTES) {
@@ -92,16 +94,34 @@ public final class Routes {
         ofSites.values().forEach(rules -> listed.addAll(rules.listed()));
         listed.addAll(general.listed());
         this.all = List.copyOf(listed);
+        this.sitesHaveListeners = sitesHaveListeners;
         this.former = Map.of();
     }
 
-    private Routes(Routes routes, Map<String, Set<KeyNormalizer>> former) {
+    private Routes(
+            Routes routes, boolean sitesHaveListeners, Map<String, Set<KeyNormalizer>> former) {
         this.sites = routes.sites;
         this.trustedProxies = routes.trustedProxies;
         this.ofSites = routes.ofSites;
         this.general = routes.general;
         this.all = routes.all;
+        this.sitesHaveListeners = sitesHaveListeners;
         this.former = former;
+    }
+
+    /** Returns the same routes for a configuration in which the sites have their own listeners. */
+    public Routes withSiteListeners() {
+        return new Routes(this, true, former);
+    }
+
+    /** Returns whether the sites are configured to have listeners, even if none is bound yet. */
+    public boolean sitesHaveListeners() {
+        return sitesHaveListeners;
+    }
+
+    /** Returns whether objects under /cache/ have the rules and origin of the site {@code "*"}. */
+    public boolean objectsUseSite() {
+        return !of("").equals(general);
     }
 
     /** Returns the same routes, whose purges also cover the keys of earlier configurations. */
@@ -110,7 +130,7 @@ public final class Routes {
         for (KeyRule rule : rules) {
             byHost.computeIfAbsent(rule.host(), _ -> new LinkedHashSet<>()).add(rule.normalizer());
         }
-        return new Routes(this, byHost);
+        return new Routes(this, sitesHaveListeners, byHost);
     }
 
     /** Returns all ways in which these routes give a URL another key than itself. */
@@ -166,7 +186,7 @@ public final class Routes {
      * @param series returns the number for a name; called from any thread
      */
     public Routes withSeries(ToIntFunction<String> series) {
-        return new Routes(sites, list(), trustedProxies, series);
+        return new Routes(sites, list(), trustedProxies, sitesHaveListeners, series);
     }
 
     public List<OriginGroup> originGroups() {

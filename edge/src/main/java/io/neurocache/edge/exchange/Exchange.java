@@ -30,6 +30,14 @@ public interface Exchange {
     /** The request's head, already checked for syntax and framing. */
     RequestHead request();
 
+    /**
+     * Returns the head as the client sent it, with the token that the handler may have removed from
+     * {@link #request} to keep it from origins. Use it only to decide what the client may do.
+     */
+    default RequestHead sent() {
+        return request();
+    }
+
     /** The client of the request, also if a trusted proxy or a peer has passed it on. */
     Visitor visitor();
 
@@ -42,14 +50,6 @@ public interface Exchange {
      * proxy with the PROXY protocol, the address that it reported.
      */
     InetSocketAddress remoteAddress();
-
-    /**
-     * Whether the client is a process on this host that runs as root or as the user of this
-     * process. The first call for a connection may take some milliseconds.
-     */
-    default boolean isFromOwnUser() {
-        return false;
-    }
 
     /** The attributes of the client's connection, for state that outlasts a request. */
     AttributeMap connection();

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * allocates nothing for it. Valid only while a {@link ResponseListener} is called with it.
  */
 public class RequestRecord {
+    private final RequestHead sent;
     private final RequestHead request;
     private final HttpVersion protocol;
     private final Visitor visitor;
@@ -35,6 +36,7 @@ public class RequestRecord {
 
     /** Starts the record of a request, as a handler sees it and the other end of its connection. */
     protected RequestRecord(ExchangeHandler handler, RequestHead sent, Visitor connected) {
+        this.sent = sent;
         this.request = handler.received(sent);
         this.protocol = connected.version();
         this.visitor = handler.identify(request, connected);
@@ -53,6 +55,11 @@ public class RequestRecord {
     /** Returns the request. If it violates HTTP, its method and target may be empty. */
     public final RequestHead request() {
         return request;
+    }
+
+    /** Returns the request before the handler removed anything. It may contain a token. */
+    public final RequestHead sent() {
+        return sent;
     }
 
     public final HttpVersion protocol() {

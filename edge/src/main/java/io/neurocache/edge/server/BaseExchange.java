@@ -170,12 +170,6 @@ abstract class BaseExchange extends RequestRecord implements Exchange, RequestBo
     }
 
     @Override
-    public final boolean isFromOwnUser() {
-        return SocketOwner.isOwnUser(
-                connection(), remoteAddress(), protocol() == HttpVersion.HTTP_3);
-    }
-
-    @Override
     public final EventLoop eventLoop() {
         return eventLoop;
     }

@@ -2,6 +2,7 @@ package io.neurocache.edge.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -37,10 +38,19 @@ class AccessControlTest {
 
     private String key = "";
 
+    /** Clients of other hosts reach only a node that listens beyond loopback. */
     private static int check(
             AccessControl accessControl, Scope scope, RequestHead request, InetAddress remote) {
+        LoopbackRight right =
+                switch (scope) {
+                    case READ -> LoopbackRight.METRICS;
+                    case PURGE -> LoopbackRight.PURGE;
+                    case ADMIN -> LoopbackRight.UPLOAD;
+                };
         AccessControl.Denial denial =
-                accessControl.check(scope, request, remote::isLoopbackAddress);
+                remote.isLoopbackAddress()
+                        ? accessControl.check(right, request)
+                        : accessControl.check(scope, request);
         return denial == null ? ALLOWED : denial.status();
     }
 
@@ -132,13 +142,13 @@ class AccessControlTest {
         InetAddress balancer = address("10.9.9.9");
         InetAddress inside = address("10.1.2.3");
         InetAddress outside = address("10.2.2.3");
-        assertTrue(accessControl.mayPurge(request, () -> false, inside, inside, permitted));
-        assertFalse(accessControl.mayPurge(request, () -> false, outside, outside, permitted));
+        assertTrue(accessControl.mayPurge(request, inside, inside, permitted));
+        assertFalse(accessControl.mayPurge(request, outside, outside, permitted));
         assertEquals(UNAUTHORIZED, mayWrite(request, address("10.1.2.3")));
         RequestHead proxied = request("shop.example.com", "X-Forwarded-For", "192.0.2.1");
-        assertFalse(accessControl.mayPurge(proxied, () -> false, inside, inside, permitted));
-        assertTrue(accessControl.mayPurge(proxied, () -> false, balancer, inside, permitted));
-        assertFalse(accessControl.mayPurge(proxied, () -> false, inside, outside, permitted));
+        assertFalse(accessControl.mayPurge(proxied, inside, inside, permitted));
+        assertTrue(accessControl.mayPurge(proxied, balancer, inside, permitted));
+        assertFalse(accessControl.mayPurge(proxied, inside, outside, permitted));
     }
 
     @ParameterizedTest
@@ -255,9 +265,10 @@ class AccessControlTest {
                 mayRead(
                         new RequestHead("GET", "http", "localhost", "/admin/profile", fields),
                         local));
+        Fields signedIn = fields.toBuilder().add("Cookie", cookie()).build();
         assertEquals(
                 ALLOWED,
-                mayRead(new RequestHead("GET", "http", "localhost", "/ui/", fields), local));
+                mayRead(new RequestHead("GET", "http", "localhost", "/ui/", signedIn), local));
     }
 
     @Test
@@ -297,8 +308,7 @@ class AccessControlTest {
         assertEquals(expected, check(accessControl, needed, bearer, address("192.0.2.1")));
 
         RequestHead browser =
-                fromDashboard(
-                        "Cookie", cookieOf(accessControl.startSession(bearer, () -> false, false)));
+                fromDashboard("Cookie", cookieOf(accessControl.startSession(bearer, false)));
         assertEquals(expected, check(accessControl, needed, browser, address("192.0.2.1")));
 
         tokens.replaceShared(Map.of());
@@ -308,8 +318,7 @@ class AccessControlTest {
 
     @Test
     void aSessionCannotStartAnother() {
-        assertNull(
-                accessControl.startSession(fromDashboard("Cookie", cookie()), () -> false, false));
+        assertNull(accessControl.startSession(fromDashboard("Cookie", cookie()), false));
     }
 
     @Test
@@ -343,10 +352,65 @@ class AccessControlTest {
     void aDenialNamesTheMissingScope() throws Exception {
         tokens.replaceShared(Map.of(SHA256_OF_SHARED, Scope.READ));
         RequestHead bearer = request("cache.example.com", "Authorization", "Bearer " + SHARED);
-        AccessControl.Denial denial = accessControl.check(Scope.PURGE, bearer, () -> false);
+        AccessControl.Denial denial = accessControl.check(Scope.PURGE, bearer);
         assertEquals("This request needs a token with the scope purge.", denial.message());
         assertEquals(
                 "Bearer realm=\"neurocache\", error=\"insufficient_scope\", scope=\"purge\"",
                 denial.fields().first("WWW-Authenticate"));
+    }
+
+    @Test
+    void aLoopbackClientHasNoScopeAndGetsNeitherASessionNorALink() {
+        RequestHead local = request("localhost:8080");
+        for (Scope scope : Scope.values()) {
+            assertEquals(UNAUTHORIZED, accessControl.check(scope, local).status());
+        }
+        assertNull(accessControl.startSession(local, false));
+        assertNull(accessControl.signInLink(local));
+    }
+
+    private static RequestHead withCodeOf(String link) {
+        return request("a", "Authorization", "Bearer " + link.replace("/ui/#code=", ""));
+    }
+
+    private String linkOfReader() {
+        tokens.replaceShared(Map.of(SHA256_OF_SHARED, Scope.READ));
+        return accessControl.signInLink(request("a", "Authorization", "Bearer " + SHARED));
+    }
+
+    @Test
+    void aCodeStartsOneSessionWithTheScopeOfItsTokenAndAllowsNothingElse() throws Exception {
+        RequestHead withCode = withCodeOf(linkOfReader());
+        assertNull(accessControl.scopeOf(withCode));
+        assertNull(accessControl.signInLink(withCode));
+        assertTrue(accessControl.hasToken(withCode), "no origin gets it");
+
+        String cookie = cookieOf(accessControl.startSession(withCode, false));
+
+        assertEquals(Scope.READ, accessControl.scopeOf(fromDashboard("Cookie", cookie)));
+        assertNull(accessControl.startSession(withCode, false));
+        assertNull(accessControl.signInLink(fromDashboard("Cookie", cookie)));
+    }
+
+    @Test
+    void aCodeEndsWithItsLifetimeAndWithItsToken() {
+        RequestHead late = withCodeOf(accessControl.ownSignInLink());
+        clock.millis += SignInCodes.LIFETIME.toMillis();
+        assertNull(accessControl.startSession(late, false));
+
+        RequestHead revoked = withCodeOf(linkOfReader());
+        tokens.replaceShared(Map.of());
+        assertNull(accessControl.startSession(revoked, false));
+    }
+
+    @Test
+    void aReadersCodesReplaceOnlyItsOwn() {
+        RequestHead ofAdministrator = withCodeOf(accessControl.ownSignInLink());
+        RequestHead first = withCodeOf(linkOfReader());
+        for (int i = 0; i < SignInCodes.MAX_PER_TOKEN; i++) {
+            linkOfReader();
+        }
+        assertNull(accessControl.startSession(first, false));
+        assertNotNull(accessControl.startSession(ofAdministrator, false));
     }
 }

@@ -2,7 +2,6 @@ package io.neurocache.edge.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.netty.util.AttributeKey;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.ServerCounters;
@@ -25,9 +24,8 @@ public final class MemoryServer {
         context.stopTicks();
     }
 
-    /** Serves a registered channel, as a connection of the node's own user. */
+    /** Serves a registered channel, as a connection on loopback. */
     public void accept(Channel channel) {
-        channel.attr(AttributeKey.<Boolean>valueOf(SocketOwner.class, "isOwn")).set(true);
         var guard = new TcpGuard(context, channel, InetAddress.getLoopbackAddress());
         channel.pipeline().addLast(guard, guard.turns);
         Http1Connection.addTo(new PortUnification(context, channel).client(false));

@@ -193,7 +193,7 @@ public final class EdgeRig implements AutoCloseable {
     }
 
     static EdgeConfig config(Limits limits) {
-        return new EdgeConfig(HostPort.parse("127.0.0.1:0"), AccessToken.of(TOKEN), limits);
+        return new EdgeConfig(HostPort.parse("127.0.0.1:0"), true, AccessToken.of(TOKEN), limits);
     }
 
     public static Routes routes(OriginAddress... origins) {

@@ -1,6 +1,7 @@
 package io.neurocache.neuroctl.cache;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.EdgeClient;
@@ -106,13 +107,15 @@ public sealed interface ReportCommand extends Action.OnEdge {
 
     @Command(
             name = "ui",
-            header = "Print the address of the dashboard.",
+            header = "Print a link that signs in to the dashboard, once and within 15 minutes.",
             footer = {"neuroctl ui", "xdg-open \"$(neuroctl ui)\""})
     final class Ui implements ReportCommand {
 
         @Override
         public void run(Io io) throws IOException {
-            io.out().line(io.edge().url() + "/ui/");
+            EdgeClient edge = io.edge();
+            String reply = edge.post("/admin/link", "").require(200).text();
+            io.out().line(edge.url() + AdminJson.read(reply, AdminReply.Link.class).path());
         }
     }
 }

@@ -14,7 +14,7 @@ import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
+import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Proxy;
 import java.net.SocketException;
@@ -210,8 +210,18 @@ public final class EdgeClient {
         return finish(connect(new Head("GET", NO_PAGE, path, Map.of()), false), null);
     }
 
-    /** Requests a cached object. A page is requested with its own scheme and host, and no token. */
+    /**
+     * Requests a cached object. A page is requested with its own scheme and host, and at first
+     * without the token, which an edge that does not know it would pass on to the origin. An edge
+     * whose sites have their own listeners responds with 421 instead, and then gets the token.
+     */
     public Response get(CacheName object) throws IOException {
+        Head head = new Head("GET", object, object.path(), Map.of(), !object.isPage());
+        Response response = finish(connect(head, false), null);
+        if (!object.isPage() || !response.isMisdirected()) {
+            return response;
+        }
+        response.body().close();
         return finish(connect(new Head("GET", object, object.path(), Map.of()), false), null);
     }
 
@@ -226,7 +236,16 @@ public final class EdgeClient {
         return send(new Head("PUT", NO_PAGE, path, fields), body);
     }
 
-    private record Head(String method, CacheName object, String path, Map<String, String> fields) {}
+    private record Head(
+            String method,
+            CacheName object,
+            String path,
+            Map<String, String> fields,
+            boolean sendsToken) {
+        Head(String method, CacheName object, String path, Map<String, String> fields) {
+            this(method, object, path, fields, true);
+        }
+    }
 
     private Response send(Head head, InputStream body) throws IOException {
         byte[] start = body.readNBytes(BUFFER_BYTES);
@@ -245,7 +264,7 @@ public final class EdgeClient {
                 relayed("/admin/relay", member) + "&path=" + URLEncoder.encode(head.path, UTF_8);
         String path = member.isEmpty() ? head.path : relayed;
         try {
-            HttpURLConnection connection = prepare(head.object, path);
+            HttpURLConnection connection = prepare(head, path);
             connection.setRequestMethod(head.method);
             head.fields.forEach(connection::setRequestProperty);
             connection.setDoOutput(!head.method.equals("GET"));
@@ -282,12 +301,12 @@ public final class EdgeClient {
     }
 
     @SuppressWarnings("deprecation") // URI rejects characters that browsers send, such as |.
-    private HttpURLConnection prepare(CacheName object, String path) throws IOException {
+    private HttpURLConnection prepare(Head head, String path) throws IOException {
+        CacheName object = head.object;
         // Resolved once, so that a local token cannot be sent to another host.
         InetAddress address = InetAddress.getByName(edge.host());
-        boolean isLocal =
-                address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
-        String token = settings.token(edge, isLocal);
+        boolean isLocal = LocalNode.isHere(address);
+        String token = settings.token(edge, new InetSocketAddress(address, edge.port()));
         if (!token.matches("[!-~]*")) {
             throw CommandException.usage("the token is not valid", "a token is one word of ASCII");
         }
@@ -295,7 +314,7 @@ public final class EdgeClient {
         boolean needsProof = !isLocal || (scheme.isEmpty() && EdgeTls.isOfCluster(settings, token));
         // A node that has just joined or left has another CA.
         boolean isProbe = isLocal && needsProof && path.equals("/health/ready");
-        boolean hasToken = !token.isEmpty() && !object.isPage() && !isProbe;
+        boolean hasToken = !token.isEmpty() && head.sendsToken && !isProbe;
         boolean isTls = isSecure() || object.scheme().equals("https") || (hasToken && needsProof);
         URL url = new URL(isTls ? "https" : "http", address.getHostAddress(), edge.port(), path);
         HttpURLConnection connection = open(url, timeoutMillis);
@@ -362,6 +381,11 @@ public final class EdgeClient {
 
     /** A response. Its connection ends when its body is read or closed. */
     public record Response(Endpoint edge, HttpURLConnection connection, int status) {
+
+        /** Responses of origins have a Cache-Status, and those of the edge itself have none. */
+        private boolean isMisdirected() {
+            return status == 421 && field("Cache-Status", "").isEmpty();
+        }
 
         public String field(String name, String defaultValue) {
             return Objects.requireNonNullElse(connection.getHeaderField(name), defaultValue);

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the requests of the Raft client over the admin API. Its endpoints are the nodes of the
@@ -24,23 +25,45 @@ import java.util.Map;
  * reached through the node that replied last. Safe from any thread.
  */
 public final class NodeRelay implements Relay {
-    private final Map<Endpoint, EdgeClient> nodes = new LinkedHashMap<>();
+    private final Map<Endpoint, EdgeClient> nodes;
     private volatile EdgeClient node;
 
-    private NodeRelay(Settings settings) throws CommandException {
-        node = EdgeClient.firstHealthy(settings.urls(), settings);
-        nodes.put(Endpoint.parse(node.address()), node);
+    /** Creates a relay that starts with the first of the nodes. */
+    private NodeRelay(Map<Endpoint, EdgeClient> nodes) {
+        this.nodes = nodes;
+        this.node = nodes.values().iterator().next();
+    }
+
+    public static ClientConfig config(Settings settings) throws CommandException {
+        Map<Endpoint, EdgeClient> nodes = new LinkedHashMap<>();
+        EdgeClient healthy = EdgeClient.firstHealthy(settings.urls(), settings);
+        nodes.put(Endpoint.parse(healthy.address()), healthy);
         for (String url : settings.urls()) {
             EdgeClient other = new EdgeClient(url, settings);
             nodes.putIfAbsent(Endpoint.parse(other.address()), other);
         }
-    }
-
-    public static ClientConfig config(Settings settings) throws CommandException {
-        NodeRelay relay = new NodeRelay(settings);
+        NodeRelay relay = new NodeRelay(nodes);
         List<Endpoint> endpoints =
                 relay.nodes.keySet().stream().limit(ClientConfig.MAX_ENDPOINTS).toList();
-        return new ClientConfig(endpoints, settings.timeout(), PortSecurity.NONE, relay);
+        return new ClientConfig(endpoints, settings.timeout(), PortSecurity.NONE, relay, null);
+    }
+
+    /**
+     * Returns a relay through the nodes of this user that have some of these Raft ports; null if
+     * none has. A request for any other member goes through the node that replied last.
+     */
+    static @Nullable Relay ofLocalNodes(List<Endpoint> endpoints, Settings settings)
+            throws IOException {
+        List<LocalNode> local = settings.localNodes();
+        Map<Endpoint, EdgeClient> nodes = new LinkedHashMap<>();
+        for (Endpoint endpoint : endpoints) {
+            for (LocalNode node : local) {
+                if (!nodes.containsKey(endpoint) && node.hasRaftPortAt(endpoint)) {
+                    nodes.put(endpoint, new EdgeClient(node.address(), settings));
+                }
+            }
+        }
+        return nodes.isEmpty() ? null : new NodeRelay(nodes);
     }
 
     /** Returns the node that gets all requests now. */

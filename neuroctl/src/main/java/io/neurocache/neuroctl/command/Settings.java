@@ -2,15 +2,15 @@ package io.neurocache.neuroctl.command;
 
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.Relay;
+import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SecurityFiles;
 import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.raft.auth.TlsFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,20 +29,19 @@ import org.jspecify.annotations.Nullable;
  * <p>With a URL, all requests go to the admin API of a node. With endpoints, they go to the Raft
  * ports, and to the edges that those name. With neither, the URL is that of the node whose data is
  * in {@code NEURO_DATA_DIR} or {@code /var/lib/neurocache}, if this user may read it.
+ *
+ * <p>Without a credential, a Raft port allows only a few requests. The others are then relayed by
+ * the {@link LocalNode} that has this port, with its token.
  */
 public final class Settings {
     private static final String LOCAL = "127.0.0.1:7000";
 
     private static final String PACKAGE_DATA = "/var/lib/neurocache";
 
-    /** Ends with the node's process, so it is of no use to a program that has taken its port. */
-    private static final String LOCAL_TOKEN = "local-token";
-
     /** For commands that contact no server. */
     public static final ClientConfig NO_CLIENT =
             new ClientConfig(Endpoint.list(LOCAL), Duration.ofSeconds(1));
 
-    private static final int MAX_LOCAL_BYTES = 1024;
     private static final Pattern TIME = Pattern.compile("(\\d{1,7})(ms|s|m|)");
 
     final GlobalOptions options;
@@ -137,18 +135,16 @@ public final class Settings {
 
     /** Returns the address of the edge of this host's node; empty if no node is found. */
     String localAddress() {
-        return readLocal("address");
+        return LocalNode.read(dataDirectory(), "address");
     }
 
-    /** Follows no link, by which the node's user could make root send any file as the token. */
-    private String readLocal(String name) {
+    private Path dataDirectory() {
         String directory = environment.getOrDefault("NEURO_DATA_DIR", "");
-        Path file = Path.of(directory.isEmpty() ? PACKAGE_DATA : directory, name);
-        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-            return new String(in.readNBytes(MAX_LOCAL_BYTES), StandardCharsets.UTF_8).strip();
-        } catch (IOException _) {
-            return ""; // No node has its data there, or it belongs to another user.
-        }
+        return Path.of(directory.isEmpty() ? PACKAGE_DATA : directory);
+    }
+
+    List<LocalNode> localNodes() {
+        return LocalNode.findAll(dataDirectory(), environment);
     }
 
     public boolean quiet() {
@@ -162,7 +158,7 @@ public final class Settings {
         SecurityFiles security = security();
         Duration time = timeout();
         try {
-            return new ClientConfig(Endpoint.list(endpoints), time, security.read());
+            return withFallback(Endpoint.list(endpoints), time, security.read());
         } catch (IllegalArgumentException e) {
             throw CommandException.usage(
                     String.valueOf(e.getMessage()),
@@ -175,6 +171,12 @@ public final class Settings {
         }
     }
 
+    private ClientConfig withFallback(List<Endpoint> endpoints, Duration time, PortSecurity own)
+            throws IOException {
+        Relay fallback = own.tls() == null ? NodeRelay.ofLocalNodes(endpoints, this) : null;
+        return new ClientConfig(endpoints, time, own, null, fallback);
+    }
+
     /** Returns the token of a flag or variable; empty if none is given. */
     public String givenToken() throws CommandException {
         return options.tokenFile == null && isGiven(Key.TOKEN)
@@ -184,12 +186,14 @@ public final class Settings {
 
     /**
      * Returns the token for HTTP requests to an edge; empty if no token is found. Without a
-     * setting, an edge on this host gets the token of the only node that this user runs here.
+     * setting, an edge gets the token in its own data directory, if this user may read that.
+     *
+     * @param resolved the address to which the request will go
      */
-    String token(Endpoint edge, boolean isLocal) throws IOException {
+    String token(Endpoint edge, InetSocketAddress resolved) throws IOException {
         String token = givenToken();
         if (token.isEmpty() && edge.toString().equals(localAddress())) {
-            token = readLocal(LOCAL_TOKEN);
+            token = LocalNode.read(dataDirectory(), LocalNode.TOKEN_FILE);
         }
         if (token.isEmpty()) {
             token = login.getProperty(Key.TOKEN.text, "");
@@ -198,7 +202,16 @@ public final class Settings {
         if (token.isEmpty()) {
             token = secret().map(secret -> secret.adminTokens().getFirst()).orElse("");
         }
-        return token.isEmpty() && isLocal ? readToken(nodeToken()) : token;
+        return token.isEmpty() ? localToken(resolved) : token;
+    }
+
+    private String localToken(InetSocketAddress edge) throws IOException {
+        for (LocalNode node : localNodes()) {
+            if (node.hasEdgeAt(edge)) {
+                return node.token();
+            }
+        }
+        return "";
     }
 
     public Optional<SharedSecret> secret() throws IOException {
@@ -213,24 +226,6 @@ public final class Settings {
             throw CommandException.failed(
                     "cannot read the token (" + e.getMessage() + ")",
                     "check --token-file and NEURO_TOKEN_FILE");
-        }
-    }
-
-    private @Nullable Path nodeToken() {
-        String state = environment.getOrDefault("XDG_STATE_HOME", "");
-        if (!state.startsWith("/")) {
-            state = environment.getOrDefault("HOME", "") + "/.local/state";
-        }
-        Path nodes = Path.of(state, "neurocache");
-        try (Stream<Path> directories = Files.list(nodes)) {
-            List<Path> tokens =
-                    directories
-                            .map(node -> node.resolve(LOCAL_TOKEN))
-                            .filter(Files::isReadable)
-                            .toList();
-            return tokens.size() == 1 ? tokens.getFirst() : null;
-        } catch (IOException _) {
-            return null; // No node has its data there.
         }
     }
 

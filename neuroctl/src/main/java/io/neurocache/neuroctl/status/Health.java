@@ -251,7 +251,8 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
             throws IOException {
         ClientConfig all = io.config();
         List<Endpoint> one = List.of(Endpoint.parse(address));
-        ClientConfig config = new ClientConfig(one, all.timeout(), all.security(), all.relay());
+        ClientConfig config =
+                new ClientConfig(one, all.timeout(), all.security(), all.relay(), all.fallback());
         try (RaftClient client = new RaftClient(config)) {
             NodeStatus status = client.status();
             EdgeMetrics metrics = EdgeMetrics.fetch(edge, io);

@@ -34,7 +34,8 @@ public record Greeting(Edge edge, Origins origins, PrintStream out) {
             }
         }
         String host = operators.isWildcard() ? "127.0.0.1" : operators.host();
-        line("Dashboard", "http://" + new HostPort(host, operators.port()) + "/ui/");
+        String link = edge.accessControl().ownSignInLink();
+        line("Dashboard", "http://" + new HostPort(host, operators.port()) + link);
         for (AdminReply.Site site : sites) {
             // An event loop must not wait for the terminal.
             Runnable print = () -> printHome(site.url(), sites.size());

@@ -14,6 +14,7 @@ import io.neurocache.edge.Edge;
 import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.access.AccessTokens.Scope;
 import io.neurocache.edge.access.DashboardHosts;
+import io.neurocache.edge.access.LoopbackRight;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.exchange.BodyAggregator;
@@ -92,6 +93,7 @@ public final class OperatorHandler implements ExchangeHandler {
     private final Dashboard dashboard = new Dashboard();
     private volatile Origins origins = Origins.NONE;
     private volatile boolean isDraining;
+    private volatile boolean mayRedirectToLocalhost;
     private volatile Supplier<String> obstacle = () -> STARTING;
 
     /** The body of {@code /health}. Its problems are objects, or only their kinds. */
@@ -138,6 +140,14 @@ public final class OperatorHandler implements ExchangeHandler {
         reloads.stop();
     }
 
+    /**
+     * Lets the dashboard move to a name under {@code localhost} if a site has its host. Call it
+     * only if no other program listens there, because a sign-in code follows the redirect.
+     */
+    public void allowRedirectsToLocalhost() {
+        mayRedirectToLocalhost = true;
+    }
+
     public ReloadApi reloads() {
         return reloads;
     }
@@ -168,8 +178,8 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/", "/ui" -> redirect(exchange, "/ui/");
             case "/health", "/health/ready" -> health(exchange);
             case "/health/live" -> Responses.json(exchange, Map.of("live", true));
-            case "/metrics.json" -> send(exchange, Responses.JSON, metrics::json);
-            case "/metrics" -> send(exchange, PROMETHEUS, metrics::prometheus);
+            case "/metrics.json" -> sendMetrics(exchange, Responses.JSON, metrics::json);
+            case "/metrics" -> sendMetrics(exchange, PROMETHEUS, metrics::prometheus);
             case "/metrics/history" ->
                     sendPast(
                             exchange,
@@ -203,9 +213,13 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/admin/objects" -> catalogApi.list(exchange, readSecrets(exchange));
             case "/admin/stored" -> catalogApi.stored(exchange, readSecrets(exchange));
             case "/admin/logs" -> json(exchange, this::logs);
-            case "/admin/threads" -> send(exchange, Responses.TEXT, DiagnosticsApi::threads);
+            case "/admin/threads" -> {
+                read(exchange);
+                Responses.ok(exchange, Responses.TEXT, DiagnosticsApi.threads());
+            }
             case "/admin/profile" -> diagnosticsApi.profile(exchange, read(exchange));
             case "/admin/session" -> session(exchange);
+            case "/admin/link" -> signInLink(exchange);
             case "/admin/raft" -> relayToRaftPort(exchange);
             case "/admin/relay" -> relayToEdge(exchange);
             case "/admin/events" ->
@@ -252,9 +266,9 @@ public final class OperatorHandler implements ExchangeHandler {
         Responses.json(exchange, body.of(read(exchange)));
     }
 
-    private void send(Exchange exchange, String type, Supplier<byte[]> body)
+    private void sendMetrics(Exchange exchange, String type, Supplier<byte[]> body)
             throws RequestException {
-        read(exchange);
+        throwIfDenied(accessControl.check(LoopbackRight.METRICS, exchange.request()));
         Responses.ok(exchange, type, body.get());
     }
 
@@ -283,13 +297,13 @@ public final class OperatorHandler implements ExchangeHandler {
         }
         RequestHead request = exchange.request();
         String authority = request.authority();
-        AccessControl.Denial denial =
-                accessControl.check(Scope.READ, request, exchange::isFromOwnUser);
+        AccessControl.Denial denial = accessControl.check(Scope.READ, request);
         if (denial == null || dashboard.isPublic(path)) {
             dashboard.page(exchange, path);
         } else if (!accessControl.hosts().isShared(authority)) {
             dashboard.signIn(exchange);
-        } else if (AccessControl.isLoopbackHost(authority)
+        } else if (mayRedirectToLocalhost
+                && AccessControl.isLoopbackHost(authority)
                 && !authority.startsWith(DashboardHosts.PREFIX)) {
             // Browsers resolve all names under localhost, and treat them as secure without TLS.
             int colon = authority.lastIndexOf(':');
@@ -323,26 +337,33 @@ public final class OperatorHandler implements ExchangeHandler {
         } else if (problems.isEmpty()) {
             return HEALTHY;
         }
-        String reason = isReader(exchange) ? problems.getFirst().message() : "see problems";
+        String reason = seesMetrics(exchange) ? problems.getFirst().message() : "see problems";
         return report(DEGRADED, reason, exchange);
     }
 
-    /** Without permission to read, a client only gets the kinds of the problems. */
+    /** Without the right to read the metrics, a client only gets the kinds of the problems. */
     private Health report(String status, String reason, Exchange exchange) {
         List<Problem> problems = metrics.health().problems();
         String raft = cluster.status().hasLeader() ? "ok" : "no leader";
         Checks checks = new Checks(status.equals(DEGRADED) ? "ok" : status, raft);
         List<String> kinds = problems.stream().map(Problem::kind).distinct().toList();
-        return new Health(status, reason, checks, isReader(exchange) ? problems : kinds);
+        return new Health(status, reason, checks, seesMetrics(exchange) ? problems : kinds);
+    }
+
+    private boolean seesMetrics(Exchange exchange) {
+        return accessControl.check(LoopbackRight.METRICS, exchange.request()) == null;
     }
 
     private boolean isReader(Exchange exchange) {
-        return accessControl.check(Scope.READ, exchange.request(), exchange::isFromOwnUser) == null;
+        return accessControl.check(Scope.READ, exchange.request()) == null;
     }
 
     private void require(Scope scope, Exchange exchange) throws RequestException {
-        AccessControl.Denial denial =
-                accessControl.check(scope, exchange.request(), exchange::isFromOwnUser);
+        throwIfDenied(accessControl.check(scope, exchange.request()));
+    }
+
+    private static void throwIfDenied(AccessControl.@Nullable Denial denial)
+            throws RequestException {
         if (denial != null) {
             throw new RequestException(denial.status(), denial.message(), denial.fields());
         }
@@ -366,7 +387,7 @@ public final class OperatorHandler implements ExchangeHandler {
     }
 
     private Scope checkedScope(Exchange exchange) {
-        Scope scope = accessControl.scopeOf(exchange.request(), exchange::isFromOwnUser);
+        Scope scope = accessControl.scopeOf(exchange.request());
         return scope == null ? Scope.READ : scope; // It was revoked just now.
     }
 
@@ -381,10 +402,9 @@ public final class OperatorHandler implements ExchangeHandler {
                 Responses.json(exchange, new AdminReply.Session(scope, authority));
             }
             case "POST" -> {
-                require(Scope.READ, exchange);
-                Fields session =
-                        accessControl.startSession(request, exchange::isFromOwnUser, isSecure);
+                Fields session = accessControl.startSession(request, isSecure);
                 if (session == null) {
+                    require(Scope.READ, exchange);
                     throw new RequestException(403, "A session begins with a token.");
                 }
                 Responses.empty(exchange, 204, session);
@@ -394,6 +414,16 @@ public final class OperatorHandler implements ExchangeHandler {
                 Responses.empty(exchange, 204, Fields.of("Set-Cookie", cookie));
             }
         }
+    }
+
+    private void signInLink(Exchange exchange) throws RequestException {
+        requireMethod(exchange, "POST", "POST");
+        require(Scope.READ, exchange);
+        String link = accessControl.signInLink(exchange.request());
+        if (link == null) {
+            throw new RequestException(403, "A link that signs in needs a token, not a session.");
+        }
+        Responses.json(exchange, new AdminReply.Link(link));
     }
 
     private void post(Exchange exchange, Scope scope, Consumer<byte[]> receiver)

@@ -172,10 +172,6 @@ final class RelayApi {
         } else if (scope == Scope.ADMIN) {
             request.header("Authorization", ownCredentials());
         }
-        if (scope != Scope.ADMIN) {
-            // Or an edge on loopback would give the client the rights of this process's user.
-            request.header("Via", "1.1 neurocache");
-        }
         Call call =
                 timeout -> {
                     String edge =

@@ -1,10 +1,12 @@
 package io.neurocache.neurod.config;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.ArgGroupSpec;
@@ -47,6 +49,8 @@ import picocli.CommandLine.Parameters;
             "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration.",
         })
 public final class Options {
+    static final String STATE_IN_HOME = ".local/state/neurocache";
+
     private static final String CHECK = "--check-config";
 
     @Parameters(hidden = true)
@@ -145,6 +149,21 @@ public final class Options {
     /** Returns an environment variable, or "" if it is not set. */
     String environment(String variable) {
         return environment.getOrDefault(variable, "");
+    }
+
+    /**
+     * Returns the directory for the state of this user's nodes, by the XDG Base Directory
+     * Specification; empty if neither XDG_STATE_HOME nor HOME is an absolute path.
+     */
+    public Optional<Path> stateDirectory() {
+        String state = environment("XDG_STATE_HOME");
+        String home = environment("HOME");
+        if (state.startsWith("/")) {
+            return Optional.of(Path.of(state, "neurocache").normalize());
+        }
+        return home.startsWith("/")
+                ? Optional.of(Path.of(home, STATE_IN_HOME).normalize())
+                : Optional.empty();
     }
 
     /** Returns whether the arguments name sites, as when a person starts the node. */

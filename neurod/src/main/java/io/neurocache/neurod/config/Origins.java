@@ -129,4 +129,9 @@ public record Origins(
                 + (listener.publicPort() == 0 ? "" : ", public port " + listener.publicPort())
                 + (proxies == 0 ? "" : ", PROXY protocol from " + proxies + " ranges");
     }
+
+    /** Returns the routes for a node that binds the {@link #listeners} of the sites. */
+    public Routes routesWithListeners() {
+        return listeners.isEmpty() ? routes : routes.withSiteListeners();
+    }
 }

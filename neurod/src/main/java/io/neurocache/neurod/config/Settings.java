@@ -79,7 +79,7 @@ public record Settings(
 
     public static final String TLS_DIRECTORY = "tls";
 
-    /** The secret in the data directory, for a node that is not given one. */
+    /** The name of the generated secret, for a node that is not given one. */
     public static final String SECRET_FILE = "secret";
 
     static final String SLAB_FILE = "slab.dat";
@@ -93,16 +93,8 @@ public record Settings(
         return new SettingsReader(options).read();
     }
 
-    /**
-     * Returns why this node cannot use the content of origins.yaml; empty if it can. Nodes of a
-     * cluster share private keys in the Raft log, where a secret protects them, and those that the
-     * nodes of a nodes.yaml generate differ.
-     */
+    /** Returns why this node cannot use the content of origins.yaml; empty if it can. */
     public String reject(Origins origins) {
-        if (origins.acme() != null && nodes.size() > 1 && raftSecurity.secret() == null) {
-            return "acme in a cluster needs --raft-secret-file, with which the nodes encrypt the"
-                    + " private keys that they share";
-        }
         List<Routes.Listed> routes = origins.routes().all();
         boolean hasPrice =
                 routes.stream().anyMatch(each -> !each.route().get(RouteKey.PRICE).isFree());
@@ -192,9 +184,18 @@ public record Settings(
         return files;
     }
 
+    /**
+     * Returns the file with the cluster's secret. Unless the operator has named one, it is
+     * generated: in the data directory, or once for all nodes of a nodes.yaml. Those are then on
+     * loopback, and recognize each other because only their user can read the file.
+     */
     public Path secretFile() {
-        return Objects.requireNonNullElse(
-                raftSecurity.secret(), dataDirectory.resolve(SECRET_FILE));
+        if (raftSecurity.secret() != null) {
+            return raftSecurity.secret();
+        }
+        Path ofUser = Path.of(System.getProperty("user.home"), Options.STATE_IN_HOME);
+        return (nodes.size() > 1 ? options.stateDirectory().orElse(ofUser) : dataDirectory)
+                .resolve(SECRET_FILE);
     }
 
     /** Reads the secret and the certificates of the Raft port. The result always has a secret. */
@@ -204,7 +205,8 @@ public record Settings(
         if (files != null) {
             return new PortSecurity(secret, ClusterTls.read(files));
         }
-        return isRaftPlain() ? new PortSecurity(secret, null) : PortSecurity.ofNode(secret);
+        PortSecurity security = PortSecurity.ofNode(secret);
+        return admitsAnonymous() ? security.admittingAnonymous() : security;
     }
 
     /** Like {@link #readSecurity}, but keeps the one in use if a file has become unusable. */
@@ -224,10 +226,13 @@ public record Settings(
                 dataDirectory.resolve(TLS_DIRECTORY), secret.authority(), clock);
     }
 
-    private boolean isRaftPlain() {
-        return raftSecurity.secret() == null
-                && raftSecurity.tls() == null
-                && raftListen.isLoopback();
+    /** Returns whether both of the node's own ports listen on loopback. Sites do not count. */
+    public boolean isLoopbackOnly() {
+        return listen.isLoopback() && raftListen.isLoopback();
+    }
+
+    private boolean admitsAnonymous() {
+        return raftSecurity.secret() == null && raftSecurity.tls() == null && isLoopbackOnly();
     }
 
     /** Returns the active configuration in one line, for the log. */
@@ -243,7 +248,7 @@ public record Settings(
 
         line.append(" nodes=").append(Math.max(1, nodes.size()));
         line.append(" raft-listen=").append(raftListen);
-        line.append(" raft-security=").append(isRaftPlain() ? "none" : "mtls");
+        line.append(" raft-security=").append(admitsAnonymous() ? "mtls-or-anonymous" : "mtls");
         line.append(" edge-listen=").append(listen);
         line.append(" routes=").append(origins.routes().all().size());
         line.append(" drain-delay=").append(Units.formatDuration(drainDelay));

@@ -256,7 +256,7 @@ final class SettingsReader {
 
     /**
      * Returns the Raft listen address. Beyond loopback the nodes of a nodes.yaml must be given a
-     * secret, because each would generate another one, and reject the others' tokens.
+     * secret, because each host would generate another one.
      */
     private OwnPort raftPort(
             Nodes nodes, int id, @Nullable Path nodesFile, SecurityFiles security) {
@@ -283,17 +283,12 @@ final class SettingsReader {
         if (configured != null) {
             return configured.toAbsolutePath().normalize();
         }
-        String state = options.environment("XDG_STATE_HOME");
-        String home = options.environment("HOME");
-        // The XDG specification requires relative paths to be ignored.
-        if (!state.startsWith("/")) {
-            if (!home.startsWith("/")) {
-                reject(Flag.DATA_DIR, "required, because neither XDG_STATE_HOME nor HOME is set");
-                return Path.of("/");
-            }
-            state = home + "/.local/state";
+        Optional<Path> state = options.stateDirectory();
+        if (state.isEmpty()) {
+            reject(Flag.DATA_DIR, "required, because neither XDG_STATE_HOME nor HOME is set");
+            return Path.of("/");
         }
-        return Path.of(state, "neurocache", Integer.toString(id)).normalize();
+        return state.get().resolve(Integer.toString(id));
     }
 
     private CertificateSource certificates(Path dataDirectory) {

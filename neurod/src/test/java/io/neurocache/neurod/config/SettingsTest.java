@@ -1,6 +1,7 @@
 package io.neurocache.neurod.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -175,21 +176,31 @@ final class SettingsTest {
     }
 
     @Test
-    void certificatesForAClusterNeedASecret() throws Exception {
+    void theNodesOfAFileOnLoopbackShareTheSecretOfTheirUser() throws Exception {
         String nodes =
                 "nodes: [{ id: 1, raft: '127.0.0.1:7001' }, { id: 2, raft: '127.0.0.1:7002' }]";
         flag("--config", file("nodes.yaml", nodes).toString());
         flag("--id", "1");
         String origins = "{ acme: a@example.com, sites: { www.example.com: 'http://b' } }";
         flag("--origins", file("origins.yaml", origins).toString());
-        assertTrue(
-                errors().getFirst().contains("acme in a cluster needs --raft-secret-file"),
-                errors()::toString);
+        Settings first = read();
+        flag("--id", "2");
+        flag("--data-dir", "/elsewhere");
 
-        String secret = "a-secret-of-thirty-two-characters-or-more";
-        flag("--raft-secret-file", file("secret", secret).toString());
+        assertEquals(first.dataDirectory().resolveSibling("secret"), first.secretFile());
+        assertEquals(first.secretFile(), read().secretFile());
         assertEquals(
                 Set.of("www.example.com"), Objects.requireNonNull(read().origins().acme()).hosts());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--edge-listen", "--raft-listen"})
+    void oneOpenPortEndsTheRightsOfLoopbackOnBoth(String port) throws Exception {
+        assertTrue(read().isLoopbackOnly());
+        flag(port, "0.0.0.0:1234");
+
+        assertFalse(read().isLoopbackOnly());
+        assertTrue(read().describe().contains(" raft-security=mtls "));
     }
 
     @ParameterizedTest
@@ -415,7 +426,9 @@ final class SettingsTest {
                         " slab-size=1GiB eviction=ppo objective=hits prefetch-budget=25%"
                                 + " nodes=1 "),
                 line);
-        assertTrue(line.contains(" raft-listen=127.0.0.1:7000 raft-security=none "), line);
+        assertTrue(
+                line.contains(" raft-listen=127.0.0.1:7000 raft-security=mtls-or-anonymous "),
+                line);
         assertTrue(line.contains(" edge-listen=127.0.0.1:8080 "), line);
         assertTrue(line.contains(" idle-timeout=1m "), line);
     }

@@ -28,6 +28,7 @@ final class TestEdge {
         EdgeConfig config =
                 new EdgeConfig(
                         HostPort.parse("127.0.0.1:0"),
+                        true,
                         AccessToken.of("a-token-of-more-than-22-characters"),
                         Limits.DEFAULTS);
         SlabConfig slab = SlabConfig.of(folder.resolve("slab"), SLAB_BYTES);

@@ -3,12 +3,11 @@ package io.neurocache.neurod.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.Sha256;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply.PurgeCount;
-import io.neurocache.cluster.client.ClientConfig;
-import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.TokenList;
@@ -27,6 +26,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Sends a request for every kind of path, from near and far, with every scope of token. */
 class AccessIT {
     private static final List<String> SCOPES = List.of("read", "purge", "admin");
+    private static final Set<String> OPEN_TO_LOOPBACK =
+            Set.of(
+                    "GET /metrics",
+                    "GET /metrics.json",
+                    "PUT /cache/b",
+                    "DELETE /cache/a",
+                    "POST /purge",
+                    "GET /purge/1");
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -73,9 +82,8 @@ class AccessIT {
         return "a-secret-for-" + id;
     }
 
-    private static RaftClient client() {
-        Endpoint endpoint = new Endpoint("127.0.0.1", node.raftPort());
-        return new RaftClient(new ClientConfig(List.of(endpoint), Duration.ofSeconds(30)));
+    private static RaftClient client() throws IOException {
+        return node.raftClient(Duration.ofSeconds(30));
     }
 
     /** Changes the tokens as neuroctl does: when the purge returns, all nodes use them. */
@@ -157,6 +165,8 @@ class AccessIT {
         "POST, /admin/session, read",
         "DELETE, /cache/a, purge",
         "POST, /purge, purge",
+        "GET, /purge/1, purge",
+        "POST, /admin/link, read",
         "PUT, /cache/b, admin",
         "PUT, /admin/config, admin",
         "POST, /admin/annotations, purge",
@@ -167,11 +177,14 @@ class AccessIT {
     })
     void everyPathNeedsItsScope(String method, String path, String needed) throws Exception {
         for (String scope : List.of("", "read", "purge", "admin")) {
-            assertAllowed(true, status(method, path, false, scope), "here with " + scope);
             boolean isAllowed =
                     needed.isEmpty()
                             || (!scope.isEmpty()
                                     && SCOPES.indexOf(scope) >= SCOPES.indexOf(needed));
+            assertAllowed(
+                    isAllowed || OPEN_TO_LOOPBACK.contains(method + " " + path),
+                    status(method, path, false, scope),
+                    "here with " + scope);
             int status = status(method, path, true, scope);
             assertAllowed(isAllowed, status, "remote with " + scope);
             if (!isAllowed) {
@@ -254,5 +267,18 @@ class AccessIT {
     void aTokenOfAnotherAuthorityIsNotValid(String authority) throws Exception {
         replace(tokens.with(token("planted", "admin", authority)));
         assertEquals(401, status("GET", "/metrics.json", true, "planted"));
+    }
+
+    @Test
+    void neuroctlFindsTheTokenForBothPortsButAnotherUserHasNone() throws Exception {
+        String raft = "--endpoints=127.0.0.1:" + node.raftPort();
+        Map<String, String> owner = Map.of("NEURO_TIMEOUT", "1m");
+        Map<String, String> other =
+                Map.of("NEURO_TIMEOUT", "1m", "XDG_STATE_HOME", folder.resolve("other").toString());
+
+        assertTrue(node.neuroctl(owner, 0, "get", "neurocache/tokens", raft).contains("purge"));
+        assertTrue(node.neuroctl(owner, 0, "ui", raft).contains("/ui/#code=nc_"));
+        node.neuroctl(other, 0, "put", "alpha", "123", raft);
+        node.neuroctl(other, 5, "get", "neurocache/tokens", raft);
     }
 }

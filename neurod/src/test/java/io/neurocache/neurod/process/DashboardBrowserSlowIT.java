@@ -42,6 +42,7 @@ class DashboardBrowserSlowIT {
                             .redirectErrorStream(true)
                             .redirectOutput(log.toFile());
             script.environment().put("NEURO_EDGES", each(cluster, "http://127.0.0.1:%d"));
+            script.environment().put("NEURO_TOKEN", cluster.secret().adminTokens().getFirst());
             script.environment().put("NEURO_PIDS", pids(cluster));
             Process running = script.start();
             try {

@@ -50,7 +50,7 @@ class DashboardIT {
     }
 
     private HttpRequest.Builder request(NeurodProcess node, String path) {
-        return HttpRequest.newBuilder(node.uri(path));
+        return node.request(path);
     }
 
     private HttpResponse<byte[]> send(HttpRequest.Builder request) throws Exception {
@@ -116,7 +116,9 @@ class DashboardIT {
         try (NeurodProcess node = start("--origins", origins.toString())) {
             assertEquals(502, send(request(node, "/")).statusCode());
             HttpResponse<byte[]> page =
-                    send(request(node, "/ui/cache").header("Sec-Fetch-Site", "none"));
+                    send(
+                            HttpRequest.newBuilder(node.uri("/ui/cache"))
+                                    .header("Sec-Fetch-Site", "none"));
             assertEquals(
                     "http://neurocache-ui.localhost:" + node.port() + "/ui/cache",
                     field(page, "location"));
@@ -125,7 +127,7 @@ class DashboardIT {
 
     /** Creates a request that a proxy on this machine forwards, which does not count as local. */
     private HttpRequest.Builder forwarded(NeurodProcess node, String path) {
-        return request(node, path).header("X-Forwarded-For", "192.0.2.1");
+        return HttpRequest.newBuilder(node.uri(path)).header("X-Forwarded-For", "192.0.2.1");
     }
 
     @Test

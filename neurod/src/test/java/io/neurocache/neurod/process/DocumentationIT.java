@@ -3,6 +3,7 @@ package io.neurocache.neurod.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -89,7 +90,7 @@ class DocumentationIT {
     @Test
     void theNodePrintsItsDashboardAndThatTheHomePageIsCached() {
         assertTrue(
-                node.log().contains("Dashboard    http://127.0.0.1:" + node.port() + "/ui/"),
+                node.log().contains("Dashboard    http://127.0.0.1:" + node.port() + "/ui/#code="),
                 node.log());
         assertTrue(node.log().contains("Home page    Cached. It is fresh"), node.log());
     }
@@ -216,5 +217,25 @@ class DocumentationIT {
                 NeurodProcess.start(data, site, "--listen", "127.0.0.1:0", "--log-level", "info");
         started.await(() -> started.log().contains("Home page"), "the home page is checked");
         return started;
+    }
+
+    @Test
+    void thePrintedLinkSignsInOnce() throws Exception {
+        Matcher code = Pattern.compile("Dashboard +\\S+#code=(\\S+)").matcher(node.log());
+        assertTrue(code.find(), node.log());
+        String[] bearer = {"Authorization", "Bearer " + code.group(1)};
+
+        assertEquals(401, node.send("GET", "/admin/config", new byte[0], bearer).statusCode());
+        assertEquals(204, node.send("POST", "/admin/session", new byte[0], bearer).statusCode());
+        assertEquals(401, node.send("POST", "/admin/session", new byte[0], bearer).statusCode());
+    }
+
+    @Test
+    void theOwnPortServesTheSiteOnlyWithAToken() throws Exception {
+        for (String path : List.of("/index.html", "/cache/index.html")) {
+            assertNotEquals(200, node.get(path).statusCode(), path);
+        }
+        String url = "http://" + site + "/index.html";
+        assertTrue(node.neuroctl(folder.resolve("data"), 0, "cache", "get", url).contains(PAGE));
     }
 }

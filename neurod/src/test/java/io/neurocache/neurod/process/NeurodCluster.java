@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.cluster.client.Relay;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.server.FreePorts;
 import io.neurocache.edge.testing.EdgeRig;
@@ -199,12 +200,34 @@ final class NeurodCluster implements AutoCloseable {
 
     /** Returns a client that uses all nodes. */
     RaftClient client(Duration timeout) {
-        return new RaftClient(new ClientConfig(endpoints, timeout, security));
+        return client(endpoints, timeout);
     }
 
     /** Returns a client that contacts one node first and follows its redirects. */
     RaftClient clientOf(int index, Duration timeout) {
-        return new RaftClient(new ClientConfig(List.of(endpoints.get(index)), timeout, security));
+        return client(List.of(endpoints.get(index)), timeout);
+    }
+
+    /** Without a given secret, the client presents a certificate only where it needs one. */
+    private RaftClient client(List<Endpoint> servers, Duration timeout) {
+        Relay asOperator =
+                (server, request, left) ->
+                        Relay.direct(PortSecurity.ofOperator(secret()))
+                                .exchange(server, request, left);
+        return new RaftClient(
+                new ClientConfig(
+                        servers,
+                        timeout,
+                        security,
+                        null,
+                        security.tls() == null ? asOperator : null));
+    }
+
+    /** Returns the secret of the nodes, which they have generated unless they were given one. */
+    SharedSecret secret() throws IOException {
+        return security.tls() == null
+                ? SharedSecret.read(NeurodProcess.STATE_HOME.resolve("neurocache/secret"))
+                : security.requireSecret();
     }
 
     /** Returns the status of a node. */

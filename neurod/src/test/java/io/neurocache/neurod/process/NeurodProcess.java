@@ -9,7 +9,12 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply.CachedObject;
 import io.neurocache.cluster.admin.AdminReply.Top;
+import io.neurocache.cluster.client.ClientConfig;
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.raft.auth.PortSecurity;
+import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.raft.testing.Subprocess;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -54,7 +59,16 @@ final class NeurodProcess implements AutoCloseable {
      */
     static final String ALL_COMPILERS = "-XX:TieredStopAtLevel=4";
 
+    /**
+     * Replaces the user's own, in which nodes register and those of a nodes.yaml share a secret.
+     */
+    static final Path STATE_HOME = Path.of("target", "state").toAbsolutePath();
+
+    /** The paths that may need a token on loopback, too. */
+    private static final Pattern NEEDS_TOKEN = Pattern.compile("/(admin/|wire|ui|metrics|purge)");
+
     private final Process process;
+    private final Path data;
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
     private final Queue<Long> electionNanos = new ConcurrentLinkedQueue<>();
     private final Thread logReader;
@@ -67,7 +81,8 @@ final class NeurodProcess implements AutoCloseable {
     private volatile int port;
     private volatile int raftPort;
 
-    private NeurodProcess(Process process) {
+    private NeurodProcess(Process process, Path data) {
+        this.data = data;
         this.process = process;
         this.logReader = Thread.ofVirtual().name("neurod-log").start(this::readLog);
     }
@@ -117,7 +132,11 @@ final class NeurodProcess implements AutoCloseable {
         ProcessBuilder builder = Subprocess.builder(command).redirectErrorStream(true);
         // Prefetching is off by default, because it would affect counters.
         builder.environment().put("NEURO_PREFETCH_BUDGET", "0");
-        return new NeurodProcess(builder.start());
+        builder.environment().put("XDG_STATE_HOME", STATE_HOME.toString());
+        int data = command.indexOf("--data-dir");
+        return new NeurodProcess(
+                builder.start(),
+                data < 0 ? STATE_HOME.resolve("neurocache/1") : Path.of(command.get(data + 1)));
     }
 
     private static boolean isJvmOption(String option) {
@@ -251,17 +270,38 @@ final class NeurodProcess implements AutoCloseable {
         return send("POST", path, json.getBytes(UTF_8));
     }
 
-    /** Sends a request. The fields are names and values in turn. */
+    /** Sends a request. The fields are names and values in turn. See {@link #request}. */
     HttpResponse<byte[]> send(String method, String path, byte[] body, String... fields)
             throws IOException, InterruptedException {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(uri(path))
-                        .timeout(DEADLINE)
-                        .method(method, BodyPublishers.ofByteArray(body));
+                List.of(fields).contains("Authorization")
+                        ? HttpRequest.newBuilder(uri(path))
+                        : request(path);
+        request.timeout(DEADLINE).method(method, BodyPublishers.ofByteArray(body));
         if (fields.length > 0) {
             request.headers(fields);
         }
         return client.send(request.build(), BodyHandlers.ofByteArray());
+    }
+
+    /** Begins a request, with the node's token unless the path is a page, an object or /health. */
+    HttpRequest.Builder request(String path) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri(path));
+        return isReady() && NEEDS_TOKEN.matcher(path).lookingAt()
+                ? request.header("Authorization", "Bearer " + token())
+                : request;
+    }
+
+    /** Returns the node's own token. The node must have been ready. */
+    String token() {
+        return assertDoesNotThrow(() -> Files.readString(data.resolve("token"))).strip();
+    }
+
+    /** Returns a client of a node that has generated its own secret, with all rights. */
+    RaftClient raftClient(Duration timeout) throws IOException {
+        PortSecurity operator = PortSecurity.ofOperator(SharedSecret.read(data.resolve("secret")));
+        List<Endpoint> own = List.of(new Endpoint("127.0.0.1", raftPort));
+        return new RaftClient(new ClientConfig(own, timeout, operator));
     }
 
     /** Returns the URI of a path. Before the node is ready, nothing listens there. */
@@ -337,6 +377,12 @@ final class NeurodProcess implements AutoCloseable {
 
     /** Runs neuroctl as on the host of this node, and returns what it prints. */
     String neuroctl(Path data, int exitCode, String... arguments) throws Exception {
+        return neuroctl(Map.of("NEURO_DATA_DIR", data.toString()), exitCode, arguments);
+    }
+
+    /** Runs neuroctl with these variables, and returns what it prints. */
+    String neuroctl(Map<String, String> variables, int exitCode, String... arguments)
+            throws Exception {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
         command.addAll(
@@ -345,7 +391,8 @@ final class NeurodProcess implements AutoCloseable {
         command.addAll(List.of(arguments));
 
         ProcessBuilder builder = Subprocess.builder(command).redirectErrorStream(true);
-        builder.environment().put("NEURO_DATA_DIR", data.toString());
+        builder.environment().put("XDG_STATE_HOME", STATE_HOME.toString());
+        builder.environment().putAll(variables);
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertEquals(exitCode, process.waitFor(), () -> output + log());

@@ -84,7 +84,9 @@ final class PackagedNeurod {
             command.addAll(List.of("--edge-listen", "127.0.0.1:0", "--raft-listen", "127.0.0.1:0"));
             String data = BUILD.resolve("archive-data").toString();
             command.addAll(List.of("--data-dir", data, "--slab-size", "64m"));
-            Process node = Subprocess.builder(command).redirectErrorStream(true).start();
+            ProcessBuilder builder = Subprocess.builder(command).redirectErrorStream(true);
+            builder.environment().put("XDG_STATE_HOME", NeurodProcess.STATE_HOME.toString());
+            Process node = builder.start();
             try (var lines = node.inputReader(UTF_8)) {
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                     if (line.contains(" ready on ")) {

@@ -23,6 +23,7 @@ final class WireReader implements AutoCloseable {
     private static final int MAX_EVENTS = 100_000;
 
     private final InetSocketAddress address;
+    private final String credentials;
     private final String query;
     private Socket socket = new Socket();
     private BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, UTF_8));
@@ -37,8 +38,9 @@ final class WireReader implements AutoCloseable {
     record Event(String type, long id, String data) {}
 
     /** Opens a stream. */
-    WireReader(InetSocketAddress address, String query) throws IOException {
-        this.address = address;
+    WireReader(NeurodProcess node, String query) throws IOException {
+        this.address = node.address();
+        this.credentials = "Authorization: Bearer " + node.token() + "\r\n";
         this.query = query;
         connect();
     }
@@ -49,7 +51,12 @@ final class WireReader implements AutoCloseable {
         socket.connect(address);
         String resumes = lastId < 0 ? "" : "Last-Event-ID: " + lastId + "\r\n";
         String request =
-                "GET /wire" + query + " HTTP/1.1\r\nHost: localhost\r\n" + resumes + "\r\n";
+                "GET /wire"
+                        + query
+                        + " HTTP/1.1\r\nHost: localhost\r\n"
+                        + credentials
+                        + resumes
+                        + "\r\n";
         OutputStream out = socket.getOutputStream();
         out.write(request.getBytes(UTF_8));
         lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));

@@ -45,7 +45,7 @@ class WireSlowIT {
             AtomicBoolean isOver = new AtomicBoolean();
             Thread load = Thread.ofVirtual().start(() -> load(cluster, isOver));
             List<Event> read = new ArrayList<>();
-            try (WireReader reader = new WireReader(node.address(), "")) {
+            try (WireReader reader = new WireReader(node, "")) {
                 assertEquals("snapshot", reader.next().type());
                 for (int drop = 0; drop < DROPS; drop++) {
                     for (int i = 0; i < 10 + drop; i++) {
@@ -84,7 +84,7 @@ class WireSlowIT {
         try (NeurodCluster cluster = NeurodCluster.start(folder, 3)) {
             int leader = cluster.awaitLeader();
             NeurodProcess other = cluster.node((leader + 1) % 3);
-            try (WireReader reader = new WireReader(other.address(), "?types=leader,node-down")) {
+            try (WireReader reader = new WireReader(other, "?types=leader,node-down")) {
                 reader.next();
 
                 cluster.node(leader).kill();
@@ -172,7 +172,7 @@ class WireSlowIT {
                 List.of(),
                 history(node, traffic).stream().filter(line -> line.contains("\"src\":")).toList());
 
-        try (WireReader reader = new WireReader(node.address(), traffic)) {
+        try (WireReader reader = new WireReader(node, traffic)) {
             reader.until(
                     event -> event.type().equals("slab") && event.data().contains("\"base\":0,"));
             other.put("/cache/watched", BODY);
@@ -251,7 +251,7 @@ class WireSlowIT {
             }
             long before = node.metric("memory_anonymous_bytes");
             List<Socket> silent = new ArrayList<>();
-            try (WireReader reader = new WireReader(node.address(), "")) {
+            try (WireReader reader = new WireReader(node, "")) {
                 for (int i = 0; i < SILENT_READERS; i++) {
                     Socket socket = new Socket();
                     silent.add(socket);
@@ -259,7 +259,8 @@ class WireSlowIT {
                     socket.connect(node.address());
                     socket.getOutputStream()
                             .write(
-                                    "GET /wire?after=1 HTTP/1.1\r\nHost: localhost\r\n\r\n"
+                                    "GET /wire?after=1 HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer %s\r\n\r\n"
+                                            .formatted(node.token())
                                             .getBytes(UTF_8));
                 }
                 for (int i = 0; i < 2_000; i++) {
@@ -276,7 +277,7 @@ class WireSlowIT {
                 }
             }
             // Open streams do not delay the shutdown.
-            try (WireReader reader = new WireReader(node.address(), "")) {
+            try (WireReader reader = new WireReader(node, "")) {
                 reader.next();
 
                 node.stop();

@@ -106,6 +106,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                 new EdgeCore(
                         new EdgeConfig(
                                 address(),
+                                false,
                                 AccessToken.of(TOKEN),
                                 life.plan().hasFilms()
                                         ? new Limits(Map.of(Limit.MAX_BODY, Film.SLICE_BYTES))

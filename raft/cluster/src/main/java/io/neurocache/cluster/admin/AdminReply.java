@@ -15,6 +15,13 @@ public interface AdminReply {
      */
     record Session(String scope, String ca) {}
 
+    /**
+     * {@code /admin/link}: a link that signs in to the dashboard once.
+     *
+     * @param path what follows the node's host and port in the link
+     */
+    record Link(String path) {}
+
     /** {@code /admin/origins}: the active routes, in their order. */
     record Routes(List<Route> routes) {}
 

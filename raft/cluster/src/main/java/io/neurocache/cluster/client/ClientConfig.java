@@ -14,9 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the timeout of a call including redirects and retries; 1 ms to an hour
  * @param security the secret and certificates to authenticate with
  * @param relay carries all requests; null to connect to the Raft ports
+ * @param fallback carries the requests that a Raft port rejects for lack of a credential; null to
+ *     let them fail
  */
 public record ClientConfig(
-        List<Endpoint> endpoints, Duration timeout, PortSecurity security, @Nullable Relay relay) {
+        List<Endpoint> endpoints,
+        Duration timeout,
+        PortSecurity security,
+        @Nullable Relay relay,
+        @Nullable Relay fallback) {
     /** The maximum number of endpoints; no Raft cluster has more servers. */
     public static final int MAX_ENDPOINTS = 64;
 
@@ -27,7 +33,7 @@ public record ClientConfig(
     }
 
     public ClientConfig(List<Endpoint> endpoints, Duration timeout, PortSecurity security) {
-        this(endpoints, timeout, security, null);
+        this(endpoints, timeout, security, null, null);
     }
 
     public ClientConfig {

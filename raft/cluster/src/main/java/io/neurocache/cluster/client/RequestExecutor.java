@@ -119,17 +119,7 @@ final class RequestExecutor implements AutoCloseable {
             throws IOException {
         Relay relay = config.relay();
         if (relay != null) {
-            current = endpoint;
-            round.sent = true;
-            try {
-                Duration left = Duration.ofNanos(deadline - System.nanoTime());
-                return relay.exchange(endpoint, request, left);
-            } catch (Relay.NotSentException e) {
-                round.sent = false;
-                throw e;
-            } finally {
-                round.reached |= round.sent;
-            }
+            return relay(relay, endpoint, deadline, round);
         }
         Connection open = connection;
         if (open == null || !open.isOpen() || !endpoint.equals(current)) {
@@ -140,7 +130,28 @@ final class RequestExecutor implements AutoCloseable {
         }
         round.reached = true;
         round.sent = true;
-        return open.exchange(request, deadline);
+        Reply reply = open.exchange(request, deadline);
+        Relay fallback = config.fallback();
+        if (fallback == null || !reply.hasCode(ErrorCode.UNAUTHORIZED)) {
+            return reply;
+        }
+        close(); // A port that requires TLS has closed the connection.
+        return relay(fallback, endpoint, deadline, round);
+    }
+
+    private Reply relay(Relay relay, Endpoint endpoint, long deadline, Round round)
+            throws IOException {
+        current = endpoint;
+        round.sent = true;
+        try {
+            Duration left = Duration.ofNanos(deadline - System.nanoTime());
+            return relay.exchange(endpoint, round.request, left);
+        } catch (Relay.NotSentException e) {
+            round.sent = false;
+            throw e;
+        } finally {
+            round.reached |= round.sent;
+        }
     }
 
     @Override

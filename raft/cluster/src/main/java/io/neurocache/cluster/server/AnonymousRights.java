@@ -19,7 +19,7 @@ final class AnonymousRights {
             new Reply.Failed(
                     ErrorCode.UNAUTHORIZED,
                     "this request needs a credential; without one, a client may only use keys"
-                            + " outside neurocache/, purge, and read the status");
+                            + " outside neurocache/, purge, and check this node's health");
 
     private AnonymousRights() {}
 

@@ -34,7 +34,11 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        memory.open(ctx.channel(), ctx::close);
+        memory.open(
+                ctx.channel(),
+                () -> {
+                    var _ = ctx.close();
+                });
     }
 
     @Override

@@ -1,0 +1,104 @@
+package io.neurocache.edge.cache;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.config.Site;
+import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.VirtualEdge;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a client without a token gets at the node's own port. */
+class OwnPortTest {
+    private static final String PAGE = "of the origin";
+    private static final String HOST = "www.example.com";
+    private static final String TOKEN = "Authorization: Bearer " + EdgeRig.TOKEN;
+
+    @TempDir Path folder;
+
+    private static Routes site(String host, boolean servesHttp, FakeOrigin origin) {
+        Rule rule = Rules.of(Glob.of("**"), List.of(origin.address()));
+        Site site = new Site(List.of(host), servesHttp, false, List.of(rule));
+        return new Routes(new HostMap<>(Map.of(host, site)), List.of(), List.of());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {HOST, HostMap.ANY})
+    void aSiteWithListenersIsServedOnlyToPeersAndOperators(String host) throws Exception {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(PAGE));
+                VirtualEdge rig =
+                        VirtualEdge.start(folder, site(host, true, origin).withSiteListeners())) {
+            assertTrue(rig.ask("GET", HOST, "/a", TOKEN).contains(PAGE));
+            var request = new RequestHead("GET", "http", HOST, "/a", Fields.EMPTY);
+            long route = rig.edge().routes().match(HOST, UrlPath.of("/a"), request).identity();
+            String peer = rig.expectPeer(route);
+            assertTrue(rig.ask("GET", HOST, "/a", peer).contains(PAGE));
+
+            String forgedPeer = peer.replaceFirst("key=:.{4}", "key=:AAAA");
+            String forgedToken = "Authorization: Bearer nc_" + "a".repeat(43);
+            for (String field : List.of("X-Forwarded-Proto: https", forgedPeer, forgedToken)) {
+                for (String method : List.of("GET", "POST")) {
+                    assertTrue(
+                            rig.ask(method, HOST, "/a", field).startsWith("HTTP/1.1 421"), field);
+                }
+            }
+            assertFalse(rig.ask("GET", HOST, "/").contains(PAGE));
+        }
+    }
+
+    @Test
+    void anHttpsSiteWithListenersIsNotServedInClearTextEvenWithAToken() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(PAGE));
+                VirtualEdge rig =
+                        VirtualEdge.start(folder, site(HOST, false, origin).withSiteListeners())) {
+            assertTrue(rig.ask("GET", HOST, "/a", TOKEN).startsWith("HTTP/1.1 421"));
+        }
+    }
+
+    @Test
+    void withoutATokenAKeyReachesUploadsButNoPageOfTheDefaultSite() throws Exception {
+        String fresh = "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: 13\r\n\r\n";
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(fresh + PAGE));
+                VirtualEdge rig = VirtualEdge.start(folder, site(HostMap.ANY, true, origin))) {
+            assertEquals(404, rig.get("/cache/a").statusCode());
+            assertEquals(List.of(), origin.requests());
+
+            assertTrue(rig.ask("GET", HOST, "/cache/a", TOKEN).contains(PAGE));
+            assertTrue(rig.ask("GET", HOST, "/cache/a", TOKEN).contains("; hit"));
+            assertEquals(404, rig.get("/cache/a").statusCode(), "nor its stored copy");
+
+            assertEquals(201, rig.send("PUT", "/cache/b", "upload").statusCode());
+            assertEquals("upload", rig.get("/cache/b").body());
+            assertEquals(PAGE, rig.get("/b").body());
+        }
+    }
+
+    @Test
+    void anUploadRunsNoScript() throws Exception {
+        try (VirtualEdge rig = VirtualEdge.start(folder, Routes.NONE)) {
+            String policy = "Content-Security-Policy";
+            rig.send("PUT", "/cache/a.html", "<script>1</script>", policy, "script-src *");
+
+            assertEquals(List.of("sandbox"), rig.get("/cache/a.html").headers().allValues(policy));
+            assertEquals(
+                    List.of("sandbox"),
+                    rig.get("/cache/a.html", "Range", "bytes=0-").headers().allValues(policy));
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.neurocache.neuroctl.command;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.neurocache.cluster.client.Endpoint;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A node on this host whose data directory this user may read. Its token ends with its process, so
+ * it is of no use to a program that takes the node's port later. While the node runs, the token
+ * must go to no other address, because any user of the host may listen there.
+ *
+ * @param address where to connect to its edge, as HOST:PORT
+ * @param edge the address to which its edge is bound, which may be a wildcard
+ * @param raft the same for its Raft port
+ */
+record LocalNode(String address, Endpoint edge, Endpoint raft, String token, Instant started) {
+    static final String TOKEN_FILE = "local-token";
+
+    private static final int MAX_FILE_BYTES = 1024;
+
+    /**
+     * Returns the node of a data directory and the nodes that this user has started. The latest
+     * comes first, because a node that has stopped still lists its addresses.
+     */
+    static List<LocalNode> findAll(Path dataDirectory, Map<String, String> environment) {
+        return Stream.concat(Stream.of(dataDirectory), registered(environment).stream())
+                .flatMap(directory -> of(directory).stream())
+                .sorted(Comparator.comparing(LocalNode::started).reversed())
+                .toList();
+    }
+
+    /** Each node links to its data directory from the state directory of its user. */
+    private static List<Path> registered(Map<String, String> environment) {
+        String state = environment.getOrDefault("XDG_STATE_HOME", "");
+        if (!state.startsWith("/")) {
+            state = environment.getOrDefault("HOME", "") + "/.local/state";
+        }
+        try (Stream<Path> links = Files.list(Path.of(state, "neurocache", "nodes"))) {
+            return links.flatMap(link -> target(link).stream()).toList();
+        } catch (IOException _) {
+            return List.of(); // This user has never started a node.
+        }
+    }
+
+    /** Another user may have created a directory in the place of one that was deleted. */
+    private static Optional<Path> target(Path link) {
+        try {
+            Path directory = link.toRealPath();
+            boolean isOwn =
+                    Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS)
+                            .equals(Files.getOwner(link, LinkOption.NOFOLLOW_LINKS));
+            return isOwn ? Optional.of(directory) : Optional.empty();
+        } catch (IOException _) {
+            return Optional.empty(); // The directory was deleted.
+        }
+    }
+
+    private static Optional<LocalNode> of(Path directory) {
+        // A starting node writes the token last. Reading it first never pairs it with old
+        // addresses.
+        String token = read(directory, TOKEN_FILE);
+        try {
+            List<Endpoint> bound = Endpoint.list(read(directory, "bound"));
+            if (token.isEmpty() || bound.size() != 2) {
+                return Optional.empty();
+            }
+            Instant started = Files.getLastModifiedTime(directory.resolve(TOKEN_FILE)).toInstant();
+            String address = read(directory, "address");
+            return Optional.of(new LocalNode(address, bound.get(0), bound.get(1), token, started));
+        } catch (IOException | IllegalArgumentException _) {
+            return Optional.empty(); // No node has run there.
+        }
+    }
+
+    /**
+     * Returns the text of a small file in a data directory; empty if it cannot be read. Follows no
+     * link, by which the node's user could make root send any file as the token.
+     */
+    static String read(Path directory, String name) {
+        Path file = directory.resolve(name);
+        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+            return new String(in.readNBytes(MAX_FILE_BYTES), UTF_8).strip();
+        } catch (IOException _) {
+            return ""; // No node has its data there, or it belongs to another user.
+        }
+    }
+
+    boolean hasEdgeAt(InetSocketAddress target) throws IOException {
+        return accepts(edge, target);
+    }
+
+    boolean hasRaftPortAt(Endpoint server) throws IOException {
+        // The ports are compared first, because resolving a name may take long.
+        return raft.port() == server.port()
+                && accepts(raft, new InetSocketAddress(server.host(), server.port()));
+    }
+
+    private static boolean accepts(Endpoint bound, InetSocketAddress target) throws IOException {
+        if (target.isUnresolved() || target.getPort() != bound.port()) {
+            return false;
+        }
+        InetAddress own = InetAddress.getByName(bound.host());
+        InetAddress other = target.getAddress();
+        boolean coversFamily = other instanceof Inet4Address || !(own instanceof Inet4Address);
+        return own.equals(other) || (own.isAnyLocalAddress() && coversFamily && isHere(other));
+    }
+
+    /** Returns whether an address belongs to this host. */
+    static boolean isHere(InetAddress address) throws IOException {
+        return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+    }
+
+    /** Hides the token. */
+    @Override
+    public String toString() {
+        return "LocalNode[" + address + "]";
+    }
+}
