@@ -32,7 +32,7 @@ final class AuthRequest implements OriginListener {
     /** Enough for a page to sign in. It is passed on without back-pressure. */
     private static final int MAX_BODY_BYTES = 256 << 10;
 
-    /** The service would take these for statements about its own request and response. */
+    /** Headers that the service would wrongly apply to its own request and response. */
     private static final List<String> NOT_FOR_SERVICE =
             List.of(
                     "Content-Length",

@@ -249,8 +249,8 @@ final class EdgeHandler implements ExchangeHandler {
     }
 
     /**
-     * Serves an object. If the rules are those of the site "*", its origin has that site's pages.
-     * Visitors must pass the rules all the same, but they only get uploads.
+     * Serves an object. If the rules of the site "*" apply to it, a miss would return a page of
+     * that site. So visitors must pass those rules, but they only get uploads.
      */
     private void readObject(Exchange exchange, String key) {
         Routes active = routes.get();
@@ -311,8 +311,9 @@ final class EdgeHandler implements ExchangeHandler {
     }
 
     /**
-     * Sends the visitors of a site to its own listeners, if it has any. Only those redirect to
-     * https, expect the PROXY protocol, and listen where the operator wants the site to be public.
+     * Serves a page at the node's own port, or responds to visitors with 421 if the sites have
+     * their own listeners. Only those listeners redirect to https, expect the PROXY protocol, and
+     * listen where the operator wants the site to be public.
      */
     private void handlePageAtOwnPort(Exchange exchange, UrlPath path) {
         RequestHead request = exchange.request();

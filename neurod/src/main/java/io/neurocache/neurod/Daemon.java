@@ -256,7 +256,7 @@ public final class Daemon {
                     var _ = channel.lock()) {
                 SharedSecret.createIfMissing(file);
             }
-            // Whoever comes later finds the secret, with or without the lock.
+            // A node that comes later finds the secret, with or without the lock.
             Files.deleteIfExists(lock);
         }
     }

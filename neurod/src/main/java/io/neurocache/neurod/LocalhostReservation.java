@@ -10,7 +10,7 @@ import java.nio.channels.SocketChannel;
 /**
  * Keeps other users from listening on {@code ::1} at the port of an edge on {@code 127.0.0.1}.
  * Browsers and curl try {@code ::1} first for {@code localhost} and the names below it, and would
- * hand tokens and sign-in codes to whoever listens there.
+ * hand tokens and sign-in codes to any program that listens there.
  */
 final class LocalhostReservation {
     private static final InetAddress IPV4 = InetAddress.ofLiteral("127.0.0.1");

@@ -338,7 +338,10 @@ final class Reloader {
                 && !text.equals(shared.stored());
     }
 
-    /** Reads all certificates again. One that cannot be read stays, and stops no other. */
+    /**
+     * Reads all certificates again. If one cannot be read, its host keeps the old one, and the
+     * others are still renewed.
+     */
     void renew() {
         renew(settings.renewSecurity(node.raft.security()));
     }

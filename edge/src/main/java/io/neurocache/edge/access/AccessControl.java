@@ -150,7 +150,7 @@ public final class AccessControl {
     /**
      * Decides whether a request has a token or a session with this scope.
      *
-     * @return null if it has
+     * @return null if it has one, and otherwise the reason for the denial
      */
     public @Nullable Denial check(Scope needed, RequestHead request) {
         if (isFromOtherSite(request) && !isForDashboard(request)) {
@@ -227,7 +227,7 @@ public final class AccessControl {
         return token == null ? null : signInLink(token);
     }
 
-    /** Returns such a link with the rights of the node's own token, for the user who started it. */
+    /** Returns a sign-in link with the rights of the node's own token. */
     public String ownSignInLink() {
         return signInLink(tokens.own);
     }
@@ -306,7 +306,7 @@ public final class AccessControl {
         return isPermitted || check(LoopbackRight.PURGE, request) == null;
     }
 
-    /** What a browser sends by itself does not show that its user wants a write. */
+    /** Returns false for a write that a page of another site has made a browser send. */
     private static boolean isFromOwnPage(RequestHead request) {
         return request.isRead() || !hasForeignOrigin(request);
     }

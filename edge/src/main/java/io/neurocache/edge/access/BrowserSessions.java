@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Both are signatures of the session's id and its token's hash. So a session is valid on every
  * node that has the signing key and accepts the token, for 12 hours. For each token, nodes keep the
- * ids of the last {@value #MAX_ENDED} sessions that logged out. With that many, the older sessions
- * of that token end, too. Logouts never affect the sessions of another token.
+ * ids of the last {@value #MAX_ENDED} sessions that logged out. Once there are that many, all older
+ * sessions of that token end, too. Logouts never affect the sessions of another token.
  */
 public final class BrowserSessions {
     /** The ids of all tokens of a cluster must fit into one value of the key-value store. */

@@ -15,7 +15,7 @@ final class SignInCodes {
     /** Links stay in terminals and logs, where others may find them later. */
     static final Duration LIFETIME = Duration.ofMinutes(15);
 
-    /** A further code replaces the oldest of the same token, and never that of another one. */
+    /** At this limit, a new code replaces the oldest code of the same token. */
     static final int MAX_PER_TOKEN = 8;
 
     private final InstantSource clock;
@@ -36,7 +36,7 @@ final class SignInCodes {
         if (earlier.size() == MAX_PER_TOKEN) {
             codes.remove(earlier.getFirst());
         }
-        // In the form of a token, a code is kept from origins and from clear text, too.
+        // A code looks like a token, so the edge never passes it on to an origin.
         String secret = AccessTokens.generate();
         codes.add(new Code(Sha256.hex(secret), token, clock.millis() + LIFETIME.toMillis()));
         return secret;

@@ -1,6 +1,6 @@
 /**
- * Access control for writes, purges and operator pages: local users, the bearer token and browser
- * sessions.
+ * Access control for writes, purges and operator pages: bearer tokens, browser sessions, and the
+ * rights of loopback clients.
  *
  * <p>Unless a class says otherwise, it is safe from any thread.
  */

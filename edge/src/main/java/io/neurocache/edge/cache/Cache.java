@@ -301,9 +301,9 @@ public final class Cache {
     }
 
     /**
-     * Returns whether a request has to be passed on unchanged, because a fill could fetch more than
-     * its client takes and that client is over its allowance. Counts the request if so. The
-     * requests of a peer are checked by that peer.
+     * Returns whether a request has to be passed on unchanged because its client is over its
+     * allowance, and counts the request if so. Call it where a fill could fetch more than the
+     * client reads. The requests of a peer are checked by that peer.
      */
     boolean deniesFill(Exchange exchange, CacheRequest request) {
         boolean isDenied = request.peer() == null && isOverAllowance(exchange);

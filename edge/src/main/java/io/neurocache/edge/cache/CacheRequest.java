@@ -198,7 +198,8 @@ public record CacheRequest(
 
     /**
      * Returns the request without the credentials that were not used to fetch a stored response.
-     * Its slices are fetched so, because everyone who gets the response gets them.
+     * The slices of that response must be fetched without them too, because the slices are served
+     * to its whole audience.
      */
     CacheRequest asGuestOf(StoredHead stored) {
         return with(head.withFields(stored.audience().asGuest(head.fields(), stored.fields())));

@@ -16,7 +16,8 @@ enum HitDecision {
     /** Validate it first. It may be served if the origin fails. */
     VALIDATE,
     /**
-     * Fetch it again. It may have been purged or be for others, so no 304 or error brings it back.
+     * Fetch it again. It may have been purged, or be meant for other visitors, so it must not be
+     * served after a 304 or in place of an error.
      */
     REFETCH,
     /** Remove it and treat the request as a miss. */

@@ -40,8 +40,9 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>A long URL is replaced by its digest ({@link LongUrls}).
- *   <li>An edge purges in rounds, at most one per second, and a large cluster has ten per second in
- *       all. Each round adds 2 KiB to the size of the names that may be sent, up to 64 KiB.
+ *   <li>An edge purges in rounds, at most one per second. In a large cluster, all edges together
+ *       run about ten rounds per second. Each round earns 2 KiB of credit for names, and up to 64
+ *       KiB of credit can be saved.
  *   <li>Clients take turns within a round. When too many keys wait, the client with the most loses
  *       one, so a flood neither delays nor displaces the invalidations of others.
  * </ul>
@@ -70,7 +71,7 @@ final class Invalidator {
      * @param client the client that caused it
      * @param key the key or {@link VariantName} that is invalid
      * @param target what kind of name the purge has
-     * @param name stands for the key in the purge
+     * @param name the name that represents the key in the purge
      */
     private record Pending(Object client, String key, Purge.Target target, String name) {
         /** Returns null if no purge can name the key. */
@@ -130,7 +131,10 @@ final class Invalidator {
                 VariantName.object(key), (_, count) -> count == 1 ? null : count - 1);
     }
 
-    /** Removes an object here at once, and purges it on all nodes in the turn of a client. */
+    /**
+     * Removes an object here at once, and queues its purge on all nodes in the name of the
+     * exchange's client.
+     */
     void remove(Exchange cause, String name) {
         unsettled.merge(VariantName.object(name), 1, Integer::sum);
         boolean isFound = false;

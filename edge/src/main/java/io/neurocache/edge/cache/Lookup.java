@@ -236,8 +236,8 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
 
     /**
      * Returns whether a response for guests may stand in for that of a member while the origin is
-     * failing. A peer gets none that is still to be compared, because it would take it for the
-     * origin's response to the member.
+     * failing. A peer never gets a response that has yet to be compared, because the peer would
+     * mistake it for the origin's response to the member.
      */
     private boolean mayReplaceErrors(StoredHead head) {
         return switch (head.audience().kind()) {
@@ -430,7 +430,10 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                         && (!Storability.mayCollapse(head) || cache.fills.isUncacheable(key())));
     }
 
-    /** Returns whether the client may not want the whole body, and may not have it fetched. */
+    /**
+     * Returns whether the client might not read the whole body and is over its allowance. Counts
+     * the request if so.
+     */
     private boolean isOverAllowance() {
         return (head().method().equals("HEAD")
                         || Conditional.mayGetPartialResponse(head().fields()))
@@ -462,7 +465,10 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         }
     }
 
-    /** Asks an upstream, but later or not at all if the client has abandoned many downloads. */
+    /**
+     * Runs an action that sends a request upstream. If the client has abandoned many downloads,
+     * delays the action or responds with 429 instead.
+     */
     private void afterDelay(Runnable ask) {
         long nanos = cache.delayNanos(exchange, request);
         if (nanos == 0) {

@@ -40,7 +40,7 @@ public final class LongUrls {
         return TAG_PREFIX + HexFormat.of().formatHex(digest, 0, DIGEST_BYTES);
     }
 
-    /** Returns whether a purge names only implicit tags, and so stands for a purge of keys. */
+    /** Returns whether a purge names only implicit tags, and so represents a purge of keys. */
     public static boolean areNamedBy(Purge purge) {
         return purge.target() == Purge.Target.TAGS
                 && purge.names().stream().allMatch(name -> name.startsWith(TAG_PREFIX));

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  *       cookies, and semicolons between parameters.
  * </ul>
  *
- * <p>A condition that asks for any cookie at all does not see the cookies that are {@linkplain
- * Credentials known to be harmless} in a GET or HEAD request. Otherwise an analytics script would
- * make every returning visitor meet it.
+ * <p>A condition that matches any cookie does not see the cookies that are {@linkplain Credentials
+ * known to be harmless} in a GET or HEAD request. Otherwise an analytics script would make every
+ * returning visitor meet it.
  *
  * <p>Takes linear time.
  *

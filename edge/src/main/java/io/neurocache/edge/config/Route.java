@@ -366,8 +366,9 @@ public final class Route {
     }
 
     /**
-     * Returns which cookies the cache and the origin see of a shared request. It is null if no rule
-     * names any. They then see all cookies except those that are known to be harmless.
+     * Returns which cookies the cache and the origin see of a shared request. Returns null if no
+     * rule names any. The cache and the origin then see all cookies except those that are known to
+     * be harmless.
      */
     public @Nullable CookieFilter cookieFilter() {
         return cookieFilter;

@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * the meantime. When the fill is over, the first of them starts the next one, whose response they
  * all may use ({@link #isFilledSince}). The origin gets one request at a time in both cases.
  *
- * <p>Guests and members, whose requests have credentials, never share a fill, because neither may
- * be able to use the response of the other. Members also wait for a running {@link GuestCheck}.
+ * <p>Guests never share a fill with members, whose requests have credentials, because the response
+ * to one might be unusable for the other. Members also wait for a running {@link GuestCheck}.
  *
  * <p>A fill is charged to its initiator's exchange, and waits for a connection like any request.
  * Those without an initiator share a {@link Budget} of {@code max-fills}.
@@ -439,7 +439,7 @@ public final class ActiveFills {
         return uncacheable.contains(key, clock.nanoTime());
     }
 
-    /** Returns the account of the bytes that fills have fetched for clients in vain. */
+    /** Returns the count of the bytes that were fetched for each client and not sent to it. */
     public OriginAllowance allowance() {
         return allowance;
     }

@@ -4,7 +4,8 @@ import io.neurocache.edge.rules.Slice;
 import java.net.InetAddress;
 
 /**
- * What one fill adds to the debt of the client that started it ({@link OriginAllowance}).
+ * The amount that one fill adds to the debt of the client that started it ({@link
+ * OriginAllowance}).
  *
  * <p>Bytes are charged as soon as their number is known, before they arrive, so that concurrent
  * requests cannot all pass the same check. The charge is corrected when the fill ends. Prefetches
@@ -15,8 +16,8 @@ import java.net.InetAddress;
  */
 final class FetchCharge {
     /**
-     * An estimate of what an origin has sent in vain when a response is canceled. A body up to this
-     * size is always stored, because passing it on would save nothing.
+     * An estimate of the bytes that are already in flight when a response is canceled. A body up to
+     * this size is always stored, because passing it on would save nothing.
      */
     static final long IN_FLIGHT_BYTES = 1 << 20;
 

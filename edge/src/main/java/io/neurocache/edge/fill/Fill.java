@@ -78,7 +78,7 @@ import org.jspecify.annotations.Nullable;
  * PurgeGuard}).
  *
  * <p>If only the credentials of the request keep its response from being stored, the fill starts a
- * {@link GuestCheck} and shows it the body that it relays.
+ * {@link GuestCheck} and passes the relayed body to that check.
  *
  * <p>Visitors do not join a prefetch. They retry when it has ended, or after a second, and from
  * then on it continues only for peers.
@@ -91,7 +91,7 @@ import org.jspecify.annotations.Nullable;
  * ends if new requests can no longer join, if too many such fills run, or if much of the body is
  * missing and no client has requested the object before.
  *
- * <p>What a fill fetches is charged to the client that started it ({@link FetchCharge}).
+ * <p>The bytes that a fill fetches are charged to the client that started it ({@link FetchCharge}).
  *
  * <p>Confined to one event loop, that of the initiator, except for the methods that say otherwise.
  */
@@ -216,7 +216,8 @@ final class Fill implements OriginListener {
     /**
      * Returns whether no confirmed purge can cover a stored response. Otherwise a 304 would bring
      * it back, as the origin's validators need not change with the content. Later purges meet the
-     * guard. A response that is closed to the request's credentials is of no use to it either.
+     * guard. A response that is closed to the request's credentials cannot be validated for this
+     * request either.
      */
     private boolean mayValidate(StaleResponse stale) {
         Cluster cluster = fills.cluster;

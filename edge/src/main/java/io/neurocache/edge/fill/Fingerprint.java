@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 
 /**
- * What is known of a response in order to compare it with another one for the same URL.
+ * The properties by which a response is compared with another one for the same URL.
  *
  * @param length the length of the whole body in bytes, or -1 if it is unknown
  * @param checksum the CRC-32C of the whole body; empty if the body has not passed through the edge

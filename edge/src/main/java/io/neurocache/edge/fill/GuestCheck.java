@@ -47,7 +47,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the event loop of the member's fill, except for {@link #defer}.
  */
 final class GuestCheck {
-    /** A longer body is compared by its validators if it has any, because it may take minutes. */
+    /**
+     * A longer body is compared by its validators, if it has any, because receiving it may take
+     * minutes.
+     */
     private static final long MAX_AWAITED_BYTES = 1024 * 1024;
 
     /** After an error of the origin, or a purge during the fetch, the next attempt may succeed. */
@@ -293,8 +296,8 @@ final class GuestCheck {
     }
 
     /**
-     * Has a request retry when the check has finished. Returns false if it is too late to wait for
-     * that. Called on the request's event loop.
+     * Makes a request wait, and retry when the check has finished. Returns false if it is too late
+     * to wait. Called on the request's event loop.
      */
     boolean defer(WaitingRequest request) {
         synchronized (this) {
@@ -339,7 +342,7 @@ final class GuestCheck {
         if (isAdmitted) {
             fills.uncacheable.remove(member.key());
         } else {
-            // The members who have waited send their own requests, and all at the same time.
+            // The members who have waited must now send their own requests in parallel.
             fills.markUncacheable(member, response.status());
         }
         fills.guestChecks.remove(member, this);

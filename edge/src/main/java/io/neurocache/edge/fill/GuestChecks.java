@@ -24,7 +24,7 @@ final class GuestChecks {
     private final ActiveFills fills;
     private final ConcurrentHashMap<String, GuestCheck> running = new ConcurrentHashMap<>();
 
-    /** The objects for which a guest's request has recently got nothing that could be stored. */
+    /** The objects whose response to a guest could recently not be stored. */
     private final UncacheableKeys paused = new UncacheableKeys();
 
     GuestChecks(ActiveFills fills) {
@@ -68,13 +68,16 @@ final class GuestChecks {
         return check;
     }
 
-    /** Has a request retry after the check for its object. Returns false if it need not wait. */
+    /**
+     * Makes a request wait for the running check of its object, and then retry. Returns false if it
+     * need not wait.
+     */
     boolean defer(WaitingRequest request) {
         GuestCheck check = running.get(name(request.key(), request.routeIdentity()));
         return check != null && check.defer(request);
     }
 
-    /** Makes way for the next check of an object. Has no effect the second time. */
+    /** Removes a check, so that the next one can start. Has no effect the second time. */
     void remove(FillRequest member, GuestCheck check) {
         running.remove(name(member.key(), member.routeIdentity()), check);
     }

@@ -11,14 +11,15 @@ import java.util.concurrent.atomic.AtomicLongArray;
  *
  * <p>A cache fetches more than a client takes: whole slices for a range, slices ahead of it, a
  * whole body for a conditional request, the rest of a download that was abandoned. Usually later
- * visitors profit from that, but a client can also use it to make an origin send gigabytes for a
+ * visitors benefit from that, but a client can also use it to make an origin send gigabytes for a
  * few bytes of its own. So each fetch adds to its client's debt ({@link FetchCharge}), and the
  * stored bytes that the client gets reduce the debt, as does time. While the debt exceeds the
  * allowance, the edge fetches nothing large for that client beyond what it asks for.
  *
- * <p>That leaves one way to waste traffic: to start a large download and leave it, which costs what
- * the socket buffers hold. A client over its allowance may do that 32 times in a row, and then once
- * in two seconds. Its further requests to origins are {@linkplain #delayNanos delayed}.
+ * <p>That leaves one way to waste traffic: to start a large download and abandon it, which wastes
+ * as much as the socket buffers hold. A client over its allowance may do that 32 times in a row,
+ * and then once in two seconds. Its further requests to origins are {@linkplain #delayNanos
+ * delayed}.
  *
  * <p>The table has a fixed size, and stores each debt as the time at which it will be forgiven.
  * Clients that hash to the same slot share an allowance, so no client can clear its debt by
@@ -36,7 +37,7 @@ public final class OriginAllowance {
     private static final long NANOS_PER_ABANDONED = 2_000_000_000L;
     private static final int ABANDONED_BURST = 32;
 
-    /** A client that has taken this much of a download was sent more than the buffers waste. */
+    /** A download does not count as abandoned once its client has read this much of it. */
     private static final long WORTHWHILE_BYTES = 4 << 20;
 
     private static final int SLOTS = 1 << 14;

@@ -86,8 +86,8 @@ final class Validation implements AutoCloseable {
     }
 
     /**
-     * Has the stored response validated for guests if a 304 was only valid for a member. That 304
-     * renews nothing, because guests may have lost access in the meantime.
+     * Starts a validation without credentials if a 304 was only valid for a member. That 304 renews
+     * nothing, because guests may have lost access in the meantime.
      */
     void renewAsGuest(ResponseTimes responseTimes, EventLoop loop) {
         if (needsGuest) {

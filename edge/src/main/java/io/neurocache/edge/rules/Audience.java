@@ -23,17 +23,17 @@ import java.util.Set;
  * two stricter rules, both through {@link #includes}:
  *
  * <ul>
- *   <li>A response is only stored if its audience includes the request that fetched it. Whatever
- *       guests get from the cache was therefore fetched without credentials, unless the origin has
- *       marked it {@code public}.
+ *   <li>A response is only stored if its audience includes the request that fetched it. Every
+ *       response that guests get from the cache was therefore fetched without credentials, unless
+ *       the origin has marked it {@code public}.
  *   <li>A stored response is only served to the requests that its audience includes. A member
  *       therefore does not get the login form that the origin sent to a guest.
  * </ul>
  *
  * <p>Guests belong to every audience. A credential is admitted if Vary names it, because the
  * response is then selected by the credential's value. It is also admitted once the origin has sent
- * the same response to a request with a credential of that name. That keeps the hits on sites where
- * every visitor has a cookie.
+ * the same response to a request with a credential of that name. That makes hits possible on sites
+ * where every visitor has a cookie.
  *
  * @param kind how requests with other credentials are treated
  * @param scope which parts of a request count as credentials for this response
@@ -50,7 +50,7 @@ public record Audience(Kind kind, Scope scope, List<String> admitted) {
 
     private static final int MAX_ADMITTED_CHARS = 1024;
 
-    /** These statuses say where a resource is for good. They do not depend on who is asking. */
+    /** These statuses say that a resource has moved or is gone, whoever requests it. */
     private static final Set<Integer> PERMANENT = Set.of(301, 308, 410);
 
     private static final int FIRST_REDIRECT = 300;

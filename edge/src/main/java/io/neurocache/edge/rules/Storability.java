@@ -85,7 +85,7 @@ public final class Storability {
         NO_ROOM("no-room", ""),
         /** It is large, was requested for the first time, and no client read it to its end. */
         NOT_READ("not-read", ""),
-        /** It is large, and its client has had too much fetched that it did not take. */
+        /** It is large, and its client has left too much of what was fetched for it unread. */
         OVER_ALLOWANCE("over-allowance", ""),
         /** The cache is full, and other objects are requested more often. */
         NOT_ADMITTED("not-admitted", "");

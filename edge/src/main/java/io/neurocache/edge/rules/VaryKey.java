@@ -83,9 +83,9 @@ public record VaryKey(List<String> names, List<String> values) {
     }
 
     /**
-     * Returns the names in Vary in lower case, and those that many origins omit there. A member
-     * that is not a header name, such as {@code Accept; Cookie}, counts as a star, because nobody
-     * can know what the origin meant by it.
+     * Returns the names in Vary in lower case, and those that many origins omit there. An entry
+     * that is not a header name, such as {@code Accept; Cookie}, counts as a star, because the edge
+     * cannot know what the origin meant by it.
      */
     static Set<String> nominated(Fields response) {
         Set<String> names = new TreeSet<>();

@@ -96,7 +96,7 @@ abstract class BaseExchange extends RequestRecord implements Exchange, RequestBo
 
     private @Nullable Listener listener;
 
-    /** Waits in the client's queue of {@link Turns}; null if nothing does. */
+    /** The task that waits in the client's queue of {@link Turns}; null if there is none. */
     private @Nullable Runnable nextTurn;
 
     private long heldBytes;
@@ -491,7 +491,8 @@ abstract class BaseExchange extends RequestRecord implements Exchange, RequestBo
         nextTurn = null;
         if (phase == Phase.STREAMING && isWritable()) {
             writable();
-            // The work follows at the next poll. One turn must not start that of many exchanges.
+            // The resumed work only arrives with the next poll. End the turn now, so that a single
+            // turn cannot resume many exchanges.
             client.server().turns(eventLoop).endTurn();
         }
     }

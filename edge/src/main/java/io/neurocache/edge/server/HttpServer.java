@@ -40,7 +40,7 @@ public final class HttpServer implements AutoCloseable {
     private static final int BACKLOG = 4096;
     private static final int BIND_ATTEMPTS = 8;
 
-    /** The backlog knows no turns, so the loop empties it quickly, also while it is busy. */
+    /** The kernel's backlog is not fair to addresses, so even a busy loop must empty it quickly. */
     private static final int ACCEPTS_PER_POLL = 64;
 
     /** Lets a response of 64 KiB out in one flush. */

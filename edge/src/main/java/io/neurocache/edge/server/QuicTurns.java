@@ -14,9 +14,9 @@ import java.util.Queue;
  * address. It comes before the QUIC codec, so handshakes wait as requests do.
  *
  * <p>All clients share the socket, so it cannot stop reading for one of them. Instead, the
- * datagrams of an address are dropped once it has as many waiting as there is room left. That
- * always leaves room for other addresses, and QUIC reacts to the loss by sending less. Confined to
- * the event loop.
+ * datagrams of an address are dropped once it has as many waiting as there are free places in the
+ * shared queue. That always leaves room for other addresses, and QUIC reacts to the loss by sending
+ * less. Confined to the event loop.
  */
 final class QuicTurns extends ChannelInboundHandlerAdapter {
     /** The limit for all addresses together. Each datagram takes 2 KiB. */

@@ -143,7 +143,7 @@ final class TcpTurns extends ChannelDuplexHandler implements Runnable {
         }
     }
 
-    /** Keeps later handlers from reading on while too much input waits. */
+    /** Keeps later handlers from reading more while too much input is waiting. */
     @Override
     public void read(ChannelHandlerContext ctx) {
         if (isPaused) {

@@ -25,8 +25,8 @@ import java.util.function.LongSupplier;
  * rounds until it has paid the rest back. A round in which nobody works costs only one system call,
  * so the loop never idles while work is waiting, and a client that is alone gets all of its time.
  *
- * <p>A client is a key as in {@link io.neurocache.base.Budget}. An address takes memory here only
- * while it is working or waiting. Confined to its event loop.
+ * <p>Clients are identified by the same keys as in {@link io.neurocache.base.Budget}. An address
+ * takes memory here only while it is working or waiting. Confined to its event loop.
  */
 final class Turns {
     static final long QUANTUM_NANOS = 1_000_000;
@@ -42,7 +42,7 @@ final class Turns {
     private final Runnable endRound = this::endRound;
     private final Runnable serveWaiting = this::serveWaiting;
 
-    /** Is charged for the time in which the loop works for no client. */
+    /** The account for the time in which the loop works for no client. */
     private final Account nobody = new Account(this);
 
     private Account current = nobody;

@@ -163,7 +163,7 @@ public sealed interface JoinCommand extends Action.OnEdge {
         return Json.parse(response.text());
     }
 
-    /** Waits until the node has restarted with its new identity. */
+    /** Waits until the node has restarted with its new identity or its open ports. */
     private static void awaitReady(EdgeClient node, Io io, String change) throws IOException {
         long end = System.nanoTime() + io.config().timeout().toNanos();
         String reason = "";

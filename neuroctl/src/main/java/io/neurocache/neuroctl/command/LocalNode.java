@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A node on this host whose data directory this user may read. Its token ends with its process, so
- * it is of no use to a program that takes the node's port later. While the node runs, the token
- * must go to no other address, because any user of the host may listen there.
+ * A node on this host whose data directory this user may read. Its token is only valid while its
+ * process runs, so it is useless to a program that takes the node's port later. While the node
+ * runs, the token must go to no other address, because any user of the host may listen there.
  *
  * @param address where to connect to its edge, as HOST:PORT
  * @param edge the address to which its edge is bound, which may be a wildcard
@@ -88,8 +88,9 @@ record LocalNode(String address, Endpoint edge, Endpoint raft, String token, Ins
     }
 
     /**
-     * Returns the text of a small file in a data directory; empty if it cannot be read. Follows no
-     * link, by which the node's user could make root send any file as the token.
+     * Returns the text of a small file in a data directory; empty if it cannot be read. Does not
+     * follow symbolic links, because the node's user could use one to make root send any file as
+     * the token.
      */
     static String read(Path directory, String name) {
         Path file = directory.resolve(name);

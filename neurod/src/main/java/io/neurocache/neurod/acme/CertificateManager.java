@@ -83,8 +83,9 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     private @Nullable ScheduledExecutorService executor;
 
     /**
-     * The response to each host's challenge, or an empty text. Anyone can ask for one, so requests
-     * use nothing that others could exhaust before the authority's request arrives.
+     * The response to each host's challenge, or an empty text. Anyone can request one, so serving
+     * it must not use a limited resource that others could exhaust before the authority's request
+     * arrives.
      */
     private final Map<String, String> challenges = new ConcurrentHashMap<>();
 
@@ -123,8 +124,8 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     }
 
     /**
-     * Writes the cluster's certificates to those of their files that differ. A file that cannot be
-     * written is logged, and stops no other. Blocks; for one thread at a time.
+     * Writes each of the cluster's certificates to its file, if the file differs. If a file cannot
+     * be written, logs that and continues with the others. Blocks; for one thread at a time.
      *
      * @return whether a file has changed
      */

@@ -55,10 +55,10 @@ public final class CatalogReporter {
     /** The limit of counted keys and of due uploads. */
     private static final int MAX_KEYS = 8 * MAX_LISTED;
 
-    /** The limit of a report that matters if the keys of uploads are long. */
+    /** The maximum size of a report. Only uploads with long keys can reach it. */
     private static final int MAX_REPORT_CHARS = 256 << 10;
 
-    /** A popular key counts towards the pace of reports once for each such part of it. */
+    /** A popular key counts towards the rate of reports once per this many characters. */
     private static final int CHARS_PER_PLACE = 128;
 
     /** In place of hits: removes a key from the catalog, unless it has an upload by then. */

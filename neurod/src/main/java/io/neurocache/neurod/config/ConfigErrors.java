@@ -27,8 +27,9 @@ final class ConfigErrors {
     }
 
     /**
-     * Collects the errors that keep a node from using a configuration. The unusable certificate of
-     * one site is none of them: {@link CertificateLoader} reports it, and the other sites go on.
+     * Collects the errors that keep a node from using a configuration. An unusable certificate of
+     * one site is not such an error: {@link CertificateLoader} reports it, and the other sites keep
+     * working.
      */
     static ConfigErrors forUse() {
         return new ConfigErrors(false);

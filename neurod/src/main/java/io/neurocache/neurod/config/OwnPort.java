@@ -7,8 +7,8 @@ import io.neurocache.edge.address.HostPort;
  * changes. A port alone, which is also the default, listens on loopback while the node is on its
  * own, and on all addresses once it takes part in a cluster.
  *
- * @param closed the address until then
- * @param open the address from then on
+ * @param closed the address while the node is on its own
+ * @param open the address once it takes part in a cluster
  */
 record OwnPort(HostPort closed, HostPort open) {
     static OwnPort of(int port) {

@@ -99,7 +99,7 @@ final class SettingsReader {
                                 : OwnPort.fixed(edge));
         OwnPort raftPort = raftPort(nodes, id, nodesFile, raftSecurity);
         Identity identity = identity(dataDirectory, id);
-        // Other hosts have no use for a node whose Raft port is bound to loopback for good.
+        // If the Raft port is fixed to loopback, other hosts cannot join, so no port opens.
         boolean mayOpen = nodesFile == null && !raftPort.open().isLoopback();
         boolean isOpen =
                 mayOpen

@@ -103,7 +103,10 @@ final class YamlMapping implements Mapping {
         return of(file, errors, node, subject, known, null);
     }
 
-    /** Reads a node of the configuration of the cluster, unless {@code sharedFiles} is null. */
+    /**
+     * Reads a YAML node as a mapping. It is part of the configuration of the cluster if {@code
+     * sharedFiles} is not null.
+     */
     static @Nullable YamlMapping of(
             Path file,
             ConfigErrors errors,
@@ -345,7 +348,10 @@ final class YamlMapping implements Mapping {
         return sharedFiles.check(path);
     }
 
-    /** Reads only HTML files, because visitors get their content and keys may lie beside them. */
+    /**
+     * Reads only HTML files, because visitors get their content and private keys may be in the same
+     * directory.
+     */
     @Override
     public ErrorPage errorPage(String name) {
         Path page = path(name);

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves clients of the Raft port that have no certificate. A member gives the secret for a valid
  * invitation, after it has called back and found the same node at the address in the request. So
- * the address that the archive records is really that of the recipient. An empty node has no
- * invitations, and shows its {@linkplain Founding vote}.
+ * the archive records the real address of the recipient. An empty node has no invitations, and
+ * shows its {@linkplain Founding vote}.
  */
 final class Guests implements GuestHandler {
     /** Only asks for the vote, and for the hash of the node's key. */
@@ -122,7 +122,8 @@ final class Guests implements GuestHandler {
         if (!rejection.isEmpty()) {
             return Reply.rejecting(rejection, false);
         }
-        // Before it costs a use. A mistyped address could also replace the member that has it.
+        // Check the address before the invitation loses a use. A mistyped address could also
+        // replace the member that has it.
         Endpoint address = Endpoint.parse(request.address);
         String problem = callBack(address, request);
         if (!problem.isEmpty()) {

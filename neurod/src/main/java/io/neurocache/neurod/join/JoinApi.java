@@ -43,7 +43,8 @@ import java.util.function.BiConsumer;
 /**
  * Serves {@code /admin/invite}, {@code /admin/invitations}, {@code /admin/join} and {@code
  * /admin/leave}, one request at a time. A rejection is one sentence with the status 409, and
- * changes nothing. A node that has to open its ports first responds with 503, and restarts.
+ * changes nothing. A node that has to open its ports first responds with 503, and restarts. The
+ * ports stay open even if the repeated request is rejected.
  */
 public final class JoinApi {
     private static final int MAX_REQUESTS = 16;
@@ -177,8 +178,8 @@ public final class JoinApi {
 
     /**
      * Restarts a node that still listens on loopback, so that it listens on all addresses, and
-     * tells the client to repeat its request. The restart also turns on TLS for the Raft port, and
-     * ends the rights that local clients have without a token.
+     * tells the client to repeat its request. The restart also ends the rights that local clients
+     * have without a token.
      */
     private void openPorts() throws RequestException, IOException {
         List<HostPort> closed = settings.join().closedPorts();

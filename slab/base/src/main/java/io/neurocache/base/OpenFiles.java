@@ -6,8 +6,8 @@ import java.lang.management.ManagementFactory;
 /**
  * Divides a limit on open files among the kinds of sockets that other hosts can make a node open.
  *
- * <p>A node stops if it cannot open a file of its Raft log. So the shares, which are all at least
- * 1, leave part of the limit for the node's own files and for its connections to other members.
+ * <p>A node stops if it cannot open a file of its Raft log. So the shares leave part of the limit
+ * for the node's own files and for its connections to other members. Each share is at least 1.
  *
  * @param limit the number of files and sockets that the process may have open
  */
@@ -36,7 +36,8 @@ public record OpenFiles(long limit) {
     }
 
     /**
-     * Returns how many HTTP clients may be connected. As many requests may be relayed to origins.
+     * Returns how many HTTP clients may be connected. The same number of requests may be relayed to
+     * origins.
      */
     public int httpClients() {
         return Math.clamp((edgeSockets() - fillSockets()) / 2, 1, Integer.MAX_VALUE / 2);

@@ -44,7 +44,10 @@ public record ServerLimits(
         return RequestCheck.check(protocol, received, uriBytes, headerBytes);
     }
 
-    /** Returns the configured limits as far as open files allow, and the others as memory does. */
+    /**
+     * Returns the configured limits, with connections capped by the limit on open files. Limits
+     * that are not configured are derived from the size of the heap.
+     */
     public static ServerLimits of(Limits limits) {
         long memory = MemoryBudget.forHeap(Runtime.getRuntime().maxMemory());
         int connections = limits.getInt(Limit.MAX_CONNECTIONS);

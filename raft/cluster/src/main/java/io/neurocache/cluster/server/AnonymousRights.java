@@ -11,8 +11,8 @@ import io.neurocache.raft.wire.ErrorCode;
 
 /**
  * Lists everything that a client without a certificate may do on the Raft port. Such a client may
- * be any user of the host. An operation that is not listed here is closed to it, and so is every
- * operation that is added later.
+ * be any user of the host. An operation that is not listed here is denied, including any operation
+ * that is added later.
  */
 final class AnonymousRights {
     static final Reply DENIED =

@@ -37,8 +37,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KvStateMachine {
 
-    /** The nodes keep their configuration, certificates and tokens under keys with this prefix. */
-
     // Snapshots read and write these.
     final KvTable table;
 

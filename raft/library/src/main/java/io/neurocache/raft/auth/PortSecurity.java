@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 public record PortSecurity(
         @Nullable SharedSecret secret, @Nullable ClusterTls tls, boolean admitsAnonymous) {
     /**
-     * No authentication. A client with it is anonymous. A server with it trusts every connection
-     * completely, which is only safe on a simulated network.
+     * No authentication. A client that uses it is anonymous. A server that uses it trusts every
+     * connection completely, which is only safe on a simulated network.
      */
     public static final PortSecurity NONE = new PortSecurity(null, null);
 

@@ -188,12 +188,12 @@ final class LogView implements StableLog {
         return map.firstGeneration(newestGeneration);
     }
 
-    /** Returns the index up to which to compact so that this many segments remain, from 1. */
+    /** Returns the index up to which to compact so that this many segments (at least 1) remain. */
     long lastIndexBeforeNewest(int segmentCount) {
         return map.lastIndexBefore(newestGeneration - segmentCount + 1);
     }
 
-    /** Returns the number of segments that are needed, from 1. */
+    /** Returns the number of segments that the log needs, which is at least 1. */
     int segmentCount() {
         return newestGeneration - firstGeneration() + 1;
     }

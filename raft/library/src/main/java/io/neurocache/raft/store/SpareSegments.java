@@ -32,7 +32,7 @@ final class SpareSegments implements Closeable {
 
     private static final long AMPLE_SEGMENTS = 64;
 
-    /** The share of the reserve that even the second segment of a log leaves free. */
+    /** Even the second segment of a log leaves the reserve divided by this number free. */
     private static final int LAST_RESERVE_SHARE = 8;
 
     /** The size of a chunk, which limits how long it keeps the disk busy. */
