@@ -19,6 +19,15 @@ final class LocalhostReservation {
     private LocalhostReservation() {}
 
     /**
+     * Returns whether requests for {@code localhost} reach an edge at this address, given its
+     * reservation. For an edge at any other address, they would reach whoever listens there.
+     */
+    static boolean coversLocalhost(InetSocketAddress edge) {
+        InetAddress address = edge.getAddress();
+        return address.equals(IPV4) || address.equals(IPV6) || address.isAnyLocalAddress();
+    }
+
+    /**
      * Binds a socket that never listens, so that clients are refused and try the edge's address.
      *
      * @return the reservation, which the caller closes. It holds nothing if the edge has another

@@ -249,7 +249,9 @@ final class Node implements AutoCloseable {
     private void reserveLocalhost(Closers open) {
         try {
             open.add("reservation of localhost", LocalhostReservation.open(edge.address()));
-            operators.allowRedirectsToLocalhost();
+            if (LocalhostReservation.coversLocalhost(edge.address())) {
+                operators.allowRedirectsToLocalhost();
+            }
         } catch (IOException e) {
             LOG.warn(
                     "requests for localhost:{} may reach another program on ::1 ({}); use"

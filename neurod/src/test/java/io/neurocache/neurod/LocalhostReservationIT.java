@@ -1,6 +1,8 @@
 package io.neurocache.neurod;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -39,6 +41,12 @@ class LocalhostReservationIT {
             assertThrows(
                     BindException.class, () -> LocalhostReservation.open(at(other.getLocalPort())));
         }
+    }
+
+    @Test
+    void anEdgeOnAnotherLoopbackAddressDoesNotGetTheRequestsForLocalhost() {
+        assertTrue(LocalhostReservation.coversLocalhost(at(8080)));
+        assertFalse(LocalhostReservation.coversLocalhost(new InetSocketAddress("127.0.0.2", 8080)));
     }
 
     private static InetSocketAddress at(int port) {

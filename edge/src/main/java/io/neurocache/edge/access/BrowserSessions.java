@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +31,15 @@ import org.jspecify.annotations.Nullable;
  * host. Everything else also needs its key, which the dashboard keeps in its storage and sends in
  * the field {@value SessionCookie#KEY_FIELD}.
  *
- * <p>Both are signatures of the session's id and its token's hash. So a session is valid on every
- * node that has the signing key and accepts the token, for 12 hours. For each token, nodes keep the
- * ids of the last {@value #MAX_ENDED} sessions that logged out. Once there are that many, all older
- * sessions of that token end, too. Logouts never affect the sessions of another token.
+ * <p>Both are signatures of the session's id and its token's hash. A session that began over HTTPS
+ * is valid for 12 hours on every node that has the signing key and accepts the token. A session
+ * over plain HTTP is only valid at this instance, and so ends with a restart. While the node is
+ * down, any user of the host can listen on its port, and an open dashboard would send them the
+ * session.
+ *
+ * <p>For each token, nodes keep the ids of the last {@value #MAX_ENDED} sessions that logged out.
+ * Once there are that many, all older sessions of that token end, too. Logouts never affect the
+ * sessions of another token.
  */
 public final class BrowserSessions {
     /** The ids of all tokens of a cluster must fit into one value of the key-value store. */
@@ -58,6 +64,9 @@ public final class BrowserSessions {
     /** The first one signs. */
     private volatile List<byte[]> keys;
 
+    /** Signs the sessions over plain HTTP. It never leaves this process. */
+    private final byte[] ownKey = new byte[32];
+
     private volatile Runnable onEnd = () -> {};
 
     // Guarded by this.
@@ -75,9 +84,8 @@ public final class BrowserSessions {
         this.tokens = tokens;
         this.clock = clock;
         SecureRandom random = new SecureRandom();
-        byte[] key = new byte[32];
-        random.nextBytes(key);
-        this.keys = List.of(key);
+        random.nextBytes(ownKey);
+        this.keys = List.of(ownKey);
         this.serial = random.nextInt();
     }
 
@@ -102,7 +110,7 @@ public final class BrowserSessions {
         long end = clock.millis() + MAX_AGE.toMillis();
         long id = (end << SERIAL_BITS) + Math.floorMod(serial++, 1 << SERIAL_BITS);
         Session session = new Session(token, id);
-        byte[] key = keys.getFirst();
+        byte[] key = isSecure ? keys.getFirst() : ownKey;
         String value =
                 "%s-%016x-%s".formatted(session.tokenPrefix(), id, sign(key, "cookie", session));
         return Fields.of(
@@ -195,7 +203,7 @@ public final class BrowserSessions {
 
     private boolean isSigned(String signature, String purpose, Session session) {
         byte[] shown = signature.getBytes(ISO_8859_1);
-        return keys.stream()
+        return Stream.concat(keys.stream(), Stream.of(ownKey))
                 .map(key -> sign(key, purpose, session).getBytes(ISO_8859_1))
                 .anyMatch(expected -> MessageDigest.isEqual(expected, shown));
     }

@@ -117,8 +117,15 @@ class BrowserSessionsTest {
     }
 
     @Test
-    void aSessionIsValidOnAllNodesWithTheKeyUntilItLogsOut() {
-        Fields started = browserSessions.start(request(), TOKEN, false);
+    void aSessionOverPlainHttpEndsWithARestart() {
+        RequestHead session = request("Cookie", pair(start(false)));
+        assertEquals(TOKEN, browserSessions.tokenOfCookie(session));
+        assertNull(node(KEY).tokenOfCookie(session));
+    }
+
+    @Test
+    void aSecureSessionIsValidOnAllNodesWithTheKeyUntilItLogsOut() {
+        Fields started = browserSessions.start(request(), TOKEN, true);
         RequestHead session =
                 request(
                         "Cookie",
@@ -168,7 +175,7 @@ class BrowserSessionsTest {
 
     @Test
     void logoutsEndNoSessionOfAnotherToken() {
-        String cookie = pair(browserSessions.start(request(), tokens.own, false).value(0));
+        String cookie = pair(browserSessions.start(request(), tokens.own, true).value(0));
         for (int i = 0; i < 300; i++) {
             clock.millis++;
             browserSessions.end(request("Cookie", pair(start(false))), false);

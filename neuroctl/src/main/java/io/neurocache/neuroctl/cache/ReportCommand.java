@@ -107,8 +107,8 @@ public sealed interface ReportCommand extends Action.OnEdge {
 
     @Command(
             name = "ui",
-            header = "Print a link that signs in to the dashboard, once and within 15 minutes.",
-            footer = {"neuroctl ui", "xdg-open \"$(neuroctl ui)\""})
+            header = "Print a sign-in link to the dashboard. It works once, for 15 minutes.",
+            footer = {"neuroctl ui", "neuroctl ui --edge 127.0.0.1:8081"})
     final class Ui implements ReportCommand {
 
         @Override

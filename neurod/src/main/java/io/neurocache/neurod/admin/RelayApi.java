@@ -64,9 +64,12 @@ final class RelayApi {
     /** A snapshot of a large state takes minutes. */
     private static final int MAX_ADMIN_TIMEOUT_MILLIS = 3_600_000;
 
-    /** No other path, which could be a site's: its rules would take this node for the visitor. */
+    /**
+     * Any other path could be a site's, whose rules would take this node for the visitor. Links and
+     * sessions are left out because they would carry the rights of this node's own credential.
+     */
     private static final String PAGES =
-            "/(health|metrics|metrics\\.json|wire/history|admin/(?!relay|raft)[a-z]+)(\\?[!-~]*)?";
+            "/(health|metrics|metrics\\.json|wire/history|admin/(?!relay|raft|link|session)[a-z]+)(\\?[!-~]*)?";
 
     private final ClusterServer raft;
     private final EdgeMembership edges;

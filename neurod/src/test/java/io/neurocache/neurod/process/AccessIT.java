@@ -245,7 +245,14 @@ class AccessIT {
                         assertDoesNotThrow(() -> status("GET", relay + "/metrics", true, "read"))
                                 == 200,
                 node::log);
-        for (String page : List.of("/cache/a", "/metricsx", "/admin/../a", "/admin/relay")) {
+        for (String page :
+                List.of(
+                        "/cache/a",
+                        "/metricsx",
+                        "/admin/../a",
+                        "/admin/relay",
+                        "/admin/link",
+                        "/admin/session")) {
             assertEquals(400, status("GET", relay + page, true, "admin"), page);
         }
         assertEquals(403, status("GET", relay + "/admin/config", true, "read"));
