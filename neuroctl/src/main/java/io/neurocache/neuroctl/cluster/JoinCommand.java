@@ -149,16 +149,14 @@ public sealed interface JoinCommand extends Action.OnEdge {
     private static JsonNode post(Io io, EdgeClient node, String path, Object request)
             throws IOException {
         String body = AdminJson.write(request);
-        String hint = "nothing was changed";
         EdgeClient.Response response = node.post(path, body);
-        if (response.status() == 503 && response.text().contains("to open its ports")) {
-            io.info("the node restarts, and listens on all addresses from now on");
-            hint = "only the node's ports were opened";
+        if (response.status() == 503 && !response.field(AdminReply.RESTARTS, "").isEmpty()) {
+            io.info("the node restarts to listen on all addresses");
             awaitReady(node, io, "the node has opened its ports");
             response = node.post(path, body);
         }
         if (response.require(200, 409).status() == 409) {
-            throw CommandException.failed(response.text().strip(), hint);
+            throw CommandException.failed(response.text().strip(), "nothing was changed");
         }
         return Json.parse(response.text());
     }

@@ -106,6 +106,11 @@ public record Identity(
         return new Identity(state, id, host, peers, vote, reset, zone, true);
     }
 
+    /** Returns this node with ports that listen on loopback again. */
+    public Identity closed() {
+        return new Identity(state, id, host, peers, vote, reset, zone, false);
+    }
+
     /** Returns this node as a new member, which keeps its zone unless another is given. */
     public Identity joined(
             int newId, String newHost, List<String> newPeers, Reset data, String newZone) {

@@ -43,8 +43,8 @@ import java.util.function.BiConsumer;
 /**
  * Serves {@code /admin/invite}, {@code /admin/invitations}, {@code /admin/join} and {@code
  * /admin/leave}, one request at a time. A rejection is one sentence with the status 409, and
- * changes nothing. A node that has to open its ports first responds with 503, and restarts. The
- * ports stay open even if the repeated request is rejected.
+ * changes nothing. A node that has to open its ports first responds with 503, and restarts. If the
+ * repeated join fails, a node that has neither peers nor invitations closes them again.
  */
 public final class JoinApi {
     private static final int MAX_REQUESTS = 16;
@@ -200,7 +200,7 @@ public final class JoinApi {
         throw new RequestException(
                 503,
                 "This node restarts to open its ports to other hosts. Repeat the request.",
-                Fields.of("Retry-After", "1"));
+                Fields.of("Retry-After", "1", AdminReply.RESTARTS, "?1"));
     }
 
     private static void requireFreeElsewhere(int port) throws RequestException, IOException {
@@ -258,6 +258,20 @@ public final class JoinApi {
                         + loss
                         + ", which it would lose: use --force to join anyway.");
         openPorts();
+        try {
+            return redeemAndJoin(invitation, body);
+        } catch (RequestException e) {
+            boolean expectsNoPeers =
+                    isMember && joiner.edges.members().size() == 1 && invitations.list().isEmpty();
+            if (expectsNoPeers && !joiner.isSwitching()) {
+                joiner.update(Identity::closed);
+            }
+            throw e;
+        }
+    }
+
+    private int redeemAndJoin(Invitation invitation, Body body)
+            throws RequestException, IOException, InterruptedException {
         Endpoint server = invitation.server();
         String host;
         String secret;

@@ -169,6 +169,12 @@ class JoinSlowIT {
         assertEquals(200, send(a, "PUT", "/admin/config", SITES, "If-Match", "\"0\"").statusCode());
 
         String line = neuroctl(a, 0, "invite", "--quiet", "--address", "127.0.0.2").strip();
+        String unreachable =
+                line.substring("sudo neuroctl join ".length()).replaceAll(":\\d+$", ":1");
+        assertTrue(neuroctl(b, 1, "join", unreachable).contains("Cannot reach"));
+        b.await(() -> refuses("127.0.0.3", b.port()), "its ports are closed again");
+        b.awaitReady();
+
         neuroctl(
                 b,
                 0,
@@ -188,6 +194,14 @@ class JoinSlowIT {
 
         assertThrows(ConnectException.class, () -> new Socket("127.0.0.3", b.port()).close());
         assertTrue(neuroctl(b, 0, "status").contains("Single node"));
+    }
+
+    private static boolean refuses(String host, int port) {
+        try (var _ = new Socket(host, port)) {
+            return false;
+        } catch (IOException _) {
+            return true;
+        }
     }
 
     /** Starts a node as the packages do, but on free ports. */

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The bodies of responses that neuroctl reads. docs/reference/http.md describes their fields. */
 public interface AdminReply {
+    /** The header of a 503 after which the node restarts, and the request has to be repeated. */
+    String RESTARTS = "NeuroCache-Restarts";
+
     /**
      * {@code /admin/session}: what the client may do.
      *
