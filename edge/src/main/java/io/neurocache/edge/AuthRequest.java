@@ -63,13 +63,13 @@ final class AuthRequest implements OriginListener {
         this.next = next;
     }
 
-    void send(UpstreamSelector upstreams) {
+    /** Sends the request. The sender is the one whose headers the origin would get. */
+    void send(UpstreamSelector upstreams, Sender sender) {
         RequestHead request = exchange.request();
         String key = CacheKey.ofPage(exchange.visitor().scheme(), request.authority(), "/");
         ClientRequest client = new ClientRequest(request, key, "/", null, exchange.visitor());
         // The service must see every header that can change what the origin does.
-        Fields passed =
-                upstreams.requests().forwarded(client, Sender.CLIENT, Fields.EMPTY).fields();
+        Fields passed = upstreams.requests().forwarded(client, sender, Fields.EMPTY).fields();
         Fields.Builder fields = passed.toBuilder();
         NOT_FOR_SERVICE.forEach(fields::remove);
         fields.set("X-Forwarded-Host", CacheKey.authority(key))

@@ -137,11 +137,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         SyntheticResponses responses = new SyntheticResponses(clock);
         upstreams = new UpstreamSelector(context, outside.origins(), outside.peers());
         store.limitCopies(upstreams::isOwnedByPeer);
-        gate = new RouteGate(responses, upstreams, environment);
 
         compressor = new Compressor(context, objects);
         resolver = new StagedPutResolver(objects.stagedPuts(), cluster, objectCatalog, environment);
         cache = new Cache(context, objects, resolver, compressor, upstreams, routes::get);
+        gate = new RouteGate(responses, upstreams, cache::sender, environment);
         traffic =
                 new TrafficRecorder(
                         observers.starts().andThen(cache.history()::add),

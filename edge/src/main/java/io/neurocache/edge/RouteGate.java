@@ -6,6 +6,7 @@ import io.neurocache.edge.cache.CacheRequest;
 import io.neurocache.edge.cache.SyntheticResponses;
 import io.neurocache.edge.config.AccessRules;
 import io.neurocache.edge.config.AccessRules.RateLimit;
+import io.neurocache.edge.config.FieldChanges;
 import io.neurocache.edge.config.ForwardAuth;
 import io.neurocache.edge.config.Redirect;
 import io.neurocache.edge.config.RequestValues;
@@ -17,6 +18,7 @@ import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.UpstreamFields.Sender;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.upstream.UpstreamSelector;
 import java.net.InetAddress;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Applies the rules of a route between the choice of the route and the cache, in this order:
@@ -53,11 +56,16 @@ final class RouteGate implements AutoCloseable {
     private final EdgeClock clock;
     private final SyntheticResponses responses;
     private final UpstreamSelector upstreams;
+    private final Function<Exchange, Sender> senders;
     private final PasswordCheck passwordCheck;
     private final RateLimiter rateLimiter = new RateLimiter();
 
     RouteGate(
-            SyntheticResponses responses, UpstreamSelector upstreams, EdgeEnvironment environment) {
+            SyntheticResponses responses,
+            UpstreamSelector upstreams,
+            Function<Exchange, Sender> senders,
+            EdgeEnvironment environment) {
+        this.senders = senders;
         this.upstreams = upstreams;
         this.clock = environment.clock();
         this.startNanos = clock.nanoTime();
@@ -89,7 +97,12 @@ final class RouteGate implements AutoCloseable {
         }
         if (route.find(RouteKey.HEADERS) != null && cacheRequest.peer() == null) {
             RequestValues values = exchange.visitor().values(exchange.request());
-            exchange.changeResponse(status -> route.responseFields(status).expand(values));
+            boolean isPage = CacheKey.isPage(cacheRequest.key());
+            exchange.changeResponse(status -> {
+                FieldChanges changes = route.responseFields(status).expand(values);
+                // An upload keeps its sandbox. Browsers enforce every policy that they get.
+                return isPage ? changes : changes.keeping("Content-Security-Policy");
+            });
         }
         List<ForwardAuth> services = route.access().services();
         Runnable serve =
@@ -146,7 +159,8 @@ final class RouteGate implements AutoCloseable {
         } else {
             List<ForwardAuth> rest = services.subList(1, services.size());
             Runnable approved = () -> askServices(exchange, key, rest, next);
-            new AuthRequest(exchange, services.getFirst(), responses, approved).send(upstreams);
+            new AuthRequest(exchange, services.getFirst(), responses, approved)
+                    .send(upstreams, senders.apply(exchange));
         }
     }
 

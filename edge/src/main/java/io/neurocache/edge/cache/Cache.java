@@ -330,7 +330,8 @@ public final class Cache {
                 && UpstreamFields.namesUser(request.fields());
     }
 
-    UpstreamFields.Sender sender(Exchange exchange) {
+    /** Returns whether a request comes from a trusted proxy, or straight from a client. */
+    public UpstreamFields.Sender sender(Exchange exchange) {
         return routes.get().trusts(exchange.remoteAddress().getAddress())
                 ? UpstreamFields.Sender.TRUSTED_PROXY
                 : UpstreamFields.Sender.CLIENT;

@@ -117,9 +117,13 @@ public record FieldChanges(List<String> names, Fields added) {
                 vary.isEmpty()
                         ? changes.added
                         : changes.added.toBuilder().add("Vary", vary).build();
-        List<String> removed =
-                changes.names.stream().filter(name -> !name.equalsIgnoreCase("Vary")).toList();
-        return new FieldChanges(removed, added);
+        return new FieldChanges(changes.names, added).keeping("Vary");
+    }
+
+    /** Returns the same changes, except that they only add to one header and remove none of it. */
+    public FieldChanges keeping(String header) {
+        return new FieldChanges(
+                names.stream().filter(name -> !name.equalsIgnoreCase(header)).toList(), added);
     }
 
     /** Reads the changes of a rule. Only {@code headers} may have statuses. */

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.Sha256;
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.ForwardAuth;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -353,6 +356,29 @@ final class GateKeysTest {
 
             assertEquals("DELETE", origin.requests().getFirst().field(name));
             assertEquals("DELETE", service.requests().getFirst().field(name));
+        }
+    }
+
+    @Test
+    void theServiceSeesWhatATrustedProxySaysAboutTheVisitor() throws Exception {
+        List<AddressRange> proxies = List.of(AddressRange.parse("127.0.0.0/8"));
+        Routes behindProxy = new Routes(new HostMap<>(Map.of()), routes(COPYING).list(), proxies);
+        try (VirtualEdge rig = VirtualEdge.start(folder, behindProxy)) {
+            rig.get("/a", "Cookie", "ann", "X-Real-IP", "192.0.2.1");
+
+            assertEquals("192.0.2.1", origin.requests().getFirst().field("X-Real-IP"));
+            assertEquals("192.0.2.1", service.requests().getFirst().field("X-Real-IP"));
+        }
+    }
+
+    @Test
+    void anUploadKeepsItsSandboxBesideThePolicyOfARoute() throws Exception {
+        try (VirtualEdge rig = start("headers: { Content-Security-Policy: img-src * }")) {
+            rig.send("PUT", "/cache/a.html", "<script>1</script>");
+
+            assertEquals(
+                    "img-src *, sandbox",
+                    field(rig.get("/cache/a.html"), "Content-Security-Policy"));
         }
     }
 
