@@ -44,7 +44,8 @@ import org.slf4j.LoggerFactory;
  *       run about ten rounds per second. Each round earns 2 KiB of credit for names, and up to 64
  *       KiB of credit can be saved.
  *   <li>Clients take turns within a round. When too many keys wait, the client with the most loses
- *       one, so a flood neither delays nor displaces the invalidations of others.
+ *       one, so a flood from a few addresses neither delays nor displaces the invalidations of
+ *       others.
  * </ul>
  */
 final class Invalidator {
@@ -147,8 +148,20 @@ final class Invalidator {
         if (pending == null) {
             settle(name);
         } else {
-            purgeSoon(cause.eventLoop(), pending);
+            queue(cause.eventLoop(), pending, isFound);
         }
+    }
+
+    /**
+     * Queues a new invalidation. If this edge had the object, peers probably have it too, so a
+     * client that has no others waiting goes first. Most unsafe requests, such as the beacons of
+     * analytics scripts, are for URLs that no edge stores.
+     */
+    private synchronized void queue(EventLoop loop, Pending pending, boolean wasStored) {
+        if (wasStored && !waiting.containsKey(pending.client)) {
+            waiting.putFirst(pending.client, new LinkedHashMap<>());
+        }
+        purgeSoon(loop, pending);
     }
 
     private synchronized void purgeSoon(EventLoop loop, Pending pending) {

@@ -37,6 +37,9 @@ public final class OriginAllowance {
     private static final long NANOS_PER_ABANDONED = 2_000_000_000L;
     private static final int ABANDONED_BURST = 32;
 
+    /** A client is forgiven this long after it stops, and so is one that shares its slot. */
+    private static final long MAX_ABANDONED_NANOS = 2 * ABANDONED_BURST * NANOS_PER_ABANDONED;
+
     /** A download does not count as abandoned once its client has read this much of it. */
     private static final long WORTHWHILE_BYTES = 4 << 20;
 
@@ -77,7 +80,8 @@ public final class OriginAllowance {
         if (isLarge && receivedBytes < WORTHWHILE_BYTES && isExceeded(client)) {
             long now = elapsedNanos();
             abandonedUntil.updateAndGet(
-                    slot(client), old -> Math.max(old, now) + NANOS_PER_ABANDONED);
+                    slot(client),
+                    old -> Math.clamp(old, now, now + MAX_ABANDONED_NANOS) + NANOS_PER_ABANDONED);
         }
     }
 

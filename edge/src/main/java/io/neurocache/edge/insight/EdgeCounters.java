@@ -22,7 +22,7 @@ public final class EdgeCounters extends Counters {
     public final LongAdder overAllowance =
             cache(
                     "over_allowance",
-                    "Requests passed on because too much was fetched in vain for their client.");
+                    "Requests passed on because their client was over its origin allowance.");
     public final LongAdder compressed =
             cache("compressed", "Responses compressed in the background.");
     public final LongAdder compressionsDropped =

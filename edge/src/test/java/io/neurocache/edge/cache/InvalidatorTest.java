@@ -101,6 +101,18 @@ class InvalidatorTest {
     }
 
     @Test
+    void anEditOfAStoredPageGoesBeforeTheBacklogOfManyClients() throws IOException {
+        for (int i = 0; i < 600; i++) {
+            change("/" + i + "a".repeat(200), "10.0." + i / 256 + "." + i % 256);
+        }
+        rig.pass(Duration.ofSeconds(1));
+        change("/article", VISITOR);
+        rig.pass(Duration.ofSeconds(1));
+
+        assertTrue(purgedNames().contains("//127.0.0.1:8080/article"));
+    }
+
+    @Test
     void theClientWithTheMostWaitingLosesWhenTooManyWait() throws IOException {
         for (int i = 0; i < 1100; i++) {
             change("/" + i + "a".repeat(8000), FLOODER);
