@@ -27,6 +27,7 @@ class ArchitectureTest {
                 .resideInAnyPackage(
                         "io.neurocache.base..",
                         "io.neurocache.slab..",
+                        "com.sun.management",
                         "java..",
                         "javax.crypto..",
                         "javax.net.ssl",
