@@ -25,6 +25,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.http.UpstreamFields;
+import io.neurocache.edge.rules.Audience;
 import io.neurocache.edge.rules.CacheControl;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheStatus;
@@ -240,9 +241,14 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
      * mistake it for the origin's response to the member.
      */
     private boolean mayReplaceErrors(StoredHead head) {
-        return switch (head.audience().kind()) {
+        Audience audience = head.audience();
+        if (audience.isClosedTo(unkeyedFields())) {
+            return false;
+        }
+        return switch (audience.kind()) {
             case EVERYONE, VALIDATED -> true;
             case COMPARED -> request.peer() == null;
+            case MEMBERS_ONLY -> request.peer() == null && audience.admits(unkeyedFields());
             case CLOSED -> false;
         };
     }
@@ -427,7 +433,9 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                 && !cache.fills.isTooLarge(key())
                 && !isOverAllowance()
                 && !(Conditional.mayGetPartialResponse(head.fields())
-                        && (!Storability.mayCollapse(head) || cache.fills.isUncacheable(key())));
+                        && (!Storability.mayCollapse(head)
+                                || cache.fills.isUncacheable(key())
+                                || cache.fills.isPersonal(toFetch())));
     }
 
     /**
@@ -458,11 +466,20 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         waitingSinceNanos = cache.clock.nanoTime();
         if (request.route() != null && (Relay.hasLogin(exchange, request) || isPrivate())) {
             forward();
-        } else if (found != null && request.route() != null && isOverAllowance()) {
+        } else if (found != null
+                && request.route() != null
+                && (isOverAllowance() || isPartOfPersonalPage(found.head()))) {
             forward();
         } else {
             afterDelay(() -> cache.fills.fetch(this));
         }
+    }
+
+    /** Returns whether a fill would fetch a whole personal page for a range or a precondition. */
+    private boolean isPartOfPersonalPage(StoredHead stored) {
+        return Conditional.mayGetPartialResponse(head().fields())
+                && !stored.isFor(unkeyedFields())
+                && cache.fills.isPersonal(toFetch());
     }
 
     /**

@@ -212,6 +212,7 @@ public final class ActiveFills {
                 request,
                 loop,
                 stale,
+                _ -> {},
                 joined ->
                         whenClosed.accept(
                                 joined.isNew() ? joined.running().outcome() : Outcome.HIT));
@@ -228,13 +229,18 @@ public final class ActiveFills {
             @Nullable StaleResponse stale,
             Consumer<Boolean> whenClosed) {
         runUnattended(
-                request, loop, stale, joined -> whenClosed.accept(joined.running().isRefused()));
+                request,
+                loop,
+                stale,
+                Fill::keepForMembers,
+                joined -> whenClosed.accept(joined.isNew() && joined.running().isRefused()));
     }
 
     private void runUnattended(
             FillRequest request,
             EventLoop loop,
             @Nullable StaleResponse stale,
+            Consumer<Fill> beforeStart,
             Consumer<Joined> whenClosed) {
         String key = sharedKey(request, variants.vary(request.key()));
         Supplier<@Nullable Fill> newFill = () -> newFill(key, request, loop, stale);
@@ -245,18 +251,25 @@ public final class ActiveFills {
         Fill fill = joined.running();
         fill.whenClosed(() -> whenClosed.accept(joined));
         if (joined.isNew()) {
+            beforeStart.accept(fill);
             fill.start(null);
         }
     }
 
     private String sharedKey(FillRequest request, VaryKey vary) {
-        if (isUncacheable(request.key()) || !Storability.mayCollapse(request.head())) {
+        if (isUncacheable(request.key())
+                || isPersonal(request)
+                || !Storability.mayCollapse(request.head())) {
             return EXCLUSIVE;
         }
         Fields fields = request.head().fields();
         String key = CacheKey.ofFetch(request.key(), request.routeIdentity(), vary, fields);
-        // No cache key begins with a line feed.
-        return request.isForMember() ? '\n' + key : key;
+        return request.isForMember() ? ofMembers(key) : key;
+    }
+
+    /** Returns the name that a key has for members. No cache key begins with a line feed. */
+    private static String ofMembers(String key) {
+        return '\n' + key;
     }
 
     private Fill newFill(
@@ -386,6 +399,19 @@ public final class ActiveFills {
         }
     }
 
+    /**
+     * Stops the requests of members for the key from collapsing, because each needs a response of
+     * its own. The requests of guests still collapse.
+     */
+    void markPersonal(FillRequest member) {
+        uncacheable.add(ofMembers(member.key()), 200, clock.nanoTime());
+    }
+
+    /** Lets the requests of members for the key collapse again. */
+    void unmarkPersonal(FillRequest member) {
+        uncacheable.remove(ofMembers(member.key()));
+    }
+
     /** Records a response that is not stored, although the client gets only a part of it. */
     void recordWhole(
             FillRequest request,
@@ -437,6 +463,13 @@ public final class ActiveFills {
     /** Returns whether the last response for a key was not stored, so that none waits for it. */
     public boolean isUncacheable(String key) {
         return uncacheable.contains(key, clock.nanoTime());
+    }
+
+    /**
+     * Returns whether a member sends the request, and members have recently got their own pages.
+     */
+    public boolean isPersonal(FillRequest request) {
+        return request.isForMember() && isUncacheable(ofMembers(request.key()));
     }
 
     /** Returns the count of the bytes that were fetched for each client and not sent to it. */

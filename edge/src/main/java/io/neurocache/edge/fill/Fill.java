@@ -65,6 +65,7 @@ import org.jspecify.annotations.Nullable;
  *                large, new, and all readers gone         CLOSED: not stored
  * RELAYING       no initiator                             CLOSED: response dropped
  *                200 to a conditional or range request    CLOSED: initiator bypasses the cache
+ *                the same, and it is for one member       continues, with an {@link Excerpt}
  *                body complete                            CLOSED: response finished
  *                upstream failure                         CLOSED: error, or response aborted
  *                client gone, or needs no more            CLOSED: call canceled
@@ -148,6 +149,9 @@ final class Fill implements OriginListener {
     /** Whether the response has been received completely. */
     private boolean isComplete;
 
+    /** See {@link #keepForMembers}. */
+    private boolean keepsForMembers;
+
     /** See {@link #isRefused()}. */
     private boolean isRefused;
 
@@ -160,6 +164,9 @@ final class Fill implements OriginListener {
     private @Nullable OriginListener relay;
     private @Nullable FillResponse response;
     private @Nullable GuestCheck guestCheck;
+
+    /** The part of the response that is relayed; null for all of it. */
+    private @Nullable Excerpt excerpt;
 
     private enum State {
         AWAITING_HEAD,
@@ -224,7 +231,7 @@ final class Fill implements OriginListener {
         return stale.head().verdict(cluster.activePurges(), request.key()) != Verdict.PURGED
                 && !fills.variants.isPurging(request.key())
                 && fills.store.isCurrent(stale.handle())
-                && !stale.head().isClosedTo(request.unkeyedFields())
+                && !stale.head().audience().isClosedTo(request.unkeyedFields())
                 && request.mayReuse(cluster, purgeGuard.index());
     }
 
@@ -244,6 +251,15 @@ final class Fill implements OriginListener {
         return purgeGuard.isCurrent()
                 && path.hasReached(firstHop)
                 && !(needsVisitor && request.isPrefetch());
+    }
+
+    /**
+     * Lets the fill store a response that sets a cookie, without the cookie and only for members.
+     * Many origins set one for each visitor who has none yet, so the request of a {@link
+     * GuestCheck} would never get anything else. Called before {@link #start}.
+     */
+    void keepForMembers() {
+        keepsForMembers = true;
     }
 
     /** Sends the request. Called once, before anything else on the fill's event loop. */
@@ -485,7 +501,7 @@ final class Fill implements OriginListener {
             relay(head, bodyLength, Storability.Reason.PARTIAL);
         } else if (peer != null && peer.isUpload()) {
             Storability.Store upload = Storability.ofUpload(head, responseTimes);
-            store(head, upload, StoredHead.Provenance.UPLOAD, bodyLength);
+            store(head, upload, StoredHead.Provenance.UPLOAD, Audience.EVERYONE, bodyLength);
         } else if (head.status() == 304 && stale != null && stale.isConditional()) {
             reportForwarded(true);
             boolean isValid =
@@ -515,11 +531,24 @@ final class Fill implements OriginListener {
                         fills.counters.overAllowance.increment();
                         relay(head, bodyLength, Storability.Reason.OVER_ALLOWANCE);
                     } else if (sliced == null) {
-                        store(head, store, StoredHead.Provenance.ORIGIN, bodyLength);
+                        store(
+                                head,
+                                store,
+                                StoredHead.Provenance.ORIGIN,
+                                audienceOf(store),
+                                bodyLength);
                     } else {
-                        store(sliced.head(), sliced, StoredHead.Provenance.ORIGIN, 0);
+                        store(
+                                sliced.head(),
+                                sliced,
+                                StoredHead.Provenance.ORIGIN,
+                                audienceOf(store),
+                                0);
                     }
                 }
+                case Storability.DoNotStore(Storability.Reason reason)
+                        when keepsForMembers && reason == Storability.Reason.SET_COOKIE ->
+                        storeForMembers(head, bodyLength, responseTimes);
                 case Storability.DoNotStore(Storability.Reason reason) -> {
                     if (reason == Storability.Reason.NOT_PUBLIC) {
                         guestCheck =
@@ -530,6 +559,26 @@ final class Fill implements OriginListener {
                     relay(head, bodyLength, reason);
                 }
             }
+        }
+    }
+
+    private Audience audienceOf(Storability.Store store) {
+        return Audience.of(store.head(), store.freshness(), request.storePolicy());
+    }
+
+    /** Stores a response without its cookie, unless it is long or not stored for other reasons. */
+    private void storeForMembers(ResponseHead head, long bodyLength, ResponseTimes times) {
+        ResponseHead plain =
+                head.withFields(head.fields().toBuilder().remove("Set-Cookie").build());
+        if (bodyLength <= FetchCharge.IN_FLIGHT_BYTES
+                && Storability.decide(request.head(), plain, times, request.storePolicy())
+                        instanceof Storability.Store store
+                && audienceOf(store).kind() == Audience.Kind.COMPARED) {
+            reportForwarded(true);
+            Audience members = audienceOf(store).withoutGuests();
+            store(plain, store, StoredHead.Provenance.ORIGIN, members, bodyLength);
+        } else {
+            relay(head, bodyLength, Storability.Reason.SET_COOKIE);
         }
     }
 
@@ -565,6 +614,7 @@ final class Fill implements OriginListener {
             ResponseHead received,
             Storability.Store store,
             StoredHead.Provenance provenance,
+            Audience audience,
             long bodyLength) {
         if (!VaryKey.isUsable(store.head().fields())) {
             relay(received, bodyLength, Storability.Reason.VARY);
@@ -575,10 +625,6 @@ final class Fill implements OriginListener {
                         ? TagHashes.of(received.fields())
                         : TagHashes.ofPeer(received.fields()));
         CompressionChoice choice = CompressionChoice.of(request, store, provenance, bodyLength);
-        Audience audience =
-                provenance == StoredHead.Provenance.UPLOAD
-                        ? Audience.EVERYONE
-                        : Audience.of(store.head(), store.freshness(), request.storePolicy());
         byte[] meta =
                 Validation.encode(
                         provenance,
@@ -647,11 +693,18 @@ final class Fill implements OriginListener {
     public void data(ByteBuf data) {
         FillResponse current = response;
         if (state == State.RELAYING && relay != null) {
-            charge.relayed(data.readableBytes());
             if (guestCheck != null) {
                 guestCheck.received(data);
             }
+            if (excerpt != null) {
+                excerpt.trim(data);
+            }
+            charge.relayed(data.readableBytes());
+            if (guestCheck != null) {
+                guestCheck.sent(data.readableBytes());
+            }
             relay.data(data);
+            endIfCutOff();
         } else if (state == State.STREAMING && current != null) {
             charge.received(data.readableBytes());
             if (current.body.append(data) && call != null) {
@@ -707,8 +760,11 @@ final class Fill implements OriginListener {
     }
 
     private void relay(ResponseHead head, long bodyLength, Storability.Reason reason) {
-        if (guestCheck == null
-                && Storability.mayCollapse(request.head())
+        if (reason == Storability.Reason.NOT_PUBLIC) {
+            if (guestCheck == null) {
+                fills.markPersonal(request);
+            }
+        } else if (Storability.mayCollapse(request.head())
                 && reason != Storability.Reason.OVER_ALLOWANCE) {
             fills.markUncacheable(request, head.status());
         }
@@ -724,14 +780,17 @@ final class Fill implements OriginListener {
         WaitingRequest initiator = waiting.takeInitiator();
         waiting.takeJoined().forEach(WaitingRequest::retry);
         UpstreamCall running = call;
+        boolean isPartial =
+                head.status() == 200 && Conditional.mayGetPartialResponse(request.head().fields());
+        if (isPartial && reason == Storability.Reason.NOT_PUBLIC && !request.isForPeer()) {
+            excerpt = Excerpt.of(request.head(), head, bodyLength, fills.clock.millis());
+        }
         if (initiator == null || running == null) {
             close(Fill::deliverNothing);
         } else if (head.fields().contains(Slices.FIELD)) {
             // It has no body to pass on.
             close(initiator::forward);
-        } else if (head.status() == 200
-                && !running.isForUpload()
-                && Conditional.mayGetPartialResponse(request.head().fields())) {
+        } else if (isPartial && excerpt == null && !running.isForUpload()) {
             // The upstream request was for the whole object; the origin must evaluate the original.
             // Its response to that does not say why the object is not stored.
             fills.recordWhole(request, head, reason, running.upstream(), startMillis);
@@ -742,9 +801,20 @@ final class Fill implements OriginListener {
             relay = receiver;
             if (receiver == null) {
                 close(Fill::deliverNothing);
-            } else {
+            } else if (excerpt == null) {
                 receiver.head(head, bodyLength);
+            } else {
+                receiver.head(excerpt.head(), excerpt.length());
+                endIfCutOff();
             }
+        }
+    }
+
+    /** Ends the fill once its client has got the part of the response that it asked for. */
+    private void endIfCutOff() {
+        OriginListener receiver = relay;
+        if (excerpt != null && excerpt.isCutOff() && receiver != null) {
+            close(() -> receiver.end(Fields.EMPTY));
         }
     }
 

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *       its credentials. Only the response to that request is stored.
  *   <li>In the meantime, the check computes a checksum of the member's body as it is relayed.
  *   <li>If the two responses are the same, the stored one admits the member's credentials by their
- *       names. If they differ, it is closed to members.
+ *       names. If they differ, it excludes them.
  * </ol>
  *
  * <p>Other members who request the object wait for the result, as they would for a fill, but only
@@ -69,6 +69,11 @@ final class GuestCheck {
 
     private final CRC32C checksum = new CRC32C();
     private long receivedBytes;
+
+    /** The bytes that the member was sent, until they are set against the guest's fetch. */
+    private long uncreditedBytes;
+
+    private boolean hasFetched;
 
     /** The member's response; null while its body is awaited. */
     private @Nullable Fingerprint ofMember;
@@ -131,6 +136,19 @@ final class GuestCheck {
     }
 
     /**
+     * Records that the member was sent bytes of the body. The guest's fetch is charged to the
+     * member ({@link OriginAllowance}), and a member who reads what they ask for should not end up
+     * in debt.
+     */
+    void sent(int bytes) {
+        uncreditedBytes += bytes;
+        if (hasFetched) {
+            fills.allowance().sent(member.client().visitor().address(), uncreditedBytes);
+            uncreditedBytes = 0;
+        }
+    }
+
+    /**
      * Records that no more of the member's body arrives. Has no effect the second time.
      *
      * @param isWhole whether {@link #received} has got all of it
@@ -174,6 +192,8 @@ final class GuestCheck {
     }
 
     private void fetchedAsGuest(boolean isRefused) {
+        hasFetched = true;
+        sent(0);
         withStored((_, head) -> {
             if (head != null && isFresh(head)) {
                 foundForGuests(head);
@@ -190,11 +210,12 @@ final class GuestCheck {
     }
 
     private void foundForGuests(StoredHead stored) {
-        if (stored.audience().kind() == Audience.Kind.COMPARED) {
+        Audience audience = stored.audience();
+        if (audience.kind().isCompared() && !audience.isClosedTo(member.unkeyedFields())) {
             hasGuestResponse = true;
             compareWhenReady();
         } else {
-            isAdmitted = stored.isFor(member.unkeyedFields());
+            isAdmitted = audience.admits(member.unkeyedFields());
             finish();
         }
     }
@@ -262,7 +283,7 @@ final class GuestCheck {
     private boolean tryUpdate(long handle, Fingerprint own) {
         ResponseStore store = fills.store;
         StoredHead head = store.head(handle);
-        if (head == null || head.audience().kind() != Audience.Kind.COMPARED) {
+        if (head == null || !head.audience().kind().isCompared()) {
             return true;
         }
         OptionalInt storedChecksum =
@@ -276,11 +297,8 @@ final class GuestCheck {
         Audience before = head.audience();
         Audience after =
                 switch (comparison) {
-                    case SAME ->
-                            before.includes(member.unkeyedFields())
-                                    ? before
-                                    : before.admitting(member.unkeyedFields());
-                    case DIFFERENT -> before.closed(head.fields());
+                    case SAME -> before.admitting(member.unkeyedFields());
+                    case DIFFERENT -> before.excluding(member.unkeyedFields());
                     case UNKNOWN -> before;
                 };
         ActivePurges purges = fills.cluster.activePurges();
@@ -291,7 +309,7 @@ final class GuestCheck {
                                 guest.key(),
                                 purges,
                                 () -> store.slab().replaceMeta(handle, head.withAudience(after)));
-        isAdmitted = isWritten && after.includes(member.unkeyedFields());
+        isAdmitted = isWritten && after.admits(member.unkeyedFields());
         return isWritten;
     }
 
@@ -323,7 +341,7 @@ final class GuestCheck {
 
     private void endPatience() {
         patience = null;
-        fills.markUncacheable(member, response.status());
+        fills.markPersonal(member);
         releaseDeferred();
         makeWayIfSlow();
     }
@@ -341,9 +359,10 @@ final class GuestCheck {
         }
         if (isAdmitted) {
             fills.uncacheable.remove(member.key());
+            fills.unmarkPersonal(member);
         } else {
             // The members who have waited must now send their own requests in parallel.
-            fills.markUncacheable(member, response.status());
+            fills.markPersonal(member);
         }
         fills.guestChecks.remove(member, this);
         releaseDeferred();

@@ -95,7 +95,7 @@ public final class Credentials {
     /**
      * Returns the names of the credentials in a request, without their values. A header has its
      * name in lower case, such as {@code authorization}. Each cookie has a name of its own, such as
-     * {@code cookie:session}.
+     * {@code cookie:session}. The caller may change the list.
      */
     public static List<String> names(Fields request, Scope scope) {
         List<String> names = new ArrayList<>();

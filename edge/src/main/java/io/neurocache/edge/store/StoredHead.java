@@ -317,15 +317,10 @@ public final class StoredHead {
      * @param request its headers, without those that the route has made part of the cache key
      */
     public boolean isFor(Fields request) {
-        return Credentials.find(request) == null || audience().includes(request);
-    }
-
-    /**
-     * Returns whether a request may not get the response in any way: not after a validation, and
-     * not in place of an error. The parameter is as for {@link #isFor}.
-     */
-    public boolean isClosedTo(Fields request) {
-        return !isFor(request) && audience().kind() == Audience.Kind.CLOSED;
+        return Credentials.find(request) == null
+                ? Audience.Kind.of(meta.get(ValueLayout.JAVA_BYTE, audienceAt(meta)))
+                        != Audience.Kind.MEMBERS_ONLY
+                : audience().includes(request);
     }
 
     /** Returns the log index that was applied when the response was requested. */

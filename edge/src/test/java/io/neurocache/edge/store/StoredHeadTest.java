@@ -44,8 +44,10 @@ class StoredHeadTest {
             new Audience(
                     Audience.Kind.COMPARED,
                     Credentials.Scope.POSSIBLE,
-                    List.of("cookie:theme", "x-token"));
-    private static final String ENCODED_MEMBERS = "cpcookie:theme\nx-token";
+                    List.of("accept"),
+                    List.of("cookie:theme"),
+                    List.of("x-token"));
+    private static final String ENCODED_MEMBERS = "cpvaccept\nacookie:theme\nxx-token\n";
     private static final Freshness FRESH =
             new Freshness(1, 2, 3, 4, 5, false, true, Freshness.Source.EXPLICIT);
     private static final int FRESHNESS_BYTES = 42;

@@ -95,6 +95,7 @@ class PrivatePagesTest {
         "Cookie, Content-Type: text/html, 'ttl: { 200: 1h }'",
         "Cookie, Cache-Control: max-age=1, min-ttl: 1h",
         "Cookie, Content-Type: text/html, 'ttl: 1h, sharing: as-stated'",
+        "Cookie, 'Cache-Control: public, max-age=0', ttl: 1h",
         "Authorization, Cache-Control: s-maxage=60, ''",
         "Authorization, 'Cache-Control: max-age=60, must-revalidate', ''",
         "X-Session-Token, Cache-Control: s-maxage=60, ''",
@@ -219,6 +220,24 @@ class PrivatePagesTest {
     }
 
     @Test
+    void guestsShareOneFetchOfAPageThatIsPersonalForMembers() throws Exception {
+        application =
+                (request, with) -> {
+                    with.pause(Duration.ofMillis(100));
+                    with.send(ok(SHARED, "" + request.field("Cookie")));
+                };
+        start("");
+        get();
+        get("Cookie", "id=1");
+        rig.pass(Duration.ofSeconds(61));
+        List<Call> calls = List.of(rig.begin("/p"), rig.begin("/p"), rig.begin("/p"));
+        for (Call call : calls) {
+            assertEquals(NOBODY, call.get().body());
+        }
+        assertEquals(List.of(NOBODY, "id=1", NOBODY), cookiesAtOrigin());
+    }
+
+    @Test
     void membersDoNotWaitLongForAnOriginThatIgnoresGuests() throws Exception {
         CountDownLatch never = new CountDownLatch(1);
         application =
@@ -335,12 +354,122 @@ class PrivatePagesTest {
     }
 
     @Test
-    void aPageThatDiffersForOneMemberStaysClosedToAll() throws Exception {
+    void aCookieThatHasChangedThePageIsNotAdmittedLater() throws Exception {
         rewriteToLogin();
         start("");
         get("Cookie", "id=alice");
         assertEquals("form", get("Cookie", "id=expired"));
         assertEquals("page", get("Cookie", "id=alice"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"max-age=0", "no-cache"})
+    void aReloadWithdrawsTheAdmissionThatAnExpiredSessionHasEarned(String reload) throws Exception {
+        rewriteToLogin();
+        start("");
+        get("Cookie", "id=expired");
+        assertEquals("page", get("Cookie", "id=alice", "Cache-Control", reload));
+        get("Cookie", "id=expired");
+        assertEquals("page", get("Cookie", "id=alice"));
+    }
+
+    @Test
+    void aPageThatMiddlewareHasReplacedIsOnlyForGuests() throws Exception {
+        application =
+                (request, with) ->
+                        with.send(
+                                "id=alice".equals(request.field("Cookie"))
+                                        ? ok(SHARED, "page")
+                                        : ok(SHARED + "\r\nx-middleware-rewrite: /login", "form"));
+        start("");
+        get();
+        get("Cookie", "id=expired");
+        assertEquals("page", get("Cookie", "id=alice"));
+        assertTrue(isHit());
+    }
+
+    @Test
+    void aVisitorWhoGetsAnotherPageCostsTheOthersNoHits() throws Exception {
+        rewriteToLogin();
+        start("");
+        get("Cookie", "theme=dark");
+        assertEquals("page", get("Cookie", "theme=dark; id=alice"));
+        assertTrue(isHit("Cookie", "theme=light"));
+    }
+
+    /**
+     * The application gives each visitor without a cookie a new one, and may show it in the page.
+     */
+    private void setCookieForNewcomers(boolean isShown) {
+        application =
+                (request, with) -> {
+                    String own = request.field("Cookie");
+                    String cookie = own == null ? "id=" + origin.requests().size() : own;
+                    String headers = own == null ? SHARED + "\r\nSet-Cookie: " + cookie : SHARED;
+                    with.send(ok(headers, isShown ? cookie : "page"));
+                };
+    }
+
+    @Test
+    void membersShareAPageWhoseOriginGivesEachGuestACookie() throws Exception {
+        setCookieForNewcomers(false);
+        start("");
+        for (int lifetime = 0; lifetime < 2; lifetime++) {
+            assertTrue(rig.get("/p").headers().firstValue("Set-Cookie").isPresent());
+            get("Cookie", "id=a");
+            HttpResponse<String> shared = rig.get("/p", "Cookie", "id=b");
+            assertTrue(status(shared).contains("hit"), status(shared));
+            assertEquals(List.of(), shared.headers().allValues("Set-Cookie"));
+            assertTrue(rig.get("/p").headers().firstValue("Set-Cookie").isPresent());
+            rig.pass(Duration.ofSeconds(61));
+        }
+    }
+
+    @Test
+    void nobodyGetsAPageThatShowsTheCookieOfAGuest() throws Exception {
+        setCookieForNewcomers(true);
+        start("");
+        assertEquals("id=a", get("Cookie", "id=a"));
+        assertEquals("id=b", get("Cookie", "id=b"));
+        assertEquals("id=4", get());
+        application = (_, with) -> with.reset();
+        assertEquals(502, rig.get("/p").statusCode());
+        assertEquals(502, rig.get("/p", "Cookie", "other=1").statusCode());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Range, bytes=0-, 206, 0123456789",
+        "Range, bytes=2-4, 206, 234",
+        "Range, bytes=-1, 206, 9",
+        "Range, 'bytes=0-1,5-6', 206, 0123456",
+        "If-None-Match, '\"old\"', 200, 0123456789",
+        "If-None-Match, '\"1\"', 304, ''"
+    })
+    void aLinkThatWorksOnceServesAMembersRangeOrPrecondition(
+            String name, String value, int status, String body) throws Exception {
+        application =
+                (_, with) ->
+                        with.send(
+                                origin.requests().size() == 1
+                                        ? ok(SHARED + "\r\nETag: \"1\"", "0123456789")
+                                        : response(410, "Server: app", "gone"));
+        start("");
+        HttpResponse<String> response = rig.get("/p", "Cookie", "id=1", name, value);
+        assertEquals(status, response.statusCode());
+        assertEquals(body, response.body());
+        assertEquals(List.of("id=1", NOBODY), cookiesAtOrigin());
+    }
+
+    @Test
+    void theRevalidationsOfAPersonalPageCostOneRequestEach() throws Exception {
+        rewriteToLogin();
+        start("");
+        get("Cookie", "id=alice");
+        for (int visit = 0; visit < 3; visit++) {
+            get("Cookie", "id=alice", "If-None-Match", "\"0\"");
+        }
+        assertEquals(5, origin.requests().size());
     }
 
     @Test
