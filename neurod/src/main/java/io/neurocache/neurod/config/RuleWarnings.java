@@ -26,6 +26,9 @@ final class RuleWarnings {
                     RouteKey.SIGNED_URLS,
                     RouteKey.RESPOND);
 
+    /** A path whose last segment has no file extension, such as /api/, /.well-known or /v1.0. */
+    private static final String DIRECTORY = "(.*/)?([\\w-]*\\*?|\\.[\\w-]+|[\\w-]+(\\.\\d+)+)";
+
     private RuleWarnings() {}
 
     /** Returns a sentence for each doubt about a rule. */
@@ -37,6 +40,14 @@ final class RuleWarnings {
             warnings.add(quoted + " is a URL, but a path has no scheme or host");
         } else if (path.matches(".*\\?.*=.*")) {
             warnings.add(quoted + " never matches the query of a request; use the key query");
+        } else if (path.startsWith("=")) {
+            warnings.add(
+                    "%s never matches; write %s with exact: on"
+                            .formatted(quoted, ConfigErrors.quoted(path.substring(1).strip())));
+        } else if (path.matches(".*/:\\w+(/.*)?")) {
+            warnings.add(
+                    "%s has no parameters; write %s to match any name there"
+                            .formatted(quoted, ConfigErrors.quoted(path.replaceAll("/:\\w+", "/*"))));
         } else if (!rule.isExact()) {
             checkExtent(rule, warnings);
         }
@@ -67,11 +78,22 @@ final class RuleWarnings {
                         "the restriction (%s) covers the whole site; add exact: on if you mean only the home page"
                                 .formatted(restrictions));
             }
-        } else if (path.matches("/\\*\\.[^/]*")) {
+        } else if (path.matches("(/[\\w.-]+)*/\\*\\.[^/]*")) {
+            String wider = path.startsWith("/*") ? path.substring(1) : path.replace("/*.", "/**/*.");
             warnings.add(
                     "%s matches no files in subdirectories; write %s to include them, or add exact: on"
-                            .formatted(quoted, ConfigErrors.quoted(path.substring(1))));
-        } else if (path.matches("(.*/)?([\\w-]*\\*?)") && !path.endsWith("**")) {
+                            .formatted(quoted, ConfigErrors.quoted(wider)));
+        } else if (path.matches("/.*[\\w-]/?\\.\\*")) {
+            warnings.add(
+                    "in %s, the dot only matches a dot; write %s to match anything there, or add exact: on"
+                            .formatted(
+                                    quoted,
+                                    ConfigErrors.quoted(path.substring(0, path.length() - 2) + "**")));
+        } else if (path.matches(".*([_-]|/\\.|/\\.ht)")) {
+            warnings.add(
+                    "%s matches whole names, and is no prefix of them; write %s to match longer names, or add exact: on"
+                            .formatted(quoted, ConfigErrors.quoted(path + "**")));
+        } else if (path.matches(DIRECTORY) && !path.endsWith("**")) {
             boolean isDirectory = path.endsWith("/") || path.endsWith("*");
             String narrow =
                     names(
