@@ -243,9 +243,19 @@ class PeersIT {
         edge(1).edge().replacePeers(inCluster(1, List.of()));
         edge(1).ask("GET", "example.com", "/site/alone", fields);
 
-        Conversation.Request alone = origin.requests().getLast();
+        Conversation.Request alone =
+                origin.requests().stream()
+                        .filter(request -> request.target().equals("/site/alone"))
+                        .findFirst()
+                        .orElseThrow();
         assertEquals("192.0.2.1, 127.0.0.1", alone.field("X-Forwarded-For"));
-        origin.requests().forEach(request -> assertEquals(alone.fields(), request.fields()));
+        // The edges repeat each request as a guest, which differs only in the cookies.
+        List<String> ofGuest = new ArrayList<>(alone.fields());
+        assertTrue(ofGuest.remove("cookie: a=1; b=2"), ofGuest.toString());
+        for (Conversation.Request request : origin.requests()) {
+            assertEquals(
+                    request.field("Cookie") == null ? ofGuest : alone.fields(), request.fields());
+        }
     }
 
     @Test
