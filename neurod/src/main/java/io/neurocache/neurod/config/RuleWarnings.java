@@ -47,7 +47,8 @@ final class RuleWarnings {
         } else if (path.matches(".*/:\\w+(/.*)?")) {
             warnings.add(
                     "%s has no parameters; write %s to match any name there"
-                            .formatted(quoted, ConfigErrors.quoted(path.replaceAll("/:\\w+", "/*"))));
+                            .formatted(
+                                    quoted, ConfigErrors.quoted(path.replaceAll("/:\\w+", "/*"))));
         } else if (!rule.isExact()) {
             checkExtent(rule, warnings);
         }
@@ -79,7 +80,8 @@ final class RuleWarnings {
                                 .formatted(restrictions));
             }
         } else if (path.matches("(/[\\w.-]+)*/\\*\\.[^/]*")) {
-            String wider = path.startsWith("/*") ? path.substring(1) : path.replace("/*.", "/**/*.");
+            String wider =
+                    path.startsWith("/*") ? path.substring(1) : path.replace("/*.", "/**/*.");
             warnings.add(
                     "%s matches no files in subdirectories; write %s to include them, or add exact: on"
                             .formatted(quoted, ConfigErrors.quoted(wider)));
@@ -88,7 +90,8 @@ final class RuleWarnings {
                     "in %s, the dot only matches a dot; write %s to match anything there, or add exact: on"
                             .formatted(
                                     quoted,
-                                    ConfigErrors.quoted(path.substring(0, path.length() - 2) + "**")));
+                                    ConfigErrors.quoted(
+                                            path.substring(0, path.length() - 2) + "**")));
         } else if (path.matches(".*([_-]|/\\.|/\\.ht)")) {
             warnings.add(
                     "%s matches whole names, and is no prefix of them; write %s to match longer names, or add exact: on"

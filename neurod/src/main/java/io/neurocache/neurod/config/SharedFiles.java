@@ -39,11 +39,14 @@ public record SharedFiles(List<Path> directories) {
                 directories.stream().anyMatch(path::startsWith),
                 "must be in "
                         + this
-                        + ", because all nodes use this configuration; move the file there, or restart neurod with its directory in --file-dirs");
+                        + ", because all nodes use this configuration; move the file there, or"
+                        + " restart neurod with its directory in --file-dirs");
         Path target = real(path);
         Check.argument(
                 directories.stream().map(SharedFiles::real).anyMatch(target::startsWith),
-                "is a link to a file outside " + this + "; copy the file, or restart neurod with that directory in --file-dirs");
+                "is a link to a file outside "
+                        + this
+                        + "; copy the file, or restart neurod with that directory in --file-dirs");
         return path;
     }
 

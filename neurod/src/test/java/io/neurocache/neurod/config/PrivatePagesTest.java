@@ -34,6 +34,8 @@ class PrivatePagesTest {
     private volatile Conversation.Answer application = (_, with) -> with.send(ok(SHARED, "page"));
     private final FakeOrigin origin =
             FakeOrigin.inMemory(FakeOrigin.each((request, with) -> application.to(request, with)));
+
+    @SuppressWarnings("NullAway.Init") // Each test starts it with its own settings.
     private VirtualEdge rig;
 
     @AfterEach
