@@ -307,7 +307,7 @@ public final class Edge extends EdgeCore {
      * @return whether all of them finished before the deadline
      */
     public boolean drain(Duration deadline) {
-        endLocalToken();
+        endLocalCredentials();
         long endNanos = System.nanoTime() + deadline.toNanos();
         siteServers.forEach(each -> each.server.startDraining());
         boolean isDrained = server().drain(deadline);
@@ -317,15 +317,15 @@ public final class Edge extends EdgeCore {
         return isDrained;
     }
 
-    /** Runs before the port is free, where any user of the host could collect that token. */
-    private void endLocalToken() {
-        accessControl().tokens().replaceLocal(null);
+    /** Runs before the port is free, where any user of the host could collect these credentials. */
+    private void endLocalCredentials() {
+        accessControl().endLocalCredentials();
     }
 
     /** Stops at once, and flushes the slab to disk. */
     @Override
     public void close() throws IOException {
-        endLocalToken();
+        endLocalCredentials();
         siteServers.forEach(each -> each.server.close());
         HttpServer running = server;
         if (running != null) {

@@ -237,6 +237,17 @@ public final class AccessControl {
         return DASHBOARD_PATH + "#code=" + codes.issue(token);
     }
 
+    /**
+     * Ends the credentials that clients send without knowing who listens on the port: the local
+     * token, the sessions over plain HTTP, and the sign-in codes. Call it before the node releases
+     * its port, because it keeps serving its open connections for a while after that.
+     */
+    public void endLocalCredentials() {
+        tokens.replaceLocal(null);
+        browserSessions.endPlainSessions();
+        codes.clear();
+    }
+
     /** Returns the token of a request, unless it has none that other nodes may accept. */
     public @Nullable String clusterToken(RequestHead request) {
         @Nullable String secret = bearer(request);

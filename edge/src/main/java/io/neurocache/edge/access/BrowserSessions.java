@@ -58,6 +58,8 @@ public final class BrowserSessions {
     private static final Pattern ENDED =
             Pattern.compile("\\w{16}( [0-8]?\\d{1,18}){1," + MAX_ENDED + "}");
 
+    private static final SecureRandom RANDOM = new SecureRandom();
+
     private final AccessTokens tokens;
     final InstantSource clock;
 
@@ -65,7 +67,7 @@ public final class BrowserSessions {
     private volatile List<byte[]> keys;
 
     /** Signs the sessions over plain HTTP. It never leaves this process. */
-    private final byte[] ownKey = new byte[32];
+    private volatile byte[] ownKey = newKey();
 
     private volatile Runnable onEnd = () -> {};
 
@@ -83,10 +85,19 @@ public final class BrowserSessions {
     BrowserSessions(AccessTokens tokens, InstantSource clock) {
         this.tokens = tokens;
         this.clock = clock;
-        SecureRandom random = new SecureRandom();
-        random.nextBytes(ownKey);
-        this.keys = List.of(ownKey);
-        this.serial = random.nextInt();
+        this.keys = List.of(newKey());
+        this.serial = RANDOM.nextInt();
+    }
+
+    private static byte[] newKey() {
+        byte[] key = new byte[32];
+        RANDOM.nextBytes(key);
+        return key;
+    }
+
+    /** Ends all sessions that began over plain HTTP. */
+    void endPlainSessions() {
+        ownKey = newKey();
     }
 
     /** Replaces the keys. The first one signs new sessions, and all are accepted. */

@@ -54,6 +54,11 @@ final class SignInCodes {
         return null;
     }
 
+    /** Ends all codes. */
+    synchronized void clear() {
+        codes.clear();
+    }
+
     private void removeExpired() {
         codes.removeIf(code -> code.endMillis <= clock.millis());
     }

@@ -404,6 +404,21 @@ class AccessControlTest {
     }
 
     @Test
+    void whatAnotherListenerOnThePortCouldCollectEndsBeforeThePortIsFree() {
+        RequestHead unused = withCodeOf(accessControl.ownSignInLink());
+        String cookie =
+                cookieOf(
+                        accessControl.startSession(
+                                withCodeOf(accessControl.ownSignInLink()), false));
+        assertEquals(Scope.ADMIN, accessControl.scopeOf(fromDashboard("Cookie", cookie)));
+
+        accessControl.endLocalCredentials();
+
+        assertNull(accessControl.scopeOf(fromDashboard("Cookie", cookie)));
+        assertNull(accessControl.startSession(unused, false));
+    }
+
+    @Test
     void aReadersCodesReplaceOnlyItsOwn() {
         RequestHead ofAdministrator = withCodeOf(accessControl.ownSignInLink());
         RequestHead first = withCodeOf(linkOfReader());
