@@ -77,6 +77,10 @@ final class VariablesTest {
     void aFileForAllNodesCannotReadOtherVariables() {
         String text = "sites: [{ hosts: a, origin: 'http://b', headers: { X: '${PATH:-}' } }]";
 
-        assertTrue(error(OriginsFile.SHARED, text).endsWith("names start with NEURO_VAR_"));
+        ConfigErrors errors = new ConfigErrors();
+        OriginsFile.parseShared(text, SharedFiles.DEFAULT, errors);
+
+        String error = assertThrows(ConfigException.class, errors::throwIfAny).errors().getFirst();
+        assertTrue(error.endsWith("names start with NEURO_VAR_"), error);
     }
 }
