@@ -479,7 +479,9 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     private boolean isPartOfPersonalPage(StoredHead stored) {
         return Conditional.mayGetPartialResponse(head().fields())
                 && !stored.isFor(unkeyedFields())
-                && cache.fills.isPersonal(toFetch());
+                && (cache.fills.isPersonal(toFetch())
+                        || (stored.audience().isClosedTo(unkeyedFields())
+                                && cache.fills.isUncacheable(key())));
     }
 
     /**

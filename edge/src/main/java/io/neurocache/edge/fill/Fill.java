@@ -13,9 +13,11 @@ import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.rules.Audience;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.Conditional;
@@ -570,7 +572,16 @@ final class Fill implements OriginListener {
     private void storeForMembers(ResponseHead head, long bodyLength, ResponseTimes times) {
         ResponseHead plain =
                 head.withFields(head.fields().toBuilder().remove("Set-Cookie").build());
+        // A header such as X-CSRF-Token belongs to the session that the cookie has begun.
+        boolean hasSecret =
+                plain.fields()
+                                .findName(line ->
+                                        line.is(FieldKind.SECRET)
+                                                && !Tokens.lower(line.name())
+                                                        .startsWith("access-control-"))
+                        != null;
         if (bodyLength <= FetchCharge.IN_FLIGHT_BYTES
+                && !hasSecret
                 && Storability.decide(request.head(), plain, times, request.storePolicy())
                         instanceof Storability.Store store
                 && audienceOf(store).kind() == Audience.Kind.COMPARED) {
@@ -770,6 +781,7 @@ final class Fill implements OriginListener {
         }
         if (validation != null) {
             validation.notStored(head.status());
+            validation.excludeIfPersonal(head.status(), reason, loop);
         }
         state = State.RELAYING;
         isRefused =

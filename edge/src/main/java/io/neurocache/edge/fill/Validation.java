@@ -25,6 +25,7 @@ import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.slab.Slab;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Validation implements AutoCloseable {
     private static final Set<Integer> WITHDRAWN = Set.of(401, 403, 404, 410, 451);
+
+    /** The reasons for which a response is not stored that show it to be for one member. */
+    private static final Set<Storability.Reason> PERSONAL =
+            Set.of(
+                    Storability.Reason.PRIVATE,
+                    Storability.Reason.NO_STORE,
+                    Storability.Reason.CREDENTIAL,
+                    Storability.Reason.NOT_REUSABLE,
+                    Storability.Reason.STATUS);
 
     private final ActiveFills fills;
     private final Slab slab;
@@ -193,6 +203,36 @@ final class Validation implements AutoCloseable {
                 && !old.isSliced()) {
             fills.store.discard(stale.handle());
         }
+    }
+
+    /**
+     * Excludes the request's credentials from the stored response if the origin has sent something
+     * personal in its place. Errors do not count because any client can provoke them, and neither
+     * does a cookie, which many origins set when they renew a session.
+     */
+    void excludeIfPersonal(int status, Storability.Reason reason, EventLoop loop) {
+        boolean isPersonal =
+                reason == Storability.Reason.NOT_PUBLIC ? status >= 300 : PERSONAL.contains(reason);
+        Audience before = stale.head().audience();
+        byte[] key = CacheKey.bytes(request.key());
+        if (!isPersonal || status >= 400 || !before.kind().isCompared()) {
+            return;
+        }
+        Audience after = before.excluding(request.unkeyedFields());
+        if (after.equals(before) || !fills.store.isWritable(key)) {
+            return;
+        }
+        byte[] changed = stale.head().withAudience(after);
+        LongPredicate replace =
+                handle ->
+                        fills.variants.replace(
+                                handle,
+                                request.key(),
+                                fills.cluster.activePurges(),
+                                () -> slab.replaceMeta(handle, changed));
+        // The disk thread may outlast the fill.
+        slab.retain(stale.handle());
+        fills.store.change(key, () -> slab.testAndRelease(stale.handle(), replace), loop, () -> {});
     }
 
     /** Returns the values of this fill's request that select a response. */

@@ -181,7 +181,9 @@ public record Audience(
             return kind != Kind.MEMBERS_ONLY;
         }
         CacheControl.Request directives = CacheControl.ofRequest(request);
-        boolean isReload = directives.noCache() || directives.maxAge() == 0;
+        // Media players send these directives with every range.
+        boolean isReload =
+                (directives.noCache() || directives.maxAge() == 0) && !request.contains("Range");
         return !isReload && admitted.containsAll(names);
     }
 

@@ -375,6 +375,53 @@ class PrivatePagesTest {
         assertEquals("page", get("Cookie", "id=alice"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "200, Cache-Control: private",
+        "200, Cache-Control: no-store",
+        "200, Server: app",
+        "302, Location: /home"
+    })
+    void aReloadAlsoWithdrawsItIfTheMembersPageCannotBeStored(int status, String header)
+            throws Exception {
+        application =
+                (request, with) ->
+                        with.send(
+                                "id=alice".equals(request.field("Cookie"))
+                                        ? response(status, header, "page")
+                                        : ok(SHARED, "form"));
+        start("");
+        get("Cookie", "id=expired");
+        assertEquals("page", get("Cookie", "id=alice", "Cache-Control", "max-age=0"));
+        get("Cookie", "id=expired");
+        assertEquals("page", get("Cookie", "id=alice"));
+    }
+
+    @Test
+    void aRangeIsNoReload() throws Exception {
+        start("");
+        get("Cookie", "id=1");
+        assertTrue(isHit("Cookie", "id=2", "Range", "bytes=1-2", "Cache-Control", "no-cache"));
+    }
+
+    @Test
+    void theTokenOfAGuestsSessionIsNotShared() throws Exception {
+        application =
+                (request, with) -> {
+                    String own = request.field("Cookie");
+                    String headers =
+                            own == null
+                                    ? "Set-Cookie: id=0\r\nX-CSRF-Token: id=0"
+                                    : "X-CSRF-Token: " + own;
+                    with.send(ok(SHARED + "\r\n" + headers, "page"));
+                };
+        start("");
+        get("Cookie", "id=1");
+        assertEquals(
+                List.of("id=2"),
+                rig.get("/p", "Cookie", "id=2").headers().allValues("X-CSRF-Token"));
+    }
+
     @Test
     void aPageThatMiddlewareHasReplacedIsOnlyForGuests() throws Exception {
         application =
