@@ -10,7 +10,9 @@ const DEFAULT_EDGE = "127.0.0.1:8080";
 export function addressed(command: string, state: ClusterState, edge: string): string {
     if (!command.startsWith("neuroctl ")) return command;
     if (FOR_EDGES.test(command)) {
-        return edge === DEFAULT_EDGE ? command : `${command} --edge ${edge}`;
+        // Only browsers are sure to resolve the names under localhost.
+        const address = edge.replace(/^neurocache-ui\.localhost(?=:|$)/, "127.0.0.1");
+        return address === DEFAULT_EDGE ? command : `${command} --edge ${address}`;
     }
     const nodes = state.nodes.filter((node) => node.up !== false && node.raft !== "");
     const addresses = nodes.map((node) => node.raft).slice(0, 3);

@@ -141,6 +141,14 @@ test("the search matches a part of a URL, with * for anything", () => {
     for (const other of ["/sale", "lamp*product"]) expect(urlMatches(other, url)).toBe(false);
 });
 
+test("commands name the loopback address instead of the dashboard's host under localhost", () => {
+    const command = "neuroctl config apply f";
+    const under = (host: string) => addressed(command, EMPTY_STATE, `neurocache-ui.${host}`);
+    expect(under("localhost:8080")).toBe(command);
+    expect(under("localhost:8081")).toBe(`${command} --edge 127.0.0.1:8081`);
+    expect(under("example.com:8080")).toBe(`${command} --edge neurocache-ui.example.com:8080`);
+});
+
 test("commands get the addresses of the cluster unless they are the defaults", () => {
     const node = (id: number, raft: string) => ({ ...unknownNode(id), raft });
     const state = { ...EMPTY_STATE, nodes: [node(1, "10.0.0.1:7000"), node(2, "10.0.0.2:7000")] };
