@@ -279,7 +279,7 @@ public final class Daemon {
         if (!reloader.isOpen()) {
             LOG.info("serving no sites until the cluster's configuration is active");
         } else if (settings.options().hasSites()) {
-            new Greeting(node.edge, settings.origins(), System.out).print(shown);
+            new Greeting(node.edge, node.operators, settings.origins(), System.out).print(shown);
         }
         reloader.warnOfIgnoredSites();
 

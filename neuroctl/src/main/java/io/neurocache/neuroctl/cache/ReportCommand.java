@@ -3,12 +3,14 @@ package io.neurocache.neuroctl.cache;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Json;
 import io.neurocache.neuroctl.command.Output;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -115,7 +117,16 @@ public sealed interface ReportCommand extends Action.OnEdge {
         public void run(Io io) throws IOException {
             EdgeClient edge = io.edge();
             String reply = edge.post("/admin/link", "").require(200).text();
-            io.out().line(edge.url() + AdminJson.read(reply, AdminReply.Link.class).path());
+            AdminReply.Link link = AdminJson.read(reply, AdminReply.Link.class);
+            if (link.needsOwnHost()) {
+                Endpoint node = Endpoint.parse(edge.address());
+                io.out().line(link.underOwnHost(node.port()));
+                io.info(
+                        AdminReply.Link.ownHostAdvice(
+                                InetAddress.getByName(node.host()).getHostAddress()));
+            } else {
+                io.out().line(edge.url() + link.path());
+            }
         }
     }
 }

@@ -2,6 +2,7 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.edge.Edge;
+import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.exchange.SelectedVariant;
 import io.neurocache.edge.http.Fields;
@@ -16,7 +17,7 @@ import java.util.Set;
  * Prints what a person needs after {@code neurod localhost:3000}: where the sites and the dashboard
  * are, and whether each home page can be cached. For that it fetches the page once.
  */
-public record Greeting(Edge edge, Origins origins, PrintStream out) {
+public record Greeting(Edge edge, OperatorHandler handler, Origins origins, PrintStream out) {
     /** The diagnoses that a default lifetime would change. */
     private static final Set<String> WITHOUT_LIFETIME =
             Set.of("no-lifetime", "no-freshness-no-validator", "estimated");
@@ -33,9 +34,7 @@ public record Greeting(Edge edge, Origins origins, PrintStream out) {
                 line("Certificate", site.certificate());
             }
         }
-        String host = operators.isWildcard() ? "127.0.0.1" : operators.host();
-        String link = edge.accessControl().ownSignInLink();
-        line("Dashboard", "http://" + new HostPort(host, operators.port()) + link);
+        printDashboard(operators);
         for (AdminReply.Site site : sites) {
             // An event loop must not wait for the terminal.
             Runnable print = () -> printHome(site.url(), sites.size());
@@ -44,6 +43,25 @@ public record Greeting(Edge edge, Origins origins, PrintStream out) {
                             site.url(),
                             SelectedVariant.NONE.id(),
                             _ -> Thread.startVirtualThread(print));
+        }
+    }
+
+    private void printDashboard(HostPort operators) {
+        String host = operators.isWildcard() ? "127.0.0.1" : operators.host();
+        String authority = new HostPort(host, operators.port()).toString();
+        AdminReply.Link link = handler.link(edge.accessControl().ownSignInLink(), authority);
+        if (link.needsOwnHost()) {
+            String address =
+                    operators.isWildcard() ? host : edge.address().getAddress().getHostAddress();
+            line(
+                    "Dashboard",
+                    link.underOwnHost(operators.port())
+                            + "\n"
+                            + AdminReply.Link.ownHostAdvice(address));
+        } else {
+            // The dashboard sends its code to another host only over TLS.
+            String scheme = AccessControl.isLoopbackHost(authority) ? "http://" : "https://";
+            line("Dashboard", scheme + authority + link.path());
         }
     }
 

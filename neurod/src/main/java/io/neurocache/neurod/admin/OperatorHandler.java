@@ -302,9 +302,7 @@ public final class OperatorHandler implements ExchangeHandler {
             dashboard.page(exchange, path);
         } else if (!accessControl.hosts().isShared(authority)) {
             dashboard.signIn(exchange);
-        } else if (mayRedirectToLocalhost
-                && AccessControl.isLoopbackHost(authority)
-                && !authority.startsWith(DashboardHosts.PREFIX)) {
+        } else if (redirectsToLocalhost(authority)) {
             // Browsers resolve all names under localhost, and treat them as secure without TLS.
             int colon = authority.lastIndexOf(':');
             String port = colon > authority.lastIndexOf(']') ? authority.substring(colon) : "";
@@ -313,6 +311,19 @@ public final class OperatorHandler implements ExchangeHandler {
         } else {
             throw new RequestException(denial.status(), denial.message(), denial.fields());
         }
+    }
+
+    private boolean redirectsToLocalhost(String authority) {
+        return mayRedirectToLocalhost
+                && AccessControl.isLoopbackHost(authority)
+                && !authority.startsWith(DashboardHosts.PREFIX);
+    }
+
+    /** Describes a sign-in link for a browser that would open it under this host and port. */
+    AdminReply.Link link(String path, String authority) {
+        return new AdminReply.Link(
+                path,
+                accessControl.hosts().isShared(authority) && !redirectsToLocalhost(authority));
     }
 
     private void health(Exchange exchange) {
@@ -423,7 +434,7 @@ public final class OperatorHandler implements ExchangeHandler {
         if (link == null) {
             throw new RequestException(403, "A link that signs in needs a token, not a session.");
         }
-        Responses.json(exchange, new AdminReply.Link(link));
+        Responses.json(exchange, link(link, exchange.request().authority()));
     }
 
     private void post(Exchange exchange, Scope scope, Consumer<byte[]> receiver)

@@ -125,6 +125,32 @@ class DashboardIT {
         }
     }
 
+    /** A node on 127.0.0.2 is not reached under localhost, like one on any other address. */
+    @Test
+    void thePrintedLinksAvoidAHostThatASiteHas() throws Exception {
+        String data = folder.resolve("data").toString();
+        try (NeurodProcess node =
+                NeurodProcess.launch(
+                        "--edge-listen",
+                        "127.0.0.2:0",
+                        "--raft-listen",
+                        "127.0.0.1:0",
+                        "--data-dir",
+                        data,
+                        "127.0.0.1:9")) {
+            node.await(() -> node.log().contains("Home page"), "the greeting");
+            String address = Files.readString(Path.of(data, "address")).strip();
+            String link = address.replace("127.0.0.2", "https://neurocache-ui.internal");
+            for (String text : List.of(node.log(), node.neuroctl(Path.of(data), 0, "ui"))) {
+                assertTrue(text.contains(link + "/ui/#code=nc_"), text);
+                assertTrue(
+                        text.replaceAll("\\s+", " ")
+                                .contains("\"127.0.0.2 neurocache-ui.internal\""),
+                        text);
+            }
+        }
+    }
+
     /** Creates a request that a proxy on this machine forwards, which does not count as local. */
     private HttpRequest.Builder forwarded(NeurodProcess node, String path) {
         return HttpRequest.newBuilder(node.uri(path)).header("X-Forwarded-For", "192.0.2.1");

@@ -22,8 +22,25 @@ public interface AdminReply {
      * {@code /admin/link}: a link that signs in to the dashboard once.
      *
      * @param path what follows the node's host and port in the link
+     * @param needsOwnHost whether the dashboard does not open under the host of the request,
+     *     because the node serves a site there
      */
-    record Link(String path) {}
+    record Link(String path, boolean needsOwnHost) {
+        /** A host of the dashboard that public DNS never resolves, so the code cannot go astray. */
+        private static final String OWN_HOST = "neurocache-ui.internal";
+
+        /** Returns the link under a host that is reserved for the dashboard. */
+        public String underOwnHost(int port) {
+            return "https://" + OWN_HOST + ":" + port + path;
+        }
+
+        /** Says what {@link #underOwnHost} needs to work, for the node at an IP address. */
+        public static String ownHostAdvice(String address) {
+            return "A site uses this node's address, so the dashboard needs a name of its own."
+                    + " Before you open the link, add \"%s %s\" to the hosts file of the browser's machine."
+                            .formatted(address, OWN_HOST);
+        }
+    }
 
     /** {@code /admin/origins}: the active routes, in their order. */
     record Routes(List<Route> routes) {}
