@@ -144,7 +144,8 @@ public final class Neuroctl {
             case NO_LEADER -> "try again in a moment; neuroctl status shows the missing members";
             case OVERLOADED -> "try again in a moment";
             case UNAUTHORIZED ->
-                    "use sudo on a node, set NEURO_DATA_DIR, or use neuroctl login; the Raft port"
+                    CommandException.CREDENTIAL_HINT
+                            + "; the Raft port"
                             + " needs --secret-file, or --tls-cert, --tls-key and --tls-ca";
             case NOT_FOUND -> "neuroctl cluster members lists the members";
             case REJECTED -> "neuroctl status shows the cluster, and --help the arguments";

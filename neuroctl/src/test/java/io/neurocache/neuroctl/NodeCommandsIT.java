@@ -18,6 +18,7 @@ import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.status.HealthTest;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.ErrorCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -74,6 +76,7 @@ class NodeCommandsIT {
     private final List<String> credentials = new ArrayList<>();
     private HttpServer edge;
     private FakeServer raft;
+    private volatile Predicate<Request> denied = _ -> false;
 
     @BeforeEach
     void start() throws IOException {
@@ -107,6 +110,9 @@ class NodeCommandsIT {
     }
 
     private Reply reply(Request request) {
+        if (denied.test(request)) {
+            return new Reply.Failed(ErrorCode.UNAUTHORIZED, "this needs a credential");
+        }
         return switch (request) {
             case LeaseRequest.Fence _ -> new Reply.Written(9);
             case ServerRequest.Members _ ->
@@ -470,7 +476,7 @@ class NodeCommandsIT {
         assertEquals(0, run("cache", "slabs"));
         assertTrue(out.toString(UTF_8).endsWith("64 B           1      9      2\n"), out::toString);
         out.reset();
-        pages.put("/admin/link", "{\"path\":\"/ui/#code=nc_a\"}");
+        pages.put("/admin/link", "{\"path\":\"/ui/#code=nc_a\",\"needs_own_host\":false}");
         assertEquals(0, run("ui"));
         assertEquals("http://" + address() + "/ui/#code=nc_a\n", out.toString(UTF_8));
     }
@@ -575,6 +581,42 @@ class NodeCommandsIT {
         assertEquals(2, run("logs", "--level", "loud"));
         pages.clear();
         assertEquals(4, run("logs"));
+    }
+
+    @Test
+    void aPurgeIsNotCountedWithoutAToken() {
+        pages.put("/admin/purge", "");
+        statuses.put("/admin/purge", 401);
+        pages.put("/purge", "{\"index\":1}");
+        assertEquals(2, run("cache", "purge", "--all"), "it still needs a confirmation");
+        assertEquals(5, run("cache", "purge", "--all", "--dry-run"));
+        assertFalse(targets.contains("/purge"));
+        assertEquals(0, run("cache", "purge", "--all", "--yes"), err::toString);
+        assertEquals("/purge", targets.getLast());
+    }
+
+    @Test
+    void theStatusWithoutATokenShowsOneNodeButNoVerdict() {
+        denied = ServerRequest.Members.class::isInstance;
+        assertEquals(0, run("status"), err::toString);
+        assertTrue(out.toString(UTF_8).matches("NODE .*\nn1 .* leader .*\n"), out::toString);
+        assertEquals(5, run("status", "--check"));
+        assertEquals(5, run("status", "--json"));
+        denied = _ -> true;
+        assertEquals(5, run("status"));
+    }
+
+    @Test
+    void aDeniedRequestSaysWhoFindsTheToken() {
+        pages.put("/admin/join", "");
+        statuses.put("/admin/join", 401);
+        denied = _ -> true;
+        for (String line : List.of("join nc1-a@localhost:1 --edge " + address(), "get a")) {
+            err.reset();
+            assertEquals(5, run(line.split(" ")), err::toString);
+            String hint = "(?s).*as the user who started neurod.*NEURO_DATA_DIR.*";
+            assertTrue(err.toString(UTF_8).matches(hint), err::toString);
+        }
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Format;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
@@ -89,11 +90,13 @@ public final class CachePurgeCommand implements Action.OnEdge {
         }
         String detail = tags.isEmpty() ? "" : "; objects with a tag are not counted";
         if (isAll || !prefixes.isEmpty()) {
-            Count count = count(io);
-            if ((count.objects() > 0 || !count.isComplete()) && !isSoft) {
-                io.confirm(count + " would be purged on all edges");
+            Count count = countIfAllowed(io);
+            if ((count == null || count.objects() > 0 || !count.isComplete()) && !isSoft) {
+                io.confirm(
+                        (count == null ? "all matching objects" : count)
+                                + " would be purged on all edges");
             }
-            detail = ": " + count;
+            detail = count == null ? "; objects are not counted without a token" : ": " + count;
         }
         EdgeClient.Response response =
                 io.edge().post("/purge", AdminJson.write(request)).require(200, 202);
@@ -107,6 +110,18 @@ public final class CachePurgeCommand implements Action.OnEdge {
         if (!isFound) {
             throw CommandException.notFound(
                     "no edge had the object", "neuroctl cache ls lists the cached objects");
+        }
+    }
+
+    /** Returns null without the right to count, which a loopback client lacks but may purge. */
+    private @Nullable Count countIfAllowed(Io io) throws IOException {
+        try {
+            return count(io);
+        } catch (CommandException e) {
+            if (e.exitCode() != ExitCode.UNAUTHORIZED) {
+                throw e;
+            }
+            return null;
         }
     }
 

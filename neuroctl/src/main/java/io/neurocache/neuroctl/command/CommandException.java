@@ -4,6 +4,11 @@ import java.io.IOException;
 
 /** A failed command, with a message and a hint for the user. */
 public final class CommandException extends IOException {
+    /** Says how to get a credential. Root does not find the node that another user has started. */
+    public static final String CREDENTIAL_HINT =
+            "run neuroctl as the user who started neurod (with sudo for a service), set"
+                    + " NEURO_DATA_DIR to the node's data directory, or use neuroctl login";
+
     private final ExitCode exitCode;
     private final String hint;
 

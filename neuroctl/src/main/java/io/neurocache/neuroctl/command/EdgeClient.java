@@ -436,8 +436,8 @@ public final class EdgeClient {
                         new CommandException(
                                 ExitCode.UNAUTHORIZED,
                                 "Unauthorized: " + text,
-                                "use neuroctl login or NEURO_TOKEN, or sudo on a node; neuroctl"
-                                        + " token create makes a token");
+                                CommandException.CREDENTIAL_HINT
+                                        + " or NEURO_TOKEN; neuroctl token create makes a token");
                 case 404 ->
                         CommandException.notFound(
                                 text,

@@ -2,6 +2,7 @@ package io.neurocache.neuroctl.command;
 
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.cluster.protocol.Reply;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
@@ -37,6 +38,7 @@ public record Io(
         ClientConfig config,
         RaftClient client,
         String givenEdge) {
+    private static final String DEFAULT_EDGE = "127.0.0.1:8080";
     private static final String HOME_AND_CLEAR = "\u001b[H\u001b[2J";
 
     /** Which streams are terminals. A JVM cannot detect that, so its launcher does. */
@@ -172,13 +174,25 @@ public record Io(
     /** Returns the addresses from which {@link #edge} chooses. */
     public List<String> edgeChoices() throws IOException {
         List<String> known = givenEdge.isEmpty() ? settings.urls() : List.of(givenEdge);
-        return known.isEmpty() ? edges() : known;
+        if (!known.isEmpty()) {
+            return known;
+        }
+        try {
+            return edges();
+        } catch (RaftClientException e) {
+            // Listing the members needs a credential, but a purge or an upload may need none.
+            // Endpoints that the user has chosen may belong to another node than the default edge.
+            if (e.reason() != RaftClientException.Reason.UNAUTHORIZED || settings.hasEndpoints()) {
+                throw e;
+            }
+            return List.of(DEFAULT_EDGE);
+        }
     }
 
     /** Returns a client for the given edge, or else for this host's; never one of a login. */
     public EdgeClient localEdge() throws IOException {
         String local = givenEdge.isEmpty() ? settings.localAddress() : givenEdge;
-        return new EdgeClient(local.isEmpty() ? "127.0.0.1:8080" : local, settings);
+        return new EdgeClient(local.isEmpty() ? DEFAULT_EDGE : local, settings);
     }
 
     /**

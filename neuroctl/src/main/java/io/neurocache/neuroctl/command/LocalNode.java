@@ -27,8 +27,15 @@ import java.util.stream.Stream;
  * @param address where to connect to its edge, as HOST:PORT
  * @param edge the address to which its edge is bound, which may be a wildcard
  * @param raft the same for its Raft port
+ * @param isRunning whether the process that last locked its data directory still exists
  */
-record LocalNode(String address, Endpoint edge, Endpoint raft, String token, Instant started) {
+record LocalNode(
+        String address,
+        Endpoint edge,
+        Endpoint raft,
+        String token,
+        Instant started,
+        boolean isRunning) {
     static final String TOKEN_FILE = "local-token";
 
     private static final int MAX_FILE_BYTES = 1024;
@@ -81,10 +88,23 @@ record LocalNode(String address, Endpoint edge, Endpoint raft, String token, Ins
             }
             Instant started = Files.getLastModifiedTime(directory.resolve(TOKEN_FILE)).toInstant();
             String address = read(directory, "address");
-            return Optional.of(new LocalNode(address, bound.get(0), bound.get(1), token, started));
+            return Optional.of(
+                    new LocalNode(
+                            address,
+                            bound.get(0),
+                            bound.get(1),
+                            token,
+                            started,
+                            isRunning(directory)));
         } catch (IOException | IllegalArgumentException _) {
             return Optional.empty(); // No node has run there.
         }
+    }
+
+    /** Trying the lock itself could make a node fail that starts at the same moment. */
+    private static boolean isRunning(Path directory) {
+        String owner = read(directory, "lock");
+        return owner.matches("\\d{1,9}") && ProcessHandle.of(Long.parseLong(owner)).isPresent();
     }
 
     /**

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With a URL, all requests go to the admin API of a node. With endpoints, they go to the Raft
  * ports, and to the edges that those name. With neither, the URL is that of the node whose data is
- * in {@code NEURO_DATA_DIR} or {@code /var/lib/neurocache}, if this user may read it.
+ * in {@code NEURO_DATA_DIR} or {@code /var/lib/neurocache}, if this user may read it, or else that
+ * of a running node that this user has started.
  *
  * <p>Without a credential, a Raft port allows only a few requests. The others are then relayed by
  * the {@link LocalNode} that has this port, with its token.
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class Settings {
     private static final String LOCAL = "127.0.0.1:7000";
 
+    private static final String DATA_VARIABLE = "NEURO_DATA_DIR";
     private static final String PACKAGE_DATA = "/var/lib/neurocache";
 
     /** For commands that contact no server. */
@@ -127,7 +129,7 @@ public final class Settings {
     /** Returns the addresses of the nodes that get all requests; none to use the Raft ports. */
     public List<String> urls() {
         String urls = options.endpoints == null ? value(Key.URL).text() : "";
-        if (urls.isEmpty() && !isGiven(Key.ENDPOINTS)) {
+        if (urls.isEmpty() && !hasEndpoints()) {
             urls = localAddress();
         }
         return urls.isEmpty() ? List.of() : List.of(urls.split(",", -1));
@@ -135,11 +137,32 @@ public final class Settings {
 
     /** Returns the address of the edge of this host's node; empty if no node is found. */
     String localAddress() {
+        String address = addressInDataDirectory();
+        // A directory that the user has named must not be replaced by another node's.
+        if (!address.isEmpty() || !environment.getOrDefault(DATA_VARIABLE, "").isEmpty()) {
+            return address;
+        }
+        List<LocalNode> running = localNodes().stream().filter(LocalNode::isRunning).toList();
+        int defaultPort = Endpoint.parse(LOCAL).port();
+        return running.stream()
+                .filter(node -> node.raft().port() == defaultPort)
+                .findFirst()
+                .or(() -> running.stream().findFirst())
+                .map(LocalNode::address)
+                .orElse("");
+    }
+
+    private String addressInDataDirectory() {
         return LocalNode.read(dataDirectory(), "address");
     }
 
+    /** Returns whether the user has chosen the Raft ports with a flag or a variable. */
+    boolean hasEndpoints() {
+        return isGiven(Key.ENDPOINTS);
+    }
+
     private Path dataDirectory() {
-        String directory = environment.getOrDefault("NEURO_DATA_DIR", "");
+        String directory = environment.getOrDefault(DATA_VARIABLE, "");
         return Path.of(directory.isEmpty() ? PACKAGE_DATA : directory);
     }
 
@@ -192,7 +215,7 @@ public final class Settings {
      */
     String token(Endpoint edge, InetSocketAddress resolved) throws IOException {
         String token = givenToken();
-        if (token.isEmpty() && edge.toString().equals(localAddress())) {
+        if (token.isEmpty() && edge.toString().equals(addressInDataDirectory())) {
             token = LocalNode.read(dataDirectory(), LocalNode.TOKEN_FILE);
         }
         if (token.isEmpty()) {

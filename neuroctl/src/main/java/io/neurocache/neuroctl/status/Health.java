@@ -236,7 +236,8 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
         return behind.stream().map(Node::name).toList();
     }
 
-    private static Node query(Endpoint endpoint, Io io) throws IOException {
+    /** Asks one Raft port for its status, which needs no credential on a loopback-only node. */
+    static Node query(Endpoint endpoint, Io io) throws IOException {
         Node node = query("-", endpoint.toString(), true, "", io);
         String name = node.reportedName();
         return new Node(name, node.address(), true, node.status(), node.edge(), node.error());

@@ -2,6 +2,7 @@ package io.neurocache.neuroctl.status;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.ExitCode;
@@ -51,7 +52,13 @@ public final class StatusCommand implements Action {
             throw CommandException.usage(
                     "--check and --watch cannot be combined", "use one of them");
         }
-        Health health = Health.query(io);
+        Health health;
+        try {
+            health = Health.query(io);
+        } catch (RaftClientException e) {
+            printWithoutMembers(e, io);
+            return;
+        }
         print(health, new Health(List.of()), io);
         while (isWatching) {
             io.nextScreen(1);
@@ -65,6 +72,23 @@ public final class StatusCommand implements Action {
         if (isCheck && !health.isHealthy()) {
             throw CommandException.silent(ExitCode.UNHEALTHY);
         }
+    }
+
+    /**
+     * Prints what one node tells a client that may not list the members. Scripts get the failure
+     * instead, because one node says little about the health of its cluster.
+     */
+    private void printWithoutMembers(RaftClientException failure, Io io) throws IOException {
+        boolean isDenied = failure.reason() == RaftClientException.Reason.UNAUTHORIZED;
+        if (!isDenied || isCheck || isWatching || io.format().isObject()) {
+            throw failure;
+        }
+        Health.Node node = Health.query(io.config().endpoints().getFirst(), io);
+        long commit = node.status().orElseThrow(() -> failure).commit();
+        io.out().table("NODE," + HEADER, List.of(node), each -> each.row(commit, EdgeMetrics.NONE));
+        io.info(
+                "other members and the cluster's health need a token: "
+                        + CommandException.CREDENTIAL_HINT);
     }
 
     private static void print(Health health, Health earlier, Io io) throws IOException {
