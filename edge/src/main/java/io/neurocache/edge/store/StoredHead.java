@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * byte  0      layout: {@value #LAYOUT}
- * byte  1      1 for an upload; bit 7: the field lines contain a Cache-Status; bit 6: they name slices
+ * byte  1      1 for an upload, 2 for the response of an origin;
+ *              bit 7: the field lines contain a Cache-Status; bit 6: they name slices
  * bytes 2-3    status
  * bytes 4-45   freshness (see Freshness.writeTo)
  * bytes 46-53  the log index that was applied when the response was requested
@@ -39,9 +40,8 @@ import org.jspecify.annotations.Nullable;
  * byte  62     number of compressed copies; {@value #PENDING} if they are still to be made
  * bytes 63-66  if there are copies, the CRC-32C of the body without them
  * bytes 67-68  number of words of the tags
- * bytes 69-70  number of bytes of the audience
- * from  71     the tags (see TagHashes), in words of 8 bytes
- * then         the audience (see Audience.encode)
+ * from  69     the tags (see TagHashes), in words of 8 bytes
+ * then         unless it is an upload, the length of its audience in 2 bytes, and Audience.encode
  * then         for each copy its coding, length, length of field lines and dictionary, 17 bytes
  * then         field lines, each ended by CR LF; then those of each copy
  * </pre>
@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredHead {
     /** Changes with the format. 2 marks a list of variants. */
-    private static final byte LAYOUT = 10;
+    private static final byte LAYOUT = 9;
 
     private static final int PENDING = 255;
 
@@ -70,6 +70,10 @@ public final class StoredHead {
     private static final int SLICED_BIT = 0x40;
     private static final int PROVENANCE_BITS = 0x3F;
     private static final int UPLOAD_CODE = 1;
+
+    /** The code 0 marked responses without an audience. They may be private, and are not read. */
+    private static final int ORIGIN_CODE = 2;
+
     private static final int STATUS_AT = 2;
     private static final int FRESHNESS_AT = 4;
     private static final int INDEX_AT = FRESHNESS_AT + Freshness.ENCODED_BYTES;
@@ -77,8 +81,7 @@ public final class StoredHead {
     private static final int COPY_COUNT_AT = ROUTE_AT + Long.BYTES;
     private static final int CHECKSUM_AT = COPY_COUNT_AT + 1;
     private static final int TAG_COUNT_AT = CHECKSUM_AT + Integer.BYTES;
-    private static final int AUDIENCE_LENGTH_AT = TAG_COUNT_AT + Short.BYTES;
-    private static final int TAGS_AT = AUDIENCE_LENGTH_AT + Short.BYTES;
+    private static final int TAGS_AT = TAG_COUNT_AT + Short.BYTES;
     private static final int COPY_BYTES = 1 + 2 * Integer.BYTES + Long.BYTES;
 
     /** The index of the response itself. */
@@ -149,7 +152,8 @@ public final class StoredHead {
                         .toList();
         byte[] tags = TagHashes.encode(tagHashes);
         int count = copies.list().size();
-        byte[] encodedAudience = audience.encode();
+        boolean isUpload = provenance == Provenance.UPLOAD;
+        byte[] encodedAudience = isUpload ? new byte[0] : withLength(audience.encode());
         int length = TAGS_AT + tags.length + encodedAudience.length + count * COPY_BYTES;
         for (byte[] block : blocks) {
             length += block.length;
@@ -157,12 +161,12 @@ public final class StoredHead {
         ByteBuffer meta = ByteBuffer.allocate(length);
         int cacheStatus = fields.contains("Cache-Status") ? CACHE_STATUS_BIT : 0;
         int sliced = Slices.of(fields) == null ? 0 : SLICED_BIT;
-        int upload = provenance == Provenance.UPLOAD ? UPLOAD_CODE : 0;
-        meta.put(LAYOUT).put((byte) (upload | cacheStatus | sliced)).putShort((short) status);
+        int code = isUpload ? UPLOAD_CODE : ORIGIN_CODE;
+        meta.put(LAYOUT).put((byte) (code | cacheStatus | sliced)).putShort((short) status);
         freshness.writeTo(meta);
         meta.putLong(asOfIndex).putLong(routeIdentity);
         meta.put((byte) (copies.isPending() ? PENDING : count)).putInt(copies.checksum());
-        meta.putShort((short) (tags.length / Long.BYTES)).putShort((short) encodedAudience.length);
+        meta.putShort((short) (tags.length / Long.BYTES));
         meta.put(tags).put(encodedAudience);
         for (int i = 0; i < count; i++) {
             CompressedCopies.Copy each = copies.list().get(i);
@@ -171,6 +175,13 @@ public final class StoredHead {
         }
         blocks.forEach(meta::put);
         return meta.array();
+    }
+
+    private static byte[] withLength(byte[] bytes) {
+        return ByteBuffer.allocate(Short.BYTES + bytes.length)
+                .putShort((short) bytes.length)
+                .put(bytes)
+                .array();
     }
 
     /** Encodes the same head with another freshness and log index. */
@@ -236,8 +247,7 @@ public final class StoredHead {
         }
         int flags = meta.get(ValueLayout.JAVA_BYTE, 1);
         int copies = copyCount(meta);
-        if ((flags & PROVENANCE_BITS) > UPLOAD_CODE
-                || audienceLength(meta) < Audience.MIN_ENCODED_BYTES
+        if (!(isUpload(meta) || hasAudience(meta))
                 || copies > CompressedCopies.MAX_COPIES
                 || meta.byteSize() < copyAt(meta, copies)) {
             return null;
@@ -253,9 +263,21 @@ public final class StoredHead {
      * fetched it, or a client has PUT it.
      */
     static boolean isOf(MemorySegment meta, long route) {
-        return meta.byteSize() >= TAGS_AT
-                && (meta.get(LONG, ROUTE_AT) == route
-                        || (meta.get(ValueLayout.JAVA_BYTE, 1) & PROVENANCE_BITS) == UPLOAD_CODE);
+        return meta.byteSize() >= TAGS_AT && (meta.get(LONG, ROUTE_AT) == route || isUpload(meta));
+    }
+
+    private static int provenanceCode(MemorySegment meta) {
+        return meta.get(ValueLayout.JAVA_BYTE, 1) & PROVENANCE_BITS;
+    }
+
+    private static boolean isUpload(MemorySegment meta) {
+        return provenanceCode(meta) == UPLOAD_CODE;
+    }
+
+    private static boolean hasAudience(MemorySegment meta) {
+        return provenanceCode(meta) == ORIGIN_CODE
+                && meta.byteSize() >= audienceAt(meta)
+                && audienceLength(meta) >= Audience.MIN_ENCODED_BYTES;
     }
 
     private static int tagCount(MemorySegment meta) {
@@ -308,7 +330,9 @@ public final class StoredHead {
 
     /** Returns who may get the response. Each call decodes it again. */
     public Audience audience() {
-        return Audience.decode(meta.asSlice(audienceAt(meta), audienceLength(meta)));
+        return isUpload()
+                ? Audience.EVERYONE
+                : Audience.decode(meta.asSlice(audienceAt(meta), audienceLength(meta)));
     }
 
     /**
@@ -317,6 +341,9 @@ public final class StoredHead {
      * @param request its headers, without those that the route has made part of the cache key
      */
     public boolean isFor(Fields request) {
+        if (isUpload()) {
+            return true;
+        }
         return Credentials.find(request) == null
                 ? Audience.Kind.of(meta.get(ValueLayout.JAVA_BYTE, audienceAt(meta)))
                         != Audience.Kind.MEMBERS_ONLY
@@ -419,15 +446,20 @@ public final class StoredHead {
     }
 
     private static int copyAt(MemorySegment meta, int i) {
-        return audienceAt(meta) + audienceLength(meta) + i * COPY_BYTES;
+        int first = isUpload(meta) ? tagsEnd(meta) : audienceAt(meta) + audienceLength(meta);
+        return first + i * COPY_BYTES;
     }
 
-    private static int audienceAt(MemorySegment meta) {
+    private static int tagsEnd(MemorySegment meta) {
         return TAGS_AT + tagCount(meta) * Long.BYTES;
     }
 
+    private static int audienceAt(MemorySegment meta) {
+        return tagsEnd(meta) + Short.BYTES;
+    }
+
     private static int audienceLength(MemorySegment meta) {
-        return meta.get(SHORT, AUDIENCE_LENGTH_AT) & 0xFFFF;
+        return meta.get(SHORT, tagsEnd(meta)) & 0xFFFF;
     }
 
     private int copyLength(int i) {

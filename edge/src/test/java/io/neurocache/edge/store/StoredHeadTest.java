@@ -75,8 +75,8 @@ class StoredHeadTest {
         byte[] meta = encode(0x0102030405060708L, "Cache-Tag", "a, b", "X", "y");
         ByteBuffer bytes = ByteBuffer.wrap(meta);
 
-        assertEquals(10, bytes.get());
-        assertEquals(0, bytes.get());
+        assertEquals(9, bytes.get());
+        assertEquals(2, bytes.get());
         assertEquals(203, bytes.getShort());
         bytes.position(bytes.position() + FRESHNESS_BYTES);
         assertEquals(0x0102030405060708L, bytes.getLong());
@@ -84,9 +84,9 @@ class StoredHeadTest {
         assertEquals(0, bytes.get());
         assertEquals(0, bytes.getInt());
         assertEquals(2, bytes.getShort());
-        assertEquals(ENCODED_MEMBERS.length(), bytes.getShort());
         assertEquals(Math.min(NameHashes.tag("a"), NameHashes.tag("b")), bytes.getLong());
         assertEquals(Math.max(NameHashes.tag("a"), NameHashes.tag("b")), bytes.getLong());
+        assertEquals(ENCODED_MEMBERS.length(), bytes.getShort());
         String lines =
                 new String(meta, bytes.position(), bytes.remaining(), StandardCharsets.US_ASCII);
         assertEquals(ENCODED_MEMBERS + "Cache-Tag: a, b\r\nX: y\r\n", lines);
@@ -184,12 +184,19 @@ class StoredHeadTest {
     }
 
     @Test
+    void aResponseThatWasStoredWithoutAnAudienceIsInvalid() {
+        byte[] meta = encode(7, "X", "y");
+        meta[1] = 0;
+        assertNull(read(meta));
+    }
+
+    @Test
     void otherLayoutsAndTruncatedHeadsAreInvalid() {
         byte[] meta = encode(7, "Cache-Tag", "a,b");
         for (int layout = 0; layout < 256; layout++) {
             byte[] other = meta.clone();
             other[0] = (byte) layout;
-            assertEquals(layout == 10, read(other) != null, "layout " + layout);
+            assertEquals(layout == 9, read(other) != null, "layout " + layout);
         }
         int linesStart = 71 + 2 * 8 + ENCODED_MEMBERS.length();
         for (int length = 0; length < linesStart; length++) {
