@@ -572,7 +572,7 @@ final class Fill implements OriginListener {
     private void storeForMembers(ResponseHead head, long bodyLength, ResponseTimes times) {
         ResponseHead plain =
                 head.withFields(head.fields().toBuilder().remove("Set-Cookie").build());
-        // A header such as X-CSRF-Token belongs to the session that the cookie has begun.
+        // A header such as X-CSRF-Token belongs to the session that this cookie starts.
         boolean hasSecret =
                 plain.fields()
                                 .findName(line ->

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class Validation implements AutoCloseable {
     private static final Set<Integer> WITHDRAWN = Set.of(401, 403, 404, 410, 451);
 
-    /** The reasons for which a response is not stored that show it to be for one member. */
+    /** Reasons for not storing a response that suggest that it is personal. */
     private static final Set<Storability.Reason> PERSONAL =
             Set.of(
                     Storability.Reason.PRIVATE,

@@ -71,7 +71,10 @@ public final class StoredHead {
     private static final int PROVENANCE_BITS = 0x3F;
     private static final int UPLOAD_CODE = 1;
 
-    /** The code 0 marked responses without an audience. They may be private, and are not read. */
+    /**
+     * Marks an origin's response. Earlier builds wrote 0 and no audience. Those responses may be
+     * private, so {@link #read} rejects them.
+     */
     private static final int ORIGIN_CODE = 2;
 
     private static final int STATUS_AT = 2;

@@ -113,7 +113,10 @@ public final class CachePurgeCommand implements Action.OnEdge {
         }
     }
 
-    /** Returns null without the right to count, which a loopback client lacks but may purge. */
+    /**
+     * Returns null if the client may not count. A loopback client without a token may purge, but
+     * not count.
+     */
     private @Nullable Count countIfAllowed(Io io) throws IOException {
         try {
             return count(io);

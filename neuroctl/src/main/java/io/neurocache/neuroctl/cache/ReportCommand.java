@@ -120,10 +120,9 @@ public sealed interface ReportCommand extends Action.OnEdge {
             AdminReply.Link link = AdminJson.read(reply, AdminReply.Link.class);
             if (link.needsOwnHost()) {
                 Endpoint node = Endpoint.parse(edge.address());
-                io.out().line(link.underOwnHost(node.port()));
-                io.info(
-                        AdminReply.Link.ownHostAdvice(
-                                InetAddress.getByName(node.host()).getHostAddress()));
+                String address = InetAddress.getByName(node.host()).getHostAddress();
+                io.info(AdminReply.Link.ownHostAdvice(address));
+                io.out().line(link.underOwnHost(address, node.port()));
             } else {
                 io.out().line(edge.url() + link.path());
             }

@@ -181,8 +181,7 @@ public record Io(
             return edges();
         } catch (RaftClientException e) {
             // Listing the members needs a credential, but a purge or an upload may need none.
-            // Endpoints that the user has chosen may belong to another node than the default edge.
-            if (e.reason() != RaftClientException.Reason.UNAUTHORIZED || settings.hasEndpoints()) {
+            if (e.reason() != RaftClientException.Reason.UNAUTHORIZED || !settings.mayGuessEdge()) {
                 throw e;
             }
             return List.of(DEFAULT_EDGE);

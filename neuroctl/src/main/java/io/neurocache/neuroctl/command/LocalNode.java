@@ -12,6 +12,8 @@ import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.UserPrincipal;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -64,17 +66,27 @@ record LocalNode(
         }
     }
 
-    /** Another user may have created a directory in the place of one that was deleted. */
+    /**
+     * Returns the directory behind a link, if it is the user's own. In the place of a deleted
+     * directory, another user may have created one of theirs, or a link to a shared one like /tmp.
+     */
     private static Optional<Path> target(Path link) {
         try {
             Path directory = link.toRealPath();
+            UserPrincipal user = ownerOf(link);
             boolean isOwn =
-                    Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS)
-                            .equals(Files.getOwner(link, LinkOption.NOFOLLOW_LINKS));
+                    ownerOf(directory).equals(user)
+                            && ownerOf(directory.resolve(TOKEN_FILE)).equals(user)
+                            && !Files.getPosixFilePermissions(directory)
+                                    .contains(PosixFilePermission.OTHERS_WRITE);
             return isOwn ? Optional.of(directory) : Optional.empty();
         } catch (IOException _) {
             return Optional.empty(); // The directory was deleted.
         }
+    }
+
+    private static UserPrincipal ownerOf(Path file) throws IOException {
+        return Files.getOwner(file, LinkOption.NOFOLLOW_LINKS);
     }
 
     private static Optional<LocalNode> of(Path directory) {
@@ -101,10 +113,20 @@ record LocalNode(
         }
     }
 
-    /** Trying the lock itself could make a node fail that starts at the same moment. */
-    private static boolean isRunning(Path directory) {
-        String owner = read(directory, "lock");
-        return owner.matches("\\d{1,9}") && ProcessHandle.of(Long.parseLong(owner)).isPresent();
+    /**
+     * Checks the process ID in the lock file, because taking the lock could make a starting node
+     * fail. IDs are reused, so the process must also belong to the owner of that file.
+     */
+    private static boolean isRunning(Path directory) throws IOException {
+        String id = read(directory, "lock");
+        if (!id.matches("\\d{1,9}")) {
+            return false;
+        }
+        String owner = ownerOf(directory.resolve("lock")).getName();
+        // A user without a name, as in many containers, cannot be compared.
+        return ProcessHandle.of(Long.parseLong(id))
+                .filter(process -> process.info().user().orElse(owner).equals(owner))
+                .isPresent();
     }
 
     /**

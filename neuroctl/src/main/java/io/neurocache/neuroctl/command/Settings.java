@@ -161,6 +161,18 @@ public final class Settings {
         return isGiven(Key.ENDPOINTS);
     }
 
+    /**
+     * Returns whether no setting names a node or holds a credential. Only then may a request go to
+     * a guessed address, where any user of the host could be listening.
+     */
+    boolean mayGuessEdge() throws IOException {
+        return !hasEndpoints()
+                && environment.getOrDefault(DATA_VARIABLE, "").isEmpty()
+                && givenToken().isEmpty()
+                && login.getProperty(Key.TOKEN.text, "").isEmpty()
+                && path(Key.SECRET_FILE) == null;
+    }
+
     private Path dataDirectory() {
         String directory = environment.getOrDefault(DATA_VARIABLE, "");
         return Path.of(directory.isEmpty() ? PACKAGE_DATA : directory);

@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -83,6 +84,14 @@ class NodeChoiceIT {
     }
 
     @Test
+    void aDirectoryInWhichAnyoneMayWriteIsNoNodeOfTheUser() throws IOException {
+        register(8081, 7001, RUNNING);
+        Files.setPosixFilePermissions(
+                folder.resolve("data-8081"), PosixFilePermissions.fromString("rwxrwxrwx"));
+        assertEquals(List.of(), settings().urls());
+    }
+
+    @Test
     void aRunningNodeDoesNotReplaceTheChoiceOfTheUser() throws IOException {
         register(8081, 7001, RUNNING);
         environment.put("NEURO_DATA_DIR", folder.resolve("none").toString());
@@ -99,8 +108,11 @@ class NodeChoiceIT {
             ClientConfig config =
                     new ClientConfig(List.of(raft.endpoint()), Duration.ofSeconds(20));
             assertEquals(List.of("127.0.0.1:8080"), edgeChoices(config));
-            environment.put("NEURO_ENDPOINTS", raft.endpoint().toString());
-            assertThrows(RaftClientException.class, () -> edgeChoices(config));
+            for (String setting : List.of("NEURO_ENDPOINTS", "NEURO_TOKEN", "NEURO_DATA_DIR")) {
+                environment.put(setting, raft.endpoint().toString());
+                assertThrows(RaftClientException.class, () -> edgeChoices(config), setting);
+                environment.remove(setting);
+            }
         }
     }
 

@@ -55,11 +55,11 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
                     operators.isWildcard() ? host : edge.address().getAddress().getHostAddress();
             line(
                     "Dashboard",
-                    link.underOwnHost(operators.port())
+                    link.underOwnHost(address, operators.port())
                             + "\n"
                             + AdminReply.Link.ownHostAdvice(address));
         } else {
-            // The dashboard sends its code to another host only over TLS.
+            // Except on loopback, the dashboard signs in only over HTTPS.
             String scheme = AccessControl.isLoopbackHost(authority) ? "http://" : "https://";
             line("Dashboard", scheme + authority + link.path());
         }

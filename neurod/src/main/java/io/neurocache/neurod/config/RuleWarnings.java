@@ -46,7 +46,7 @@ final class RuleWarnings {
                             .formatted(quoted, ConfigErrors.quoted(path.substring(1).strip())));
         } else if (path.matches(".*/:\\w+(/.*)?")) {
             warnings.add(
-                    "%s has no parameters; write %s to match any name there"
+                    "in %s, the colon is matched literally; write %s to match any segment there"
                             .formatted(
                                     quoted, ConfigErrors.quoted(path.replaceAll("/:\\w+", "/*"))));
         } else if (!rule.isExact()) {
@@ -94,7 +94,7 @@ final class RuleWarnings {
                                             path.substring(0, path.length() - 2) + "**")));
         } else if (path.matches(".*([_-]|/\\.|/\\.ht)")) {
             warnings.add(
-                    "%s matches whole names, and is no prefix of them; write %s to match longer names, or add exact: on"
+                    "%s matches only this exact name; write %s to match the names that start with it, or add exact: on"
                             .formatted(quoted, ConfigErrors.quoted(path + "**")));
         } else if (path.matches(DIRECTORY) && !path.endsWith("**")) {
             boolean isDirectory = path.endsWith("/") || path.endsWith("*");

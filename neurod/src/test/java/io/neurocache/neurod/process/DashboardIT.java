@@ -140,12 +140,13 @@ class DashboardIT {
                         "127.0.0.1:9")) {
             node.await(() -> node.log().contains("Home page"), "the greeting");
             String address = Files.readString(Path.of(data, "address")).strip();
-            String link = address.replace("127.0.0.2", "https://neurocache-ui.internal");
+            String link =
+                    address.replace("127.0.0.2", "https://neurocache-ui.ip-127-0-0-2.invalid");
             for (String text : List.of(node.log(), node.neuroctl(Path.of(data), 0, "ui"))) {
                 assertTrue(text.contains(link + "/ui/#code=nc_"), text);
                 assertTrue(
                         text.replaceAll("\\s+", " ")
-                                .contains("\"127.0.0.2 neurocache-ui.internal\""),
+                                .contains("\"127.0.0.2 neurocache-ui.ip-127-0-0-2.invalid\""),
                         text);
             }
         }

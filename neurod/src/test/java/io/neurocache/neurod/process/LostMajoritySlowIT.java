@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,9 +39,13 @@ class LostMajoritySlowIT {
             try (RaftClient client = cluster.client(TIMEOUT)) {
                 client.put(KEY, VALUE);
             }
-            String leader = cluster.endpoints().get(cluster.awaitLeader()).toString();
-            neuroctl("snapshot save " + backup + " --endpoints " + leader);
-            survivor = folder.resolve("node-" + (cluster.awaitLeader() + 1));
+            int leaderIndex = cluster.awaitLeader();
+            String leader = cluster.endpoints().get(leaderIndex).toString();
+            survivor = folder.resolve("node-" + (leaderIndex + 1));
+            // A snapshot needs a credential, which neuroctl finds in the node's data directory.
+            neuroctl(
+                    Map.of("NEURO_DATA_DIR", survivor.toString()),
+                    "snapshot save " + backup + " --endpoints " + leader);
         }
         List<String> commands =
                 Files.readAllLines(MarkdownFiles.PROJECT.resolve("docs/guides/cluster.md")).stream()
@@ -52,6 +57,7 @@ class LostMajoritySlowIT {
             Path restored = folder.resolve("restored-" + commands.indexOf(command));
             String output =
                     neuroctl(
+                            Map.of(),
                             command.substring("neuroctl ".length())
                                     .replace("/var/lib/neurocache.old", survivor.toString())
                                     .replace("/var/lib/neurocache", restored.toString())
@@ -77,7 +83,8 @@ class LostMajoritySlowIT {
         }
     }
 
-    private static String neuroctl(String arguments) throws IOException, InterruptedException {
+    private static String neuroctl(Map<String, String> environment, String arguments)
+            throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(
                         List.of(
@@ -87,7 +94,9 @@ class LostMajoritySlowIT {
                                 System.getProperty("java.class.path"),
                                 "io.neurocache.neuroctl.Neuroctl"));
         command.addAll(List.of(arguments.split(" ")));
-        Process process = Subprocess.builder(command).redirectErrorStream(true).start();
+        ProcessBuilder builder = Subprocess.builder(command).redirectErrorStream(true);
+        builder.environment().putAll(environment);
+        Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertEquals(0, process.waitFor(), arguments + "\n" + output);
         return output;

@@ -26,19 +26,25 @@ public interface AdminReply {
      *     because the node serves a site there
      */
     record Link(String path, boolean needsOwnHost) {
-        /** A host of the dashboard that public DNS never resolves, so the code cannot go astray. */
-        private static final String OWN_HOST = "neurocache-ui.internal";
+        /**
+         * Returns a host of the dashboard for the node at an IP address. No DNS server resolves it
+         * (RFC 6761 §6.4) and no other node has it, so the link cannot lead anywhere else.
+         */
+        private static String ownHost(String address) {
+            return "neurocache-ui.ip-" + address.replaceAll("\\W", "-") + ".invalid";
+        }
 
-        /** Returns the link under a host that is reserved for the dashboard. */
-        public String underOwnHost(int port) {
-            return "https://" + OWN_HOST + ":" + port + path;
+        /** Returns the link under a host that is reserved for the node at an IP address. */
+        public String underOwnHost(String address, int port) {
+            return "https://" + ownHost(address) + ":" + port + path;
         }
 
         /** Says what {@link #underOwnHost} needs to work, for the node at an IP address. */
         public static String ownHostAdvice(String address) {
             return "A site uses this node's address, so the dashboard needs a name of its own."
-                    + " Before you open the link, add \"%s %s\" to the hosts file of the browser's machine."
-                            .formatted(address, OWN_HOST);
+                    + " Before you open the link, add \"%s %s\" to the hosts file on the machine where your browser runs."
+                            .formatted(address, ownHost(address))
+                    + " The browser will warn that the node's certificate lacks this name.";
         }
     }
 
