@@ -106,6 +106,7 @@ public final class EdgeClient {
 
     /** Returns a client for a member's edge. After a login, a node relays its requests. */
     public static EdgeClient ofMember(String address, Io io) throws CommandException {
+        io.settings().checkEdgeOfMember(address);
         return io.config().relay() instanceof NodeRelay relay
                 ? new EdgeClient(relay.node(), relay.node().timeoutMillis, address)
                 : new EdgeClient(address, io.settings());

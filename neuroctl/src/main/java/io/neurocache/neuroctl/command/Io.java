@@ -158,10 +158,15 @@ public record Io(
 
     /** Returns the HTTP addresses of all members that have one. */
     public List<String> edges() throws IOException {
-        return client.members().stream()
-                .map(Reply.Member::edge)
-                .filter(edge -> !edge.isEmpty())
-                .toList();
+        List<String> edges =
+                client.members().stream()
+                        .map(Reply.Member::edge)
+                        .filter(edge -> !edge.isEmpty())
+                        .toList();
+        for (String edge : edges) {
+            settings.checkEdgeOfMember(edge);
+        }
+        return edges;
     }
 
     /** Returns a client for the given edge, or else for the first one that has a leader. */
@@ -191,7 +196,13 @@ public record Io(
     /** Returns a client for the given edge, or else for this host's; never one of a login. */
     public EdgeClient localEdge() throws IOException {
         String local = givenEdge.isEmpty() ? settings.localAddress() : givenEdge;
-        return new EdgeClient(local.isEmpty() ? DEFAULT_EDGE : local, settings);
+        if (local.isEmpty()) {
+            // A guessed port could be another user's, who would get the token or the invitation.
+            throw CommandException.usage(
+                    "found no running node on this host",
+                    "run this as the user who started neurod, set NEURO_DATA_DIR, or use --edge");
+        }
+        return new EdgeClient(local, settings);
     }
 
     /**

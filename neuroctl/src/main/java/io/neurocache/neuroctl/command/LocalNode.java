@@ -115,7 +115,8 @@ record LocalNode(
 
     /**
      * Checks the process ID in the lock file, because taking the lock could make a starting node
-     * fail. IDs are reused, so the process must also belong to the owner of that file.
+     * fail. IDs are reused, so the process must also belong to the owner of that file, and be older
+     * than it.
      */
     private static boolean isRunning(Path directory) throws IOException {
         String id = read(directory, "lock");
@@ -123,9 +124,14 @@ record LocalNode(
             return false;
         }
         String owner = ownerOf(directory.resolve("lock")).getName();
+        // Start times are derived from the clock, which may have been corrected since.
+        Instant latest =
+                Files.getLastModifiedTime(directory.resolve("lock")).toInstant().plusSeconds(60);
         // A user without a name, as in many containers, cannot be compared.
         return ProcessHandle.of(Long.parseLong(id))
-                .filter(process -> process.info().user().orElse(owner).equals(owner))
+                .map(ProcessHandle::info)
+                .filter(process -> process.user().orElse(owner).equals(owner))
+                .filter(process -> !process.startInstant().orElse(latest).isAfter(latest))
                 .isPresent();
     }
 

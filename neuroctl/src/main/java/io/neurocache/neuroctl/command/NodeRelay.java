@@ -54,7 +54,9 @@ public final class NodeRelay implements Relay {
      */
     static @Nullable Relay ofLocalNodes(List<Endpoint> endpoints, Settings settings)
             throws IOException {
-        List<LocalNode> local = settings.localNodes();
+        // Any user of the host may listen on the old port of a node that has stopped.
+        List<LocalNode> local =
+                settings.localNodes().stream().filter(LocalNode::isRunning).toList();
         Map<Endpoint, EdgeClient> nodes = new LinkedHashMap<>();
         for (Endpoint endpoint : endpoints) {
             for (LocalNode node : local) {

@@ -168,9 +168,36 @@ public final class Settings {
     boolean mayGuessEdge() throws IOException {
         return !hasEndpoints()
                 && environment.getOrDefault(DATA_VARIABLE, "").isEmpty()
-                && givenToken().isEmpty()
-                && login.getProperty(Key.TOKEN.text, "").isEmpty()
+                && !hasToken()
                 && path(Key.SECRET_FILE) == null;
+    }
+
+    private boolean hasToken() throws CommandException {
+        return !givenToken().isEmpty() || !login.getProperty(Key.TOKEN.text, "").isEmpty();
+    }
+
+    /**
+     * Checks the address of an edge that a Raft port has named, before any request goes there.
+     *
+     * @throws CommandException if the address has a scheme, which could turn TLS off. Also if a
+     *     token would be sent there although any user of the host could have named it, by listening
+     *     on the default Raft port
+     */
+    void checkEdgeOfMember(String address) throws CommandException {
+        if (address.contains("/")) {
+            throw CommandException.failed(
+                    "the Raft port has named an edge that is not HOST:PORT",
+                    "check that a node listens there");
+        }
+        boolean isGuessed =
+                urls().isEmpty()
+                        && value(Key.ENDPOINTS).origin().equals("default")
+                        && path(Key.SECRET_FILE) == null
+                        && path(Key.TLS_CERT) == null;
+        if (isGuessed && hasToken()) {
+            throw CommandException.usage(
+                    "a token is set, but no node to send it to", "set NEURO_URL, or use --edge");
+        }
     }
 
     private Path dataDirectory() {

@@ -92,6 +92,25 @@ class NodeChoiceIT {
     }
 
     @Test
+    void aProcessThatIsYoungerThanTheLockIsNotTheNode() throws IOException {
+        register(8081, 7001, RUNNING);
+        Files.setLastModifiedTime(folder.resolve("data-8081/lock"), FileTime.fromMillis(0));
+        assertEquals(List.of(), settings().urls());
+    }
+
+    @Test
+    void aTokenGoesToNoEdgeThatWhoeverHasTheDefaultRaftPortNames() throws IOException {
+        settings().checkEdgeOfMember("127.0.0.1:6666");
+        environment.put("NEURO_TOKEN", "secret");
+        assertThrows(CommandException.class, () -> settings().checkEdgeOfMember("127.0.0.1:6666"));
+        environment.put("NEURO_ENDPOINTS", "127.0.0.1:7002");
+        settings().checkEdgeOfMember("127.0.0.1:6666");
+        assertThrows(
+                CommandException.class,
+                () -> settings().checkEdgeOfMember("http://127.0.0.1:6666"));
+    }
+
+    @Test
     void aRunningNodeDoesNotReplaceTheChoiceOfTheUser() throws IOException {
         register(8081, 7001, RUNNING);
         environment.put("NEURO_DATA_DIR", folder.resolve("none").toString());
