@@ -51,6 +51,9 @@ public final class Settings {
     private final Map<String, String> environment;
     private final Properties login;
 
+    /** Decided once, so that a node that starts during a command changes no later check. */
+    private final List<String> urls;
+
     /** A setting that a flag, a variable or the login can have. */
     public enum Key {
         URL("NEURO_URL"),
@@ -93,6 +96,7 @@ public final class Settings {
         // Other addresses may be those of another cluster, which must not get the token.
         this.login =
                 isGiven(Key.URL) || isGiven(Key.ENDPOINTS) ? new Properties() : loginFile().read();
+        this.urls = findUrls();
     }
 
     private boolean isGiven(Key key) {
@@ -128,11 +132,15 @@ public final class Settings {
 
     /** Returns the addresses of the nodes that get all requests; none to use the Raft ports. */
     public List<String> urls() {
-        String urls = options.endpoints == null ? value(Key.URL).text() : "";
-        if (urls.isEmpty() && !hasEndpoints()) {
-            urls = localAddress();
+        return urls;
+    }
+
+    private List<String> findUrls() {
+        String list = options.endpoints == null ? value(Key.URL).text() : "";
+        if (list.isEmpty() && !hasEndpoints()) {
+            list = localAddress();
         }
-        return urls.isEmpty() ? List.of() : List.of(urls.split(",", -1));
+        return list.isEmpty() ? List.of() : List.of(list.split(",", -1));
     }
 
     /** Returns the address of the edge of this host's node; empty if no node is found. */

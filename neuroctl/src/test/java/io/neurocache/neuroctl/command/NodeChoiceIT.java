@@ -111,6 +111,14 @@ class NodeChoiceIT {
     }
 
     @Test
+    void aNodeThatStartsDuringACommandDoesNotVouchForTheDefaultRaftPort() throws IOException {
+        environment.put("NEURO_TOKEN", "secret");
+        Settings ofCommand = settings();
+        register(8081, 7001, RUNNING);
+        assertThrows(CommandException.class, () -> ofCommand.checkEdgeOfMember("127.0.0.1:6666"));
+    }
+
+    @Test
     void aRunningNodeDoesNotReplaceTheChoiceOfTheUser() throws IOException {
         register(8081, 7001, RUNNING);
         environment.put("NEURO_DATA_DIR", folder.resolve("none").toString());
