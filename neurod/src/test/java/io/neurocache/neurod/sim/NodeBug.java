@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 @SuppressWarnings("ImmutableEnumChecker") // a function without state, and a record of strings
 enum NodeBug implements SimulatedBug {
     LEASE_COVERS_AN_EARLIER_LOOKUP(
-            730465,
+            835065,
             NodeBug::hasStalls,
             "edge/cache/Lookup.java",
             "leased = cluster.isLeased([seenIndex])",
@@ -21,31 +21,31 @@ enum NodeBug implements SimulatedBug {
             "|| [!purgeGuard.isCurrent()])",
             "false"),
     PURGED_VALIDATION_IS_SHARED(
-            14903,
+            19079,
             NodeBug::keepsObjects,
             "edge/fill/FillDelivery.java",
             "boolean isCurrent = [purgeGuard.isCurrent()];",
             "true"),
     PURGED_RESPONSE_REPLACES_AN_ERROR(
-            5265,
+            5314,
             NodeBug::keepsObjects,
             "edge/fill/FillDelivery.java",
             "[isPurged()] ? WaitingRequest::retry",
             "false"),
     COPY_GETS_A_LATER_INDEX(
-            2308,
+            3331,
             NodeBug::isStrict,
             "edge/fill/Fill.java",
             "purgeGuard.lowerIndex([peer.asOfIndex()]);",
             "Long.MAX_VALUE"),
     LAGGING_PEER_SENDS_COPIES(
-            25751,
+            30249,
             NodeBug::hasLongLeases,
             "edge/cache/Cache.java",
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
             "true"),
     PEER_JOINS_ANY_FILL(
-            17374,
+            22010,
             NodeBug::hasOneZone,
             "edge/fill/Fill.java",
             "&& [path.hasReached(firstHop)]",
@@ -63,7 +63,7 @@ enum NodeBug implements SimulatedBug {
             "return [peer.place().zone().equals(place.zone())];",
             "true"),
     FORGOTTEN_PURGES_ARE_VALIDATED(
-            243053,
+            376998,
             NodeBug::hasShortHistory,
             "edge/store/StoredObjects.java",
             "Purge.Target.ALL, List.of(), [false]",
@@ -95,7 +95,7 @@ enum NodeBug implements SimulatedBug {
             "public long index() { return [index];",
             "Math.max(index, activePurges.last())"),
     PURGED_RESPONSE_IS_PUBLISHED(
-            1676,
+            1851,
             NodeBug::isStrict,
             "edge/store/Variants.java",
             "if ([!purgeGuard.mayPublish()])",
@@ -115,13 +115,13 @@ enum NodeBug implements SimulatedBug {
     SLICES_OUTLIVE_THEIR_HEAD(
             38, NodePlan::hasFilms, "edge/rules/Slices.java", "toHexDigits([generation])", "0L"),
     PURGES_OF_A_SNAPSHOT_ARE_SKIPPED(
-            6880,
+            9019,
             NodeBug::hasRestarts,
             "neurod/cluster/RaftCluster.java",
             "[Math.max(settledIndex, skippedIndex)]",
             "index"),
     OLDER_SLAB_IS_TRUSTED(
-            14577,
+            15422,
             NodeBug::hasOldSlabs,
             "edge/store/SlabPosition.java",
             "[Math.min(volume.mark(CHECKPOINT), appliedIndex)]",
@@ -133,7 +133,7 @@ enum NodeBug implements SimulatedBug {
             "[nowNanos - endNanos] <",
             "-1L"),
     LEASE_STARTS_AT_THE_GRANT(
-            25392,
+            28383,
             NodeBug::hasPartitions,
             "cluster/server/LeaseRenewer.java",
             "hold([granted], kv);",
@@ -151,7 +151,7 @@ enum NodeBug implements SimulatedBug {
             "[each.hold(nowNanos);]",
             ""),
     REQUEST_COUNTS_AS_ACKNOWLEDGEMENT(
-            1478,
+            1676,
             NodeBug::isStrict,
             "cluster/server/LeaseTable.java",
             "holder.acknowledged = [request.applied()];",

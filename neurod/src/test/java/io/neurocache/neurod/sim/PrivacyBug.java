@@ -15,7 +15,7 @@ enum PrivacyBug implements SimulatedBug {
     MEMBER_GETS_ANY_HIT(
             2, "edge/cache/Lookup.java", "isInAudience = [head.isFor(unkeyedFields())];", "true"),
     REFUSAL_IS_TAKEN_FOR_A_PAGE(
-            2,
+            210,
             "edge/rules/Audience.java",
             "isSuccess = [response.status() < FIRST_REDIRECT];",
             "true"),
@@ -47,7 +47,7 @@ enum PrivacyBug implements SimulatedBug {
             "if ([updated.notStored() == null]) {",
             "updated.notStored() != Storability.Reason.VARY"),
     GUEST_CHECK_KEEPS_THE_CREDENTIALS(
-            2,
+            52,
             "edge/fill/GuestChecks.java",
             "anonymous = [audience.asGuest(member.head().fields(), response.fields())];",
             "member.head().fields()");
