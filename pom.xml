@@ -16,6 +16,7 @@
   </licenses>
 
   <modules>
+    <module>base/testing</module>
     <module>slab/base</module>
     <module>slab</module>
     <module>edge/loops</module>
@@ -69,6 +70,8 @@
 
     <!-- Tests -->
     <archunit.version>1.5.0</archunit.version>
+    <assertj.version>3.27.7</assertj.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <!-- Pinned: later jqwik lines change how properties are discovered. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jmh.version>1.37</jmh.version>
@@ -336,6 +339,21 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <groupId>io.neurocache</groupId>
+        <artifactId>testing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.assertj</groupId>
+        <artifactId>assertj-core</artifactId>
+        <version>${assertj.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.code-intelligence</groupId>
+        <artifactId>jazzer-junit</artifactId>
+        <version>${jazzer.version}</version>
+      </dependency>
+      <dependency>
         <groupId>net.jqwik</groupId>
         <artifactId>jqwik</artifactId>
         <version>${jqwik.version}</version>
@@ -379,21 +397,6 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 

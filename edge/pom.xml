@@ -116,6 +116,11 @@
       <artifactId>flupke</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.neurocache</groupId>
+      <artifactId>testing</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

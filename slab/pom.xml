@@ -14,5 +14,10 @@
       <groupId>io.neurocache</groupId>
       <artifactId>base</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.neurocache</groupId>
+      <artifactId>testing</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

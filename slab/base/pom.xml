@@ -15,6 +15,14 @@
     <build.version>${project.version}</build.version>
   </properties>
 
+  <dependencies>
+    <dependency>
+      <groupId>io.neurocache</groupId>
+      <artifactId>testing</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
   <build>
     <plugins>
       <plugin>

@@ -55,6 +55,7 @@ class UnusedMethodsTest {
     private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
     private static final Pattern WORD = Pattern.compile("\\w+");
     private static final String TRAINER = "predict/trainer";
+    private static final String TEST_SUPPORT = "base/testing";
 
     /** Only {@code -Pfull} builds the trainer. Otherwise each name in its sources is a call. */
     private final Set<String> namesInTrainer = new HashSet<>();
@@ -74,7 +75,7 @@ class UnusedMethodsTest {
                             .map(MatchResult::group)
                             .forEach(namesInTrainer::add);
                 }
-            } else if (Files.exists(sources)) {
+            } else if (Files.exists(sources) && !module.equals(TEST_SUPPORT)) {
                 for (Path file : files(classesOf(module).resolve("io"), ".class")) {
                     classes.add(ClassFile.of().parse(file));
                 }
