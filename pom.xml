@@ -126,10 +126,13 @@
     <test.jvms>1</test.jvms>
     <!-- -Dlint.strictness=-Xdiags:compact shows all warnings of a compilation at once. -->
     <lint.strictness>-Werror</lint.strictness>
+    <!-- A build only replays the saved inputs of fuzz tests, so Jazzer must not instrument any class. It still attaches
+         to its own JVM to extend the boot class path. The other options allow that without a helper process or a warning. -->
+    <jazzer.argLine>-Djazzer.hooks=false -Djdk.attach.allowAttachSelf=true -XX:+EnableDynamicAgentLoading -XX:-PrintWarnings</jazzer.argLine>
     <!-- Netty watches every buffer and knows where it was allocated. -Dleak.records=4 adds where it was last used, at the
          cost of a stack trace for each access. -->
     <leak.records>0</leak.records>
-    <test.argLine>--enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xms256m -Xmx512m -XX:-UsePerfData -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${leak.records}</test.argLine>
+    <test.argLine>${jazzer.argLine} --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xms256m -Xmx512m -XX:-UsePerfData -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${leak.records}</test.argLine>
     <!-- What a test prints is in target/*-reports/CLASS-output.txt. The console shows only failures. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <surefire.printSummary>false</surefire.printSummary>
@@ -456,6 +459,7 @@
             </jvmArgs>
             <excludedTestClasses>
               <param>*IT</param>
+              <param>*FuzzTest</param>
               <param>*SimulationSoak</param>
               <param>*ArchitectureTest</param>
             </excludedTestClasses>
