@@ -153,6 +153,15 @@ MAVEN_USER_HOME="${MAVEN_USER_HOME:-${HOME}/.m2}"
 MAVEN_HOME="${MAVEN_USER_HOME}/wrapper/dists/${distributionUrlNameMain-}/$(hash_string "$distributionUrl")"
 
 exec_maven() {
+  # NeuroCache: an extension prints the number of tests for each module and in total, in place of
+  # the lines of each plugin and test class. MVNW_VERBOSE=true brings those back.
+  if [ -z "${MVNW_VERBOSE-}" ]; then
+    report=$("$scriptDir/.mvn/report/compile" "$MAVEN_HOME")
+    set -- "-Dmaven.ext.class.path=$report" --no-transfer-progress "$@"
+    for logger in org.apache.maven.plugin org.codehaus.plexus; do
+      MAVEN_OPTS="-Dorg.slf4j.simpleLogger.log.$logger=warn $MAVEN_OPTS"
+    done
+  fi
   unset MVNW_VERBOSE MVNW_USERNAME MVNW_PASSWORD MVNW_REPOURL || :
   exec "$MAVEN_HOME/bin/$MVN_CMD" "$@" || die "cannot exec $MAVEN_HOME/bin/$MVN_CMD"
 }

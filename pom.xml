@@ -110,8 +110,11 @@
     <release.folder>${maven.multiModuleProjectDirectory}/target/neurocache</release.folder>
     <!-- Integration tests that only -Pfull runs. -->
     <excluded.tests>**/*SlowIT.java</excluded.tests>
-    <!-- Tests that run a program which a machine may lack or have in any version. Only -Pfull runs them. -->
-    <excludedGroups>programs</excludedGroups>
+    <!-- Only -Pfull runs the tests with these tags. "programs" need a program that a machine may lack, and "long"
+         marks a test that takes many seconds and cannot be made smaller. -->
+    <excludedGroups>programs,long</excludedGroups>
+    <!-- Selects the larger value of each TestSize. -->
+    <tests.full>false</tests.full>
     <!-- -DskipWeb builds without the dashboard. -->
     <skipWeb>false</skipWeb>
     <skipWebTests>false</skipWebTests>
@@ -122,23 +125,26 @@
          -Pfull has longer tests, and compiles them as in production unless a module keeps integration.jit. -->
     <quick.jit>-XX:TieredStopAtLevel=1</quick.jit>
     <integration.jit>${quick.jit}</integration.jit>
+    <!-- The profile "linux" sets this option, which other systems do not have. -->
+    <huge.pages />
     <!-- JVMs that run unit tests at once. -->
     <test.jvms>1</test.jvms>
     <!-- -Dlint.strictness=-Xdiags:compact shows all warnings of a compilation at once. -->
     <lint.strictness>-Werror</lint.strictness>
+    <lint.phase>validate</lint.phase>
     <!-- A build only replays the saved inputs of fuzz tests, so Jazzer must not instrument any class. It still attaches
          to its own JVM to extend the boot class path. The other options allow that without a helper process or a warning. -->
     <jazzer.argLine>-Djazzer.hooks=false -Djdk.attach.allowAttachSelf=true -XX:+EnableDynamicAgentLoading -XX:-PrintWarnings</jazzer.argLine>
-    <!-- Netty watches every buffer and knows where it was allocated. -Dleak.records=4 adds where it was last used, at the
-         cost of a stack trace for each access. -->
+    <!-- At the level "paranoid", Netty logs each leaked buffer and where it was allocated. Integration tests always
+         run at that level. Unit tests do so with -Pfull and in .ci/run, which searches their logs for leaks.
+         -Dleak.records=4 adds where the buffer was last used. -->
+    <leak.detection>simple</leak.detection>
     <leak.records>0</leak.records>
-    <test.argLine>${jazzer.argLine} --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xms256m -Xmx512m -XX:-UsePerfData -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${leak.records}</test.argLine>
+    <test.argLine>${jazzer.argLine} --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xms512m -Xmx512m -XX:-UsePerfData ${huge.pages} -Dtests.full=${tests.full} -Dio.netty.leakDetection.level=${leak.detection} -Dio.netty.leakDetection.targetRecords=${leak.records}</test.argLine>
     <!-- What a test prints is in target/*-reports/CLASS-output.txt. The console shows only failures. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <surefire.printSummary>false</surefire.printSummary>
-    <failsafe.printSummary>false</failsafe.printSummary>
     <!-- Classes of integration tests that run at once. -->
-    <integration.classes>4</integration.classes>
+    <integration.classes>6</integration.classes>
   </properties>
 
   <dependencyManagement>
@@ -454,13 +460,10 @@
           <configuration>
             <jvmArgs>
               <jvmArg>--enable-native-access=ALL-UNNAMED</jvmArg>
-              <!-- Each mutant that survives lives them all. -->
-              <jvmArg>-Dsim.build.lives=100</jvmArg>
             </jvmArgs>
             <excludedTestClasses>
               <param>*IT</param>
               <param>*FuzzTest</param>
-              <param>*SimulationSoak</param>
               <param>*ArchitectureTest</param>
             </excludedTestClasses>
             <timestampedReports>false</timestampedReports>
@@ -476,6 +479,7 @@
         <executions>
           <execution>
             <id>enforce</id>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -522,7 +526,7 @@
         <version>${maven-surefire.version}</version>
         <configuration>
           <useModulePath>false</useModulePath>
-          <argLine>${coverage.argLine} ${test.argLine} ${quick.jit}</argLine>
+          <argLine>@{coverage.argLine} ${test.argLine} ${quick.jit}</argLine>
           <forkCount>${test.jvms}</forkCount>
           <includes>
             <include>**/*Test.java</include>
@@ -542,7 +546,7 @@
         <version>${maven-surefire.version}</version>
         <configuration>
           <useModulePath>false</useModulePath>
-          <argLine>${coverage.argLine} ${test.argLine} ${integration.jit}</argLine>
+          <argLine>@{coverage.argLine} ${test.argLine} ${integration.jit} -Dio.netty.leakDetection.level=paranoid</argLine>
           <includes>
             <include>**/*IT.java</include>
           </includes>
@@ -630,7 +634,8 @@
         </property>
       </activation>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
+        <!-- Unlike a plugin that is skipped, one without a phase is not even loaded. -->
+        <lint.phase>none</lint.phase>
       </properties>
       <build>
         <plugins>
@@ -647,6 +652,17 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>linux</id>
+      <activation>
+        <os>
+          <name>Linux</name>
+        </os>
+      </activation>
+      <properties>
+        <huge.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</huge.pages>
+      </properties>
     </profile>
     <!-- -Dquick skips the dashboard's tests, for a first start and for one test after a change. -->
     <profile>
@@ -672,8 +688,6 @@
       </activation>
       <properties>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-        <surefire.printSummary>true</surefire.printSummary>
-        <failsafe.printSummary>true</failsafe.printSummary>
       </properties>
     </profile>
     <!-- Everything: also the tests that take long or need a browser, and the program that trains models. -->
@@ -685,6 +699,8 @@
       <properties>
         <excluded.tests>none</excluded.tests>
         <excludedGroups />
+        <tests.full>true</tests.full>
+        <leak.detection>paranoid</leak.detection>
         <integration.jit />
         <integration.classes>3</integration.classes>
         <skipBrowserTests>false</skipBrowserTests>
@@ -818,7 +834,7 @@
             </configuration>
             <executions>
               <execution>
-                <phase>process-sources</phase>
+                <phase>${lint.phase}</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>
@@ -843,6 +859,9 @@
                 </goals>
                 <configuration>
                   <propertyName>coverage.argLine</propertyName>
+                  <includes>
+                    <include>io.neurocache.*</include>
+                  </includes>
                 </configuration>
               </execution>
               <execution>

@@ -95,7 +95,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${coverage.argLine} ${test.argLine} ${quick.jit} -Xmx1g</argLine>
+          <argLine>@{coverage.argLine} ${test.argLine} ${quick.jit} -Xmx1g</argLine>
         </configuration>
       </plugin>
       <!-- The daemon's jars, the scripts and the docs of the release. They are deleted first, so that no jar of

@@ -1,5 +1,6 @@
 package io.neurocache.edge;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,6 +29,9 @@ import io.neurocache.edge.tls.KeyFingerprint;
 import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.edge.upstream.PeerSet;
 import io.neurocache.slab.SlabConfig;
+import io.neurocache.testing.SeededTest;
+import io.neurocache.testing.Seeds;
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,30 +51,29 @@ import org.junit.jupiter.api.io.TempDir;
  * random steps, so that fetches end in every state and in every way. At the end nothing may be left
  * over, and each client must have got a correct response or an error with a reason.
  *
- * <p>A seed determines the run: {@code -Dfill.seed=N} repeats one.
+ * <p>A seed determines the run: {@code -Dseed=N} repeats one.
  */
 class FillLivesTest {
-    private static final int SEEDS = 100;
+    private static final int SEEDS = TestSize.of(20, 100);
     private static final int STEPS = 150;
     private static final String HOST = "site.example";
 
     @TempDir Path folder;
 
-    @Test
-    void everyFillReleasesWhatItHeldHoweverItEnds() throws IOException {
+    @SeededTest
+    void everyFillReleasesWhatItHeldHoweverItEnds(Seeds seeds) {
         Set<String> endings = new TreeSet<>();
-        Long only = Long.getLong("fill.seed");
-        for (long seed = only == null ? 1 : only; seed <= (only == null ? SEEDS : only); seed++) {
-            Path slab = folder.resolve("slab");
-            try (Run run = new Run(new Random(seed), slab, endings)) {
-                run.live();
-                Files.delete(slab);
-            } catch (AssertionError | RuntimeException failed) {
-                throw new AssertionError("repeat with -Dfill.seed=" + seed, failed);
-            }
-        }
-        if (only == null) {
-            assertTrue(endings.containsAll(ALL_ENDINGS), () -> "only seen: " + endings);
+        seeds.forEach(
+                SEEDS,
+                seed -> {
+                    Path slab = folder.resolve("slab");
+                    try (Run run = new Run(new Random(seed), slab, endings)) {
+                        run.live();
+                        Files.delete(slab);
+                    }
+                });
+        if (seeds.areFixed()) {
+            assertThat(endings).containsAll(ALL_ENDINGS);
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -127,6 +128,7 @@ class ProcessIT {
      * too old for the cache.
      */
     @Test
+    @Tag("long")
     void aStartLoadsItsClassesFromTheAotCache() throws Exception {
         Path cache = folder.resolve("neuroctl.aot");
         ProcessResult training = shell(training(cache));

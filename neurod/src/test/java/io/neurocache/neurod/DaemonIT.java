@@ -69,18 +69,26 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** The life of a node in this process: its start, reloads, the cluster's configuration, its end. */
-@Isolated("reads the log of the process")
+@Order(1)
+@ResourceLock(DaemonIT.NODES_IN_THIS_JVM)
 @Timeout(120)
 final class DaemonIT {
+    /**
+     * Classes that start nodes in this JVM take turns, because they inspect its log and its
+     * threads.
+     */
+    static final String NODES_IN_THIS_JVM = "nodes in this JVM";
+
     private static final String ONE_ROUTE = "origins: [{ pattern: '**', origin: 'http://a' }]";
     private static final String TWO_ROUTES =
             "origins: [{ pattern: a, origin: 'http://a' }, { pattern: b, origin: 'http://b' }]";

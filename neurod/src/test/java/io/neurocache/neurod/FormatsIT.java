@@ -44,6 +44,7 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * version never changes. Each has a key in its snapshot, one in its log, a configuration and an
  * upload, and lacks secrets and {@code raft/state/}.
  */
+@ResourceLock(DaemonIT.NODES_IN_THIS_JVM)
 @Timeout(120)
 final class FormatsIT {
     private static final Path PROJECT = Path.of("..");

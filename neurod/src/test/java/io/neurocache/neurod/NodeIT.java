@@ -37,15 +37,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The order in which a node starts and closes its parts. */
-@Isolated("looks at all threads of the process")
+@Order(1)
+@ResourceLock(DaemonIT.NODES_IN_THIS_JVM)
 @Timeout(120)
 class NodeIT {
     private static final List<String> PARTS =

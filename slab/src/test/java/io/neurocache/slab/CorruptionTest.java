@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
@@ -89,15 +90,18 @@ class CorruptionTest {
     @Test
     void slabWithACorruptByteServesCorrectBytesOrNone() throws IOException {
         List<Long> offsets = offsets(true);
+        // Every third byte still includes a byte of each int and each long.
+        int step = TestSize.of(3, 1);
         int lost = 0;
-        for (long offset : offsets) {
+        for (int i = 0; i < offsets.size(); i += step) {
+            long offset = offsets.get(i);
             Path damaged = TestSlab.copyOf(file, directory.resolve("damaged"));
             try (RandomAccessFile raw = new RandomAccessFile(damaged.toFile(), "rw")) {
                 flip(raw, offset);
             }
             lost += served(damaged) == 2 ? 0 : 1;
         }
-        assertTrue(lost > 100, "lost " + lost + " of " + offsets.size());
+        assertTrue(lost > 100 / step, "lost " + lost + " of " + offsets.size());
     }
 
     /** Returns the number of objects served, all of them correct; 0 if the file is rejected. */

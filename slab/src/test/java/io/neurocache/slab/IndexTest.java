@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -87,12 +88,12 @@ class IndexTest {
      */
     @Test
     void churnLeavesNoProbeCountsInTheIndex() {
-        int capacity = (int) store.index.capacity;
-        for (int i = 0; i < 4 * capacity; i++) {
+        int inserts = (int) (TestSize.of(1.25, 4.0) * store.index.capacity);
+        for (int i = 0; i < inserts; i++) {
             assertTrue(put(i), "insert " + i);
         }
         assertTrue(passedOver() > 0, "the test meets full buckets");
-        for (int i = evicted; i < 4 * capacity; i++) {
+        for (int i = evicted; i < inserts; i++) {
             assertTrue(slab.remove(key(i)), "key " + i);
         }
         assertEquals(0, slab.stats().objects());

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -212,7 +213,7 @@ class RecoveryTest {
         SplittableRandom random = new SplittableRandom(7);
         byte[] old = Files.readAllBytes(before);
         byte[] now = Files.readAllBytes(after);
-        for (int round = 0; round < 60; round++) {
+        for (int round = 0; round < TestSize.of(10, 60); round++) {
             Path mixed = Files.write(directory.resolve("mixed"), mix(old, now, random));
             Slab slab = TestSlab.open(mixed);
             try {

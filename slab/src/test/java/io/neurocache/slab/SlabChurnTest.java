@@ -3,6 +3,7 @@ package io.neurocache.slab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -19,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SlabChurnTest {
     private static final long SLAB_BYTES = Long.getLong("slab.churn.mib", 64) << 20;
-    private static final int TURNOVERS = Integer.getInteger("slab.churn.turnovers", 6);
+    private static final int TURNOVERS =
+            Integer.getInteger("slab.churn.turnovers", TestSize.of(2, 6));
     private static final byte[] META = new byte[300];
 
     @TempDir private Path directory;

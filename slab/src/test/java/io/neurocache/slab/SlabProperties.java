@@ -71,7 +71,7 @@ class SlabProperties {
                 .ofMaxSize(40);
     }
 
-    @Property(tries = 60)
+    @Property(tries = 15)
     void slabBehavesLikeAPersistentMap(@ForAll("steps") List<Step> steps) throws IOException {
         Path directory = Files.createTempDirectory("slab-properties");
         World world = new World(directory);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.Check;
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SlabStressTest {
     private static final int KEYS = 300;
-    private static final int STEPS = 12_000;
+    private static final int STEPS = TestSize.of(2_000, 12_000);
     private static final int THREADS = 4;
 
     @TempDir private Path directory;

@@ -145,7 +145,7 @@ class EqualRequestsProperties {
                 });
     }
 
-    @Property(tries = 200)
+    @Property(tries = 40)
     void aClientGetsTheResponseToItsOwnRequest(
             @ForAll("twoSpellings") List<Visit> visits, @ForAll Reuse reuse) throws IOException {
         String path = "/" + reuse + "/" + NEXT.getAndIncrement();

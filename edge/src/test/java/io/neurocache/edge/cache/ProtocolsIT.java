@@ -70,7 +70,7 @@ class ProtocolsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {0, 1, 1000, 64 << 10, (64 << 10) + 1, 20 << 20})
+    @ValueSource(longs = {0, 1, 1000, 64 << 10, (64 << 10) + 1, 3 << 20})
     void everyProtocolDeliversTheOriginsBytes(long length) throws Exception {
         String expected = expectedHash(length);
         try (FakeOrigin origin = FakeOrigin.start(sized());

@@ -47,6 +47,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.commons.codec.digest.Crypt;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three edges in a row: the visitor's, the owner in its zone, and the shield. */
 @SuppressWarnings("NullAway.Init") // by start
+@Order(5)
 class ShieldIT {
     private static final List<Place> PLACES =
             List.of(new Place("syd", 1), new Place("syd", 1L << 50), new Place("fra", 1));

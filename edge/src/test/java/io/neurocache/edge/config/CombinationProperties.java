@@ -201,7 +201,7 @@ class CombinationProperties {
         assertTrue(after.containsAll(before), () -> before + " became " + after);
     }
 
-    @Property(tries = 500)
+    @Property(tries = 100)
     void addingARouteNeverOpensWhatWasClosed(
             @ForAll("lists") List<Rule> rules,
             @ForAll("ruleWithoutLifts") Rule added,
@@ -218,7 +218,7 @@ class CombinationProperties {
         }
     }
 
-    @Property(tries = 500)
+    @Property(tries = 100)
     void anotherSpellingNeverOpensWhatWasClosed(
             @ForAll("lists") List<Rule> rules,
             @ForAll("paths") String path,

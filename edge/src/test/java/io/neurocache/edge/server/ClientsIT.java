@@ -11,6 +11,7 @@ import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.Http3Clients;
 import io.neurocache.edge.testing.TestOptions;
 import io.neurocache.edge.tls.ServerCertificates;
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Heads and bodies over every HTTP version, tested with independent clients. */
 final class ClientsIT {
-    private static final int[] SIZES = {0, 1, 1024, 65_536, 20 << 20};
+    private static final int[] SIZES = {0, 1, 1024, 65_536, TestSize.of(2, 20) << 20};
 
     /** A body that fits in one packet. {@link Http3RawClient} sends longer ones. */
     private static final int HTTP_3_UPLOAD_BYTES = 1024;
@@ -244,7 +245,7 @@ final class ClientsIT {
                 HttpRequest.newBuilder(Transport.TLS_HTTP_2.uri("/")).build(),
                 BodyHandlers.discarding());
         List<CompletableFuture<HttpResponse<byte[]>>> responses = new ArrayList<>();
-        for (int i = 0; i < 50; i++) {
+        for (int i = 0; i < TestSize.of(12, 50); i++) {
             responses.add(
                     client.sendAsync(
                             HttpRequest.newBuilder(Transport.TLS_HTTP_2.uri("/bytes/300000"))

@@ -15,11 +15,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** HTTP/2 with prior knowledge, at the level of frames. */
+@ExtendWith(Leaks.class)
 final class Http2IT {
     private static final int NO_ERROR = 0;
     private static final int PROTOCOL_ERROR = 1;
@@ -31,7 +33,6 @@ final class Http2IT {
 
     @BeforeEach
     void start() throws IOException {
-        Leaks.watch();
         ServerLimits limits = new ServerLimits(4 << 10, 2 << 10, 100, 100, 500, 64 << 20);
         server =
                 new TestServer(o ->
@@ -44,7 +45,6 @@ final class Http2IT {
     void stop() throws IOException {
         client.close();
         server.close();
-        Leaks.assertNone();
     }
 
     private static String[] get(String path, String... more) {

@@ -22,29 +22,21 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Limits on the cost of an HTTP/3 client, and cleanup after it. */
+@ExtendWith(Leaks.class)
+@Order(5)
 final class Http3LimitsIT {
     private static final String GROUP = "X25519";
     private static final int H3_REQUEST_CANCELLED = 0x10c;
 
     /** More than any limit: the connection should be closed long before. */
     private static final int FLOOD = 2_000;
-
-    @BeforeEach
-    void watch() {
-        Leaks.watch();
-    }
-
-    @AfterEach
-    void noLeaks() {
-        Leaks.assertNone();
-    }
 
     private static TestServer server(UnaryOperator<TestOptions> change) throws IOException {
         return new TestServer(

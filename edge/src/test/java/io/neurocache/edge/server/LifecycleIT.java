@@ -23,21 +23,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Start, connection limits, drain and close. */
+@ExtendWith(Leaks.class)
 final class LifecycleIT {
-    @BeforeEach
-    void watch() {
-        Leaks.watch();
-    }
-
-    @AfterEach
-    void noLeaks() {
-        Leaks.assertNone();
-    }
 
     @Test
     void servesAThousandConnectionsConcurrently() throws IOException {

@@ -11,28 +11,18 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections through a TCP proxy that passes on the client's address. */
+@ExtendWith(Leaks.class)
 final class ProxyProtocolIT {
     private static final String REQUEST =
             "GET /remote HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
     private static final byte[] SIGNATURE = HexFormat.of().parseHex("0d0a0d0a000d0a515549540a");
-
-    @BeforeEach
-    void watch() {
-        Leaks.watch();
-    }
-
-    @AfterEach
-    void noLeaks() {
-        Leaks.assertNone();
-    }
 
     private static TestServer start(String proxies) throws IOException {
         return start(proxies, Duration.ofMinutes(1));

@@ -64,12 +64,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Certificates by server name, over TCP and QUIC. */
+@ExtendWith(Leaks.class)
 final class ServerNamesIT {
     private static final ServerCertificate OWN = TestIdentity.shared().certificate();
 
@@ -89,14 +91,12 @@ final class ServerNamesIT {
 
     @BeforeEach
     void start() throws IOException {
-        Leaks.watch();
         server = start(TestOptions.TIMEOUTS);
     }
 
     @AfterEach
     void stop() {
         server.close();
-        Leaks.assertNone();
     }
 
     private static TestServer start(ServerTimeouts timeouts) throws IOException {

@@ -12,10 +12,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Clients that are slow or silent, or that disconnect. */
+@ExtendWith(Leaks.class)
+@Order(5)
 final class TimeoutsIT {
     private static final Duration SHORT = Duration.ofMillis(300);
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -24,15 +27,9 @@ final class TimeoutsIT {
     @SuppressWarnings("NullAway.Init")
     private TestServer server;
 
-    @BeforeEach
-    void watch() {
-        Leaks.watch();
-    }
-
     @AfterEach
     void stop() {
         server.close();
-        Leaks.assertNone();
     }
 
     private TestServer start(ServerTimeouts timeouts) throws IOException {

@@ -1,6 +1,5 @@
 package io.neurocache.edge.store;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +56,10 @@ class StalledDiskTest {
     }
 
     private void resume() throws IOException {
-        assertArrayEquals(file, Files.readAllBytes(folder.resolve("slab")));
+        assertEquals(
+                -1,
+                Arrays.mismatch(file, Files.readAllBytes(folder.resolve("slab"))),
+                "the first offset at which the slab has changed");
         rig.releaseWorkers();
     }
 

@@ -43,8 +43,14 @@ public final class FileOrigin implements Conversation.Answer {
     /** Returns bytes of a version. */
     public static byte[] bytes(int version, long first, int count) {
         byte[] bytes = new byte[count];
-        for (int i = 0; i < count; i++) {
-            bytes[i] = (byte) (Hashes.mix(first + i) + version);
+        // One hash yields eight bytes, because some tests transfer hundreds of megabytes.
+        int i = 0;
+        while (i < count) {
+            long offset = first + i;
+            long hash = Hashes.mix(offset >>> 3);
+            for (int shift = (int) (offset & 7) * 8; shift < 64 && i < count; shift += 8) {
+                bytes[i++] = (byte) ((hash >>> shift) + version);
+            }
         }
         return bytes;
     }

@@ -4,6 +4,7 @@ import static io.neurocache.edge.tls.CertificateFixtures.NOW;
 import static io.neurocache.edge.tls.CertificateFixtures.at;
 import static io.neurocache.edge.tls.CertificateFixtures.pair;
 import static io.neurocache.edge.tls.CertificateFixtures.write;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -30,6 +31,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 final class PemFilesTest {
+    /** Generating an RSA key takes up to a second, so the tests share one. */
+    private static final KeyPair RSA_KEYS =
+            assertDoesNotThrow(() -> {
+                KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+                generator.initialize(2048);
+                return generator.generateKeyPair();
+            });
+
     @TempDir Path directory;
 
     @Test
@@ -62,9 +71,7 @@ final class PemFilesTest {
 
     @Test
     void readsAnRsaKeyInBothFormats() throws Exception {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-        generator.initialize(2048);
-        KeyPair keys = generator.generateKeyPair();
+        KeyPair keys = RSA_KEYS;
         Pair pair = pair(keys, NOW.plus(Duration.ofDays(90)));
 
         assertEquals(keys.getPrivate(), load(pair.chainText(), pair.keyText()).key());
@@ -82,9 +89,7 @@ final class PemFilesTest {
     @Test
     void rejectsAKeyOfAnotherType() throws Exception {
         Pair pair = pair();
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-        generator.initialize(2048);
-        KeyPair rsa = generator.generateKeyPair();
+        KeyPair rsa = RSA_KEYS;
 
         String pkcs8 = Pem.encode("PRIVATE KEY", rsa.getPrivate().getEncoded());
         assertRejected(pair.chainText(), pkcs8, "not a valid EC key");

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.cluster;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import io.neurocache.cluster.state.SmallMachines;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.store.StoredHead.Provenance;
 import io.neurocache.slab.SlabConfig;
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -266,16 +268,23 @@ class CacheUpdatesTest {
         }
     }
 
+    /** The purges go on for an hour, or for a day in the long form. The node restarts twice. */
     @Test
-    void aDayOfTenPurgesASecondLosesNothingElseAndRarelySweeps() throws IOException {
+    void tenPurgesASecondLoseNothingElseAndRarelySweep() throws IOException {
+        int runs = 3;
+        int hours = TestSize.of(1, 24);
+        int purgesPerRun = hours * 36_000 / runs;
+        // An odd distance between the stored pages lets every kind of purge meet some of them.
+        int distance = runs * purgesPerRun / 1000 - 1;
         long sweeps = 0;
-        for (int run = 0; run < 3; run++) {
+        for (int run = 0; run < runs; run++) {
             try (PurgedNode node = start()) {
                 for (int i = 0; run == 0 && i < 1000; i++) {
-                    node.store("p/" + i * 863 + "/page", "t" + i * 863, Provenance.ORIGIN);
+                    node.store(
+                            "p/" + i * distance + "/page", "t" + i * distance, Provenance.ORIGIN);
                     node.store("upload/" + i, "u" + i);
                 }
-                for (int i = run * 288_000; i < (run + 1) * 288_000; i++) {
+                for (int i = run * purgesPerRun; i < (run + 1) * purgesPerRun; i++) {
                     node.purge(
                             switch (i % 4) {
                                 case 0 -> "'keys':['p/" + i + "/page']";
@@ -286,13 +295,14 @@ class CacheUpdatesTest {
                     node.pass(Duration.ofMillis(100));
                 }
                 for (int i = 0; i < 1000; i++) {
-                    boolean isPurged = i * 863 < (run + 1) * 288_000;
-                    assertEquals(!isPurged, node.serves("p/" + i * 863 + "/page"), "page " + i);
+                    boolean isPurged = i * distance < (run + 1) * purgesPerRun;
+                    assertEquals(
+                            !isPurged, node.serves("p/" + i * distance + "/page"), "page " + i);
                     assertTrue(node.serves("upload/" + i), "upload " + i);
                 }
                 sweeps += node.counters.sweeps.sum();
             }
         }
-        assertTrue(sweeps >= 24 && sweeps <= 24 + 3 * 6, "sweeps: " + sweeps);
+        assertThat(sweeps).isBetween((long) hours, hours + runs * 6L);
     }
 }

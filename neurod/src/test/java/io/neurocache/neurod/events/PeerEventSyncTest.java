@@ -10,6 +10,9 @@ import io.neurocache.neurod.events.archive.EventArchive;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.JsonRecords;
+import io.neurocache.testing.SeededTest;
+import io.neurocache.testing.Seeds;
+import io.neurocache.testing.TestSize;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,11 +23,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulates nodes that replicate their events over an unreliable network. */
@@ -128,13 +129,12 @@ class PeerEventSyncTest {
         }
     }
 
-    static LongStream seeds() {
-        return LongStream.rangeClosed(1, 40);
+    @SeededTest
+    void afterRecoveryEachNodeHasEveryEventOfTheOthersOnceAndInOrder(Seeds seeds) {
+        seeds.forEach(TestSize.of(4, 40), this::checkEventsAfterFaults);
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void afterRecoveryEachNodeHasEveryEventOfTheOthersOnceAndInOrder(long seed) {
+    private void checkEventsAfterFaults(long seed) {
         World world = new World(3, seed);
         world.isBusy = true;
         world.run(3);

@@ -13,6 +13,7 @@ import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.predict.eviction.ValueTables;
 import io.neurocache.predict.model.ValueTablesFile;
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,7 +122,7 @@ class EvictionManagerTest {
     private static int oddObjectsKept(EvictionPolicy policy, OriginCost odd, OriginCost even) {
         BitSet cached = new BitSet();
         SplittableRandom random = new SplittableRandom(3);
-        for (int i = 0; i < 40_000; i++) {
+        for (int i = 0; i < TestSize.of(12_000, 40_000); i++) {
             int key = 1 + random.nextInt(200);
             boolean isOdd = key % 2 == 1;
             long fetchNanos = isOdd ? 200_000_000 : 2_000_000;

@@ -2,12 +2,13 @@ package io.neurocache.neurod.eviction;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** Measures the default policy's memory per object, in a process with the daemon's heap size. */
 class EvictionMemoryIT {
-    private static final int OBJECTS = 3_000_000;
+    private static final int OBJECTS = TestSize.of(300_000, 3_000_000);
     private static final double GHOSTS = 16e6 / OBJECTS;
 
     @Test

@@ -21,6 +21,7 @@ import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.predict.forecast.RateAgent;
 import io.neurocache.predict.warm.WarmedCache.Reason;
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PrefetchBudgetTest {
     private static final double BUDGET = .25;
     private static final Duration STEP = Duration.ofMillis(250);
-    private static final int STEPS = 160;
+    private static final int STEPS = TestSize.of(80, 160);
     private static final int OBJECTS = 3;
     private static final int MAX_CONNECTIONS = 80;
 

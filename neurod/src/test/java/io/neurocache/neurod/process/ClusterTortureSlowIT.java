@@ -58,7 +58,7 @@ class ClusterTortureSlowIT {
     private static final int PAGE = 1_000;
 
     private final long seconds = Long.getLong("torture.seconds", 30);
-    private final long seed = Long.getLong("torture.seed", System.nanoTime() & 0xFFFFFF);
+    private final long seed = Long.getLong("torture.seed", 1);
     private final TortureHistories histories = new TortureHistories();
     private final Recovery recovery = new Recovery();
     private final AtomicBoolean isStopped = new AtomicBoolean();

@@ -27,10 +27,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard as served by a node, and the API that its pages use. */
+@Order(5)
 class DashboardIT {
     private static final Pattern SCRIPT = Pattern.compile("src=\"(/ui/assets/[^\"]+\\.js)\"");
 
@@ -137,6 +139,8 @@ class DashboardIT {
                         "127.0.0.1:0",
                         "--data-dir",
                         data,
+                        "--listen",
+                        "127.0.0.2:0",
                         "127.0.0.1:9")) {
             node.await(() -> node.log().contains("Home page"), "the greeting");
             String address = Files.readString(Path.of(data, "address")).strip();

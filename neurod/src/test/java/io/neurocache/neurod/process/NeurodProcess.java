@@ -386,7 +386,7 @@ final class NeurodProcess implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
         command.addAll(
-                List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+                List.of("@../bin/neuroctl.options", "-cp", System.getProperty("java.class.path")));
         command.add("io.neurocache.neuroctl.Neuroctl");
         command.addAll(List.of(arguments));
 

@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,8 +26,7 @@ final class PackagedNeurod {
     private static final Path OPTIONS = Path.of("..", "bin", "neurod.options").toAbsolutePath();
 
     /**
-     * A class data archive written by a first node. It saves a third of the CPU time of other
-     * starts.
+     * An AOT cache, as the packages have one. A first node records it, and all others start faster.
      */
     private static final Path ARCHIVE = archive();
 
@@ -39,7 +40,7 @@ final class PackagedNeurod {
     static List<String> java() {
         List<String> command = new ArrayList<>(common());
         if (Files.exists(ARCHIVE)) {
-            command.addAll(List.of("-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:cds=off"));
+            command.addAll(List.of("-XX:AOTCache=" + ARCHIVE, "-Xlog:aot=off", "-Xlog:cds=off"));
         }
         return command;
     }
@@ -76,20 +77,24 @@ final class PackagedNeurod {
     }
 
     private static Path archive() {
-        Path archive = BUILD.resolve("neurod.jsa");
+        Path archive = BUILD.resolve("neurod.aot");
         try {
             Files.deleteIfExists(archive);
             List<String> command = new ArrayList<>(common());
-            command.addAll(List.of("-XX:ArchiveClassesAtExit=" + archive, "-Xlog:cds=off", MAIN));
+            command.addAll(List.of("-XX:AOTCacheOutput=" + archive, MAIN));
             command.addAll(List.of("--edge-listen", "127.0.0.1:0", "--raft-listen", "127.0.0.1:0"));
             String data = BUILD.resolve("archive-data").toString();
-            command.addAll(List.of("--data-dir", data, "--slab-size", "64m"));
+            command.addAll(List.of("--data-dir", data, "--slab-size", "16m"));
+            // A node with a site requests its home page, which loads the classes of the cache.
+            command.addAll(List.of("--listen", "127.0.0.1:0", "127.0.0.1:9"));
             ProcessBuilder builder = Subprocess.builder(command).redirectErrorStream(true);
             builder.environment().put("XDG_STATE_HOME", NeurodProcess.STATE_HOME.toString());
             Process node = builder.start();
+            // If the node hangs, the tests go on without the cache and report what is wrong.
+            CompletableFuture.delayedExecutor(5, TimeUnit.MINUTES).execute(node::destroyForcibly);
             try (var lines = node.inputReader(UTF_8)) {
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                    if (line.contains(" ready on ")) {
+                    if (line.contains("Home page")) {
                         node.toHandle().destroy();
                     }
                 }

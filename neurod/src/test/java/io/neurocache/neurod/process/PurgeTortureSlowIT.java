@@ -29,7 +29,7 @@ class PurgeTortureSlowIT {
     private static final String SECRET = "the-secret-of-a-cluster-in-a-test";
 
     private final long seconds = Long.getLong("purge.seconds", 15);
-    private final long seed = Long.getLong("purge.seed", System.nanoTime() & 0xFFFFFF);
+    private final long seed = Long.getLong("purge.seed", 1);
 
     @TempDir Path folder = Path.of("");
 

@@ -26,10 +26,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Websites on listeners of their own, as a visitor and an operator use them. */
+@Order(5)
 class SitesIT {
     private static final Pattern BOUND =
             Pattern.compile("sites are served on (https://\\S+), (http://\\S+)");

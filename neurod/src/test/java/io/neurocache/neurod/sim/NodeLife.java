@@ -96,17 +96,12 @@ final class NodeLife implements Edges {
 
     /** Runs the simulation of a seed; throws if a rule is broken. */
     static ServerLife.Outcome live(long seed, @Nullable Consumer<String> tracer) {
-        try (Series series = new Series()) {
-            return series.live(seed, tracer);
-        }
+        return live(seed, false, tracer);
     }
 
     /** Does the same with a second site, whose application has {@link Members}. */
     static ServerLife.Outcome liveWithMembers(long seed, @Nullable Consumer<String> tracer) {
-        try (Series series = new Series()) {
-            series.hasMembers = true;
-            return series.live(seed, tracer);
-        }
+        return live(seed, true, tracer);
     }
 
     /**
@@ -125,47 +120,20 @@ final class NodeLife implements Edges {
         return counts;
     }
 
-    /** Runs that use the same slab files, one after the other. */
-    static final class Series implements AutoCloseable {
-        /** How often things have happened. */
-        final Map<String, Long> counts = new TreeMap<>();
-
-        private final Path directory;
-
-        /** A run that fails may leave its slabs open, so the next one gets other files. */
-        private int failures;
-
-        private boolean hasMembers;
-
-        Series() {
+    private static ServerLife.Outcome live(
+            long seed, boolean hasMembers, @Nullable Consumer<String> tracer) {
+        try {
+            Path slabs = Files.createTempDirectory(SCRATCH, "slabs");
             try {
-                directory = Files.createTempDirectory(SCRATCH, "slabs");
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+                return ServerLife.live(
+                        seed,
+                        life -> new NodeLife(life, seed, slabs, new TreeMap<>(), hasMembers),
+                        tracer);
+            } finally {
+                ServerLife.delete(slabs);
             }
-        }
-
-        ServerLife.Outcome live(long seed, @Nullable Consumer<String> tracer) {
-            Path slabs = directory.resolve("after" + failures);
-            unchecked(() -> Files.createDirectories(slabs));
-            try {
-                ServerLife.Outcome outcome =
-                        ServerLife.live(
-                                seed,
-                                life -> new NodeLife(life, seed, slabs, counts, hasMembers),
-                                tracer);
-                counts.merge("events", outcome.events(), Long::sum);
-                return outcome;
-            } catch (AssertionError | RuntimeException e) {
-                unchecked(() -> ServerLife.delete(slabs));
-                failures++;
-                throw e;
-            }
-        }
-
-        @Override
-        public void close() {
-            unchecked(() -> ServerLife.delete(directory));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

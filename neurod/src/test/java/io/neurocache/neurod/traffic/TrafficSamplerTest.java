@@ -22,6 +22,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.testing.EndedResponse;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.neurod.traffic.TrafficSampler.Window;
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -239,10 +240,10 @@ class TrafficSamplerTest {
 
     /** All texts have the same length in both runs, so the sample's size is its memory. */
     @Test
-    void aMillionPathsAndClientsNeedNoLargerSampleThanAThousand() {
+    void manyPathsAndClientsNeedNoLargerSampleThanAThousand() {
         int few = sampleSize(1_000);
         assertTrue(few <= 4 * TrafficSampler.PERIOD_REQUESTS, "" + few);
-        assertEquals(few, sampleSize(1_000_000));
+        assertEquals(few, sampleSize(TestSize.of(100_000, 1_000_000)));
     }
 
     private static int sampleSize(int distinct) {

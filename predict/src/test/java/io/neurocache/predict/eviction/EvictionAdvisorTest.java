@@ -1,5 +1,6 @@
 package io.neurocache.predict.eviction;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,9 @@ import org.junit.jupiter.api.Test;
 /** Of 1,000 objects, the first 100 get more than half of the requests. */
 class EvictionAdvisorTest {
     private static final int REQUESTS = 20_000;
+
+    /** Estimates that are not numbers are ignored, so this is the hit ratio of the policy alone. */
+    private static final double WITHOUT_AGENT = hitRatio(new FakeAgent(_ -> Double.NaN), 100, 10);
 
     /** Values objects by their keys. */
     private static final class FakeAgent implements Agent {
@@ -67,21 +71,16 @@ class EvictionAdvisorTest {
         return (double) hits / REQUESTS;
     }
 
-    /** Estimates that are not numbers are ignored, so this is the policy alone. */
-    private static double withoutAgent() {
-        return hitRatio(new FakeAgent(_ -> Double.NaN), 100, 10);
-    }
-
     @Test
     void anAgentThatIsRightAddsHits() {
         double advised = hitRatio(new FakeAgent(key -> key < 100 ? 5e-4 : 5e-5), 100, 10);
-        assertTrue(advised > withoutAgent() + .005, advised + " after " + withoutAgent());
+        assertThat(advised).isGreaterThan(WITHOUT_AGENT + .005);
     }
 
     @Test
     void anAgentThatIsWrongCostsFewHits() {
         double advised = hitRatio(new FakeAgent(key -> key < 100 ? 0 : 1e9), 100, 10);
-        assertTrue(advised > withoutAgent() - .01, advised + " after " + withoutAgent());
+        assertThat(advised).isGreaterThan(WITHOUT_AGENT - .01);
     }
 
     @Test

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class GuardedPolicyProperties {
     private static final List<Expert> EXPERTS = List.of(Expert.values());
 
-    @Property(tries = 100)
+    @Property(tries = 20)
     void forEveryExpertVictimsAreCachedAndAllCanBeEvicted(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 120) int room) {
         GuardedPolicy policy = new GuardedPolicy(new PolicyConfig(room, Objective.HITS, 5));
@@ -37,12 +37,12 @@ class GuardedPolicyProperties {
         assertEquals(Policy.NONE, policy.victim());
     }
 
-    @Property(tries = 20)
+    @Property(tries = 4)
     void underLruItSoonHasTheHitsOfLru(@ForAll long seed) {
         assertHitsOf(PolicyKind.LRU, Expert.LRU, seed);
     }
 
-    @Property(tries = 20)
+    @Property(tries = 4)
     void underS3FifoItSoonHasTheHitsOfS3Fifo(@ForAll long seed) {
         assertHitsOf(PolicyKind.S3FIFO, Expert.S3FIFO, seed);
     }

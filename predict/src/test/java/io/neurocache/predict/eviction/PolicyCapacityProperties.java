@@ -3,6 +3,7 @@ package io.neurocache.predict.eviction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.testing.TestSize;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -14,6 +15,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PolicyCapacityProperties {
     /** More than the size of any object, and than some policies accept. */
     private static final int MAX_CAPACITY = 400;
+
+    private static final int KEYS = TestSize.of(600, 2_000);
 
     @Property(tries = 100)
     void victimsAreCachedAndFreeEnoughAfterCapacityChanges(
@@ -70,7 +73,7 @@ class PolicyCapacityProperties {
     @ParameterizedTest
     @EnumSource
     void theHitRatioAdaptsToANewCapacity(PolicyKind kind) {
-        for (int[] sizes : new int[][] {{2_000, 400}, {400, 2_000}}) {
+        for (int[] sizes : new int[][] {{KEYS, KEYS / 5}, {KEYS / 5, KEYS}}) {
             double resized = finalHitRatio(kind, sizes[0], sizes[1]);
             double always = finalHitRatio(kind, sizes[1], sizes[1]);
             assertEquals(always, resized, 0.03, kind + " from " + sizes[0] + " to " + sizes[1]);
@@ -79,17 +82,17 @@ class PolicyCapacityProperties {
 
     private static double finalHitRatio(PolicyKind kind, int before, int after) {
         PolicyDriver driver = new PolicyDriver(kind, before, 3, false);
-        driver.keys = 2_000;
-        for (int i = 0; i < 40_000; i++) {
-            if (i == 10_000) {
+        driver.keys = KEYS;
+        for (int i = 0; i < 20 * KEYS; i++) {
+            if (i == 5 * KEYS) {
                 driver.resize(after);
                 driver.evictFor(0);
             }
-            if (i == 30_000) {
+            if (i == 15 * KEYS) {
                 driver.hits = 0;
             }
             driver.step();
         }
-        return driver.hits / 10_000.0;
+        return driver.hits / (5.0 * KEYS);
     }
 }

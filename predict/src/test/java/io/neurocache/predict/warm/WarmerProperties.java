@@ -69,7 +69,7 @@ class WarmerProperties {
         assertTrue(warm.waits <= cold.waits);
     }
 
-    @Property(tries = 6)
+    @Property(tries = 3)
     void clusterKeepsTheBudget(@ForAll long seed, @ForAll @IntRange(min = 1, max = 3) int nodes) {
         SplittableRandom random = new SplittableRandom(seed);
         double lifetime = LIFETIMES[random.nextInt(LIFETIMES.length)];

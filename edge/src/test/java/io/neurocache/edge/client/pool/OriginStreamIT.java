@@ -24,11 +24,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bodies that exceed all buffers, in both directions. */
+@Order(5)
 class OriginStreamIT {
     private static final long PAST_TIMEOUT_MILLIS = OriginRig.SHORT_TIMEOUT.toMillis() + 300;
     private static final int BODY_BYTES = 20 * 1024 * 1024;

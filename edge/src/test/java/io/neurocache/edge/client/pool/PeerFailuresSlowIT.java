@@ -22,11 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** How calls fail when a peer is down, dies or does not respond. */
+@ExtendWith(Leaks.class)
 class PeerFailuresSlowIT {
     private static final int MIB = 1 << 20;
     private static final Duration LONG = Duration.ofSeconds(15);
@@ -34,16 +34,6 @@ class PeerFailuresSlowIT {
 
     /** For a timeout that some calls of a test must not reach, even on a busy machine. */
     private static final Duration SURVIVABLE = Duration.ofSeconds(2);
-
-    @BeforeEach
-    void watch() {
-        Leaks.watch();
-    }
-
-    @AfterEach
-    void leaksNoBuffers() {
-        Leaks.assertNone();
-    }
 
     @Test
     void aRefusedConnectionFailsAtOnceAndStartsABackOff() throws IOException {

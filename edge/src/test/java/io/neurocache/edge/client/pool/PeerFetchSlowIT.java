@@ -15,28 +15,23 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Successful fetches from a peer over real sockets. */
+@ExtendWith(Leaks.class)
 class PeerFetchSlowIT {
     private static final int MIB = 1 << 20;
 
     private final TestPeer peer = new TestPeer();
     private final PeerRig rig = PeerRig.usual();
 
-    @BeforeEach
-    void watch() {
-        Leaks.watch();
-    }
-
     @AfterEach
     void close() {
         rig.close();
         peer.close();
-        Leaks.assertNone();
     }
 
     @ParameterizedTest

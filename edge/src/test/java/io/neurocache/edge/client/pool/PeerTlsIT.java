@@ -15,25 +15,20 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Which peers are trusted. */
+@ExtendWith(Leaks.class)
 class PeerTlsIT {
     private static final KeyFingerprint OURS = TestIdentity.shared().certificate().fingerprint();
     private static final KeyFingerprint ANOTHER = new KeyFingerprint("A".repeat(43) + "=");
 
     private final TestPeer peer = new TestPeer();
 
-    @BeforeEach
-    void watch() {
-        Leaks.watch();
-    }
-
     @AfterEach
     void close() {
         peer.close();
-        Leaks.assertNone();
     }
 
     @Test

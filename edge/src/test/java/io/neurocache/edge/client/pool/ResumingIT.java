@@ -12,23 +12,13 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** One body from several peers, over real sockets. */
+@ExtendWith(Leaks.class)
 class ResumingIT {
     private static final int LENGTH = 5_000_001;
-
-    @BeforeEach
-    void watch() {
-        Leaks.watch();
-    }
-
-    @AfterEach
-    void leaksNoBuffers() {
-        Leaks.assertNone();
-    }
 
     @Test
     void resumesABodyFromAnotherPeer() throws IOException {

@@ -7,6 +7,7 @@ import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.predict.eviction.ShadowCache;
 import io.neurocache.predict.trace.Trace;
+import io.neurocache.testing.TestSize;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * does much worse.
  */
 class LearnedPolicyRegretTest {
-    private static final int REQUESTS = 60_000;
+    private static final int REQUESTS = TestSize.of(20_000, 60_000);
     private static final int CAPACITY = 300;
     private static final int WINDOW = 5_000;
 

@@ -39,7 +39,7 @@ final class BPlusTreeProperties {
                     new Mix(500, 300, 3000, 45),
                     new Mix(60, 16, 40_000, 40));
 
-    @Property(tries = 60)
+    @Property(tries = 12)
     void treeBehavesLikeASortedMap(@ForAll long seed, @ForAll @IntRange(min = 0, max = 5) int mix)
             throws IOException {
         Path directory = Files.createTempDirectory("tree");

@@ -13,6 +13,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.ByteString;
+import io.neurocache.testing.TestSize;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -95,7 +96,7 @@ class RaftPortLoadIT {
 
     @Test
     void pausesClientsThatDoNotReadReplies() throws IOException {
-        int requests = 400;
+        int requests = TestSize.of(90, 400);
         int valueBytes = 1 << 19;
         servers.put("big", "x".repeat(valueBytes));
         try (SocketChannel deaf = SocketChannel.open();
@@ -123,7 +124,7 @@ class RaftPortLoadIT {
                 quiet = now == replies ? quiet + 1 : 0;
                 replies = now;
             }
-            // The sockets' buffers and 1 MiB; without a limit, 200 MiB of replies would be queued.
+            // The sockets' buffers and 1 MiB; without a limit, all replies would be queued.
             assertTrue(replies < 60, replies + " replies were queued");
 
             DataInputStream in = new DataInputStream(deaf.socket().getInputStream());

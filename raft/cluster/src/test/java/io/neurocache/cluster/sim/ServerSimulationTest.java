@@ -1,26 +1,28 @@
 package io.neurocache.cluster.sim;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.testing.SeededTest;
+import io.neurocache.testing.Seeds;
+import io.neurocache.testing.TestSize;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 
 /** Runs real servers in virtual time. */
 class ServerSimulationTest extends SimulationSeries {
-    private static final int JOINING_LIVES = 6;
-
-    ServerSimulationTest() {
-        super("raft/cluster");
+    @SeededTest
+    void noSimulationViolatesAnInvariant(Seeds seeds) {
+        runSeries(seeds, TestSize.of(3, 12));
     }
 
-    /** {@code -Dsim.lives} and {@code -Dsim.from} select other seeds, counted from the first. */
-    @Test
-    void clusterWithoutAnOperatorViolatesNoInvariant() {
-        long from = ServerPlan.FIRST_JOINING_SEED + Long.getLong("sim.from", 0);
-        for (long seed = from; seed < from + Long.getLong("sim.lives", JOINING_LIVES); seed++) {
-            assertTrue(live(seed).committed() > 0, "nothing is committed with the seed " + seed);
-        }
+    @SeededTest
+    void clusterWithoutAnOperatorViolatesNoInvariant(Seeds seeds) {
+        seeds.forEach(
+                TestSize.of(2, 6),
+                number -> {
+                    long seed = ServerPlan.FIRST_JOINING_SEED + number;
+                    assertThat(run(seed, tracer(seeds, seed)).committed()).isPositive();
+                });
     }
 
     @Override

@@ -1,76 +1,66 @@
 package io.neurocache.cluster.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.testing.Seeds;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.lang.reflect.Constructor;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.SecureRandom;
+import java.util.LongSummaryStatistics;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * The tests of a simulation with real servers: fixed seeds, new ones, and a replay. {@code
- * -Dsim.lives=5000} runs more seeds, from {@code -Dsim.from} on.
+ * The tests that every simulation of whole servers has: its invariants hold for each seed, and a
+ * seed produces the same run every time, which is what makes a failure repeatable.
  */
 @ExtendWith(QuietLogs.class)
 public abstract class SimulationSeries {
-    private static final int LIVES = 12;
-
-    /** How long new seeds are tried. */
-    private static final long NEW_SEEDS_CPU_NANOS = 3_000_000_000L;
-
-    private final String module;
-
-    /** Creates the tests in a Maven module, which the command for a replay names. */
-    protected SimulationSeries(String module) {
-        this.module = module;
-    }
+    /** A seed whose run is among the shortest. */
+    private static final long SHORT_SEED = 1;
 
     /** Runs the simulation of a seed; throws if an invariant is violated. */
     protected abstract ServerLife.Outcome run(long seed, @Nullable Consumer<String> tracer);
 
-    @Test
-    protected void noSimulationViolatesAnInvariant() {
-        long from = Long.getLong("sim.from", 1);
-        long lives = Long.getLong("sim.lives", LIVES);
-        long committed = 0;
-        long events = 0;
-        int undecided = 0;
-        long cpuBefore = cpuNanos();
-        for (long seed = from; seed < from + lives; seed++) {
-            ServerLife.Outcome outcome = live(seed);
-            committed += outcome.committed();
-            events += outcome.events();
-            undecided += outcome.isDecided() ? 0 : 1;
+    /**
+     * Runs the simulation for each seed, and prints the steps of a run that is replayed.
+     *
+     * @param count how many seeds a normal build runs
+     */
+    protected final void runSeries(Seeds seeds, int count) {
+        LongSummaryStatistics committed = new LongSummaryStatistics();
+        seeds.forEach(count, seed -> committed.accept(run(seed, tracer(seeds, seed)).committed()));
+        if (seeds.areFixed()) {
+            assertThat(committed.getAverage()).as("entries committed in a run").isGreaterThan(20);
         }
-        System.out.printf(
-                "%d lives, %d events, %d committed entries, %d undecided, %.1f CPU s%n",
-                lives, events, committed, undecided, (cpuNanos() - cpuBefore) / 1e9);
-        assertTrue(committed > 20 * lives, "the lives do too little: " + committed);
     }
 
-    /** Every build tries a few seeds that no other has. */
-    @Test
-    protected void noNewSeedViolatesAnInvariant() {
-        SecureRandom seeds = new SecureRandom();
-        long end = cpuNanos() + NEW_SEEDS_CPU_NANOS;
-        do {
-            live(seeds.nextInt(Integer.MAX_VALUE));
-        } while (cpuNanos() < end);
+    /** In a replay, prints the plan of a run and returns what prints its steps; otherwise null. */
+    protected static @Nullable Consumer<String> tracer(Seeds seeds, long seed) {
+        if (!seeds.isReplay()) {
+            return null;
+        }
+        System.out.println(ServerPlan.of(seed));
+        return System.out::println;
     }
 
     @Test
+    protected void seedDeterminesTheRun() {
+        assertEquals(run(SHORT_SEED, null), run(SHORT_SEED, null));
+    }
+
+    /** Another JVM has other hash codes and another iteration order for {@code Set.of}. */
+    @Test
+    @Tag("long")
     protected void seedDeterminesTheRunInEveryProcess() throws IOException {
-        String here = String.valueOf(live(1));
-        assertNotEquals(here, String.valueOf(live(2)));
+        String here = String.valueOf(run(1, null));
+        assertNotEquals(here, String.valueOf(run(2, null)));
         Process other =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -98,31 +88,6 @@ public abstract class SimulationSeries {
         QuietLogs.set();
         Constructor<?> constructor = Class.forName(args[0]).getDeclaredConstructor();
         constructor.setAccessible(true);
-        System.out.println(((SimulationSeries) constructor.newInstance()).live(1));
-    }
-
-    /** Runs one simulation and prints what happens: {@code -Dsim.seed=N}. */
-    @Test
-    protected void replay() {
-        Long seed = Long.getLong("sim.seed");
-        Assumptions.assumeTrue(seed != null, "-Dsim.seed selects the simulation");
-        System.out.println(ServerPlan.of(seed));
-        System.out.println(run(seed, System.out::println));
-    }
-
-    /** Like {@link #run}, but a failure names the command for a replay. */
-    protected final ServerLife.Outcome live(long seed) {
-        try {
-            return run(seed, null);
-        } catch (AssertionError | RuntimeException e) {
-            String replay =
-                    "./mvnw -q -Dquick -pl %s -am test -Dtest=%s#replay -Dsim.seed=%d"
-                            .formatted(module, getClass().getSimpleName(), seed);
-            throw new AssertionError("seed " + seed + "; " + replay, e);
-        }
-    }
-
-    private static long cpuNanos() {
-        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        System.out.println(((SimulationSeries) constructor.newInstance()).run(1, null));
     }
 }

@@ -1,7 +1,7 @@
 package io.neurocache.cluster.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,12 +15,15 @@ import io.neurocache.raft.server.VersionRange;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.raft.sim.check.Violation;
 import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.testing.SeededTest;
+import io.neurocache.testing.Seeds;
+import io.neurocache.testing.TestSize;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.LongStream;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -233,23 +236,33 @@ class UpgradeTest {
 
     /**
      * With all failures of the simulation, whose invariants include that no server stops. An old
-     * one would, if the version were raised too early. {@code -Dsim.lives} runs more seeds.
+     * one would, if the version were raised too early.
      */
-    @Test
-    void theVersionIsNeverRaisedWhileAMemberHasTheOldBuild() {
+    @SeededTest
+    void theVersionIsNeverRaisedWhileAMemberHasTheOldBuild(Seeds seeds) {
         List<Long> raised = new ArrayList<>();
-        LongStream.iterate(1, seed -> seed + 1)
-                .filter(seed -> ServerPlan.of(seed).isCheap() && ServerPlan.of(seed).voters() > 1)
-                .limit(Long.getLong("sim.lives", 6))
-                .forEach(seed ->
+        seeds.forEach(
+                TestSize.of(2, 6),
+                seed ->
                         ServerLife.live(
-                                seed,
+                                shortRunOfACluster(seed),
                                 troubled -> {
                                     upgradeAtRandom(troubled, () -> raised.add(seed));
                                     return new LeaseHolders(troubled);
                                 },
                                 null));
-        assertFalse(raised.isEmpty(), "no run has raised the version");
+        if (seeds.areFixed()) {
+            assertThat(raised).as("runs that raised the version").isNotEmpty();
+        }
+    }
+
+    /** Derives from any seed the seed of a short run with several voters. */
+    private static long shortRunOfACluster(long seed) {
+        return new SplittableRandom(seed)
+                .longs(0, Seeds.BOUND)
+                .filter(each -> ServerPlan.of(each).isCheap() && ServerPlan.of(each).voters() > 1)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Restarts one host with the new build and tries to finalize, a few times a second. */

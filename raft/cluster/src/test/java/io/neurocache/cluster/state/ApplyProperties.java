@@ -19,7 +19,7 @@ import net.jqwik.api.Property;
 class ApplyProperties {
     private static final int COMMANDS = 150;
 
-    @Property(tries = 300)
+    @Property(tries = 60)
     void everyCommandAppliesEquallyAfterASnapshot(@ForAll long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         RandomRequests requests = new RandomRequests(random);

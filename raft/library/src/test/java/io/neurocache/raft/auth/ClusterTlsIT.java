@@ -8,15 +8,23 @@ import io.neurocache.base.x509.InvalidCertificateException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reading TLS files, with an error that names the unusable one. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterTlsIT {
-    @TempDir Path folder;
+    private final Path folder;
+
+    private final TlsFiles good;
+
+    ClusterTlsIT(@TempDir Path folder) throws Exception {
+        this.folder = folder;
+        good = new TestAuthority(folder.resolve("a")).member("n1");
+    }
 
     @Test
     void acceptsMatchingFiles() throws Exception {
-        TlsFiles good = new TestAuthority(folder).member("n1");
         assertEquals(
                 "CN=n1",
                 ClusterTls.read(good)
@@ -28,15 +36,14 @@ class ClusterTlsIT {
 
     @Test
     void errorNamesTheUnusableFile() throws Exception {
-        TestAuthority authority = new TestAuthority(folder.resolve("a"));
-        TlsFiles good = authority.member("n1");
-        TlsFiles other = authority.member("n2");
+
         TlsFiles foreign = new TestAuthority(folder.resolve("b")).client("n3");
         Path none = folder.resolve("none");
         Path text = Files.writeString(folder.resolve("text"), "hello");
 
         assertRejected(
-                new TlsFiles(good.certificate(), other.key(), good.authority()), "does not match");
+                new TlsFiles(good.certificate(), foreign.key(), good.authority()),
+                "does not match");
         assertRejected(
                 new TlsFiles(good.certificate(), good.key(), foreign.authority()),
                 "not signed by the authority");

@@ -17,9 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +40,7 @@ class MemberChangesTest {
                         HardState.INITIAL,
                         new MemoryLog(),
                         members,
-                        RandomGenerator.getDefault());
+                        new SplittableRandom(1));
         return new MemberChanges(node, TreeMap::new, _ -> "", this::nextId, events::add);
     }
 

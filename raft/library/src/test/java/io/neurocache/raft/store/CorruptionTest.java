@@ -10,6 +10,7 @@ import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -57,10 +58,13 @@ class CorruptionTest {
                 position += step(generation, position);
             }
         }
-        assertTrue(refused > 1_000, "refused " + refused);
+        assertTrue(refused > TestSize.of(200, 1_000), "refused " + refused);
     }
 
-    /** Every byte of the header and of the newest segment, and a sample of the rest. */
+    /**
+     * Visits every byte of the header and a sample of the rest. The long form also visits every
+     * byte of the newest segment.
+     */
     private static int step(int generation, int position) {
         if (position < 60) {
             return 1;
@@ -69,7 +73,7 @@ class CorruptionTest {
             return Math.min(67, SegmentHeader.BYTES - position);
         }
         // Odd, so that it eventually meets every position in a word.
-        return generation == 1 ? 11 : 1;
+        return generation == 1 ? TestSize.of(55, 11) : TestSize.of(5, 1);
     }
 
     @Test

@@ -8,15 +8,17 @@ import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Event;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.Payload;
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A cluster that continuously loses power between any two writes of the storage code. Every server
@@ -40,7 +42,7 @@ class StoredClusterTest {
     /** What any server has applied, in order. */
     private final List<String> applied = new ArrayList<>();
 
-    private SplittableRandom random = new SplittableRandom();
+    private SplittableRandom random = new SplittableRandom(0);
     private long lastProposal;
 
     @AfterEach
@@ -49,7 +51,7 @@ class StoredClusterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
     void appliedEntriesSurviveAPowerLossAtAnyPoint(long seed) throws IOException {
         random = new SplittableRandom(seed);
         for (int id : MEMBERS.all()) {
@@ -99,6 +101,10 @@ class StoredClusterTest {
             }
         }
         servers.forEach(this::compare);
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, TestSize.of(1, 3));
     }
 
     /** Checks that all servers have applied the same entries, as far as each has got. */

@@ -1,0 +1,115 @@
+package io.neurocache.testing;
+
+import io.neurocache.testing.TestReport.Outcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.inject.Named;
+import javax.inject.Singleton;
+import org.apache.maven.cli.event.ExecutionEventLogger;
+import org.apache.maven.eventspy.AbstractEventSpy;
+import org.apache.maven.execution.ExecutionEvent;
+import org.apache.maven.execution.MavenExecutionRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes Maven print the number of tests for each module instead of a banner for each plugin, and
+ * ends the build with the total and the commands that repeat failed tests. A plugin could not do
+ * this, because Maven runs no plugin after a failure or after its own summary.
+ */
+@Named
+@Singleton
+public final class ReportExtension extends AbstractEventSpy {
+    private static final Logger LOG = LoggerFactory.getLogger(ReportExtension.class);
+    private static final Path PROJECT =
+            Path.of(System.getProperty("maven.multiModuleProjectDirectory"));
+    private static final String SLOW_TESTS = "target/slow-tests.txt";
+    private static final int MAX_COMMANDS = 20;
+
+    private final Instant start = Instant.now();
+    private final List<TestReport.Result> results = new CopyOnWriteArrayList<>();
+    private boolean isFull;
+    private volatile boolean hasFailed;
+
+    @Override
+    public void onEvent(Object event) {
+        if (event instanceof MavenExecutionRequest request) {
+            isFull = request.getActiveProfiles().contains("full");
+            request.setExecutionListener(new ModuleLogger());
+        }
+    }
+
+    /** Prints the last lines of the build. */
+    @Override
+    public void close() throws IOException {
+        if (results.isEmpty()) {
+            return;
+        }
+        TestReport all = new TestReport(results);
+        Files.createDirectories(PROJECT.resolve(SLOW_TESTS).getParent());
+        Files.write(PROJECT.resolve(SLOW_TESTS), all.slowTests());
+        if (!all.slowTests().isEmpty()) {
+            LOG.info("The slowest tests are listed in {}.", SLOW_TESTS);
+        }
+        all.with(Outcome.FAILURE, Outcome.ERROR).stream()
+                .map(test -> test.command(isFull))
+                .distinct()
+                .limit(MAX_COMMANDS)
+                .forEach(command -> LOG.error("Repeat a failed test with: {}", command));
+
+        Duration elapsed = Duration.between(start, Instant.now());
+        String time = "%d:%02d".formatted(elapsed.toMinutes(), elapsed.toSecondsPart());
+        if (hasFailed) {
+            LOG.error("{}, Time elapsed: {} min -- before the build failed", all.counts(), time);
+        } else {
+            LOG.info("{}, Time elapsed: {} min -- in total", all.counts(), time);
+        }
+    }
+
+    /** Maven's own progress output, reduced to two lines for each module. */
+    private final class ModuleLogger extends ExecutionEventLogger {
+        @Override
+        public void sessionStarted(ExecutionEvent event) {
+            // The list of modules is left out here, because Maven prints it again at the end.
+        }
+
+        @Override
+        public void projectStarted(ExecutionEvent event) {
+            LOG.info("Building {}", event.getProject().getName());
+        }
+
+        @Override
+        public void mojoStarted(ExecutionEvent event) {
+            LOG.debug("Running {}", event.getMojoExecution());
+        }
+
+        @Override
+        public void projectSucceeded(ExecutionEvent event) {
+            reportTests(event);
+        }
+
+        @Override
+        public void projectFailed(ExecutionEvent event) {
+            hasFailed = true;
+            reportTests(event);
+        }
+
+        private void reportTests(ExecutionEvent event) {
+            Path directory = event.getProject().getBasedir().toPath();
+            try {
+                String module = PROJECT.toRealPath().relativize(directory.toRealPath()).toString();
+                TestReport report = TestReport.read(PROJECT, module, start);
+                if (results.addAll(report.results())) {
+                    LOG.info("{} -- in {}", report.counts(), module);
+                }
+            } catch (IOException e) {
+                LOG.warn("The tests of {} are missing from the total: {}", directory, e.toString());
+            }
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package io.neurocache.testing;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.support.TypeBasedParameterResolver;
+
+/**
+ * Marks a test that must pass with any seed. The method takes its {@link Seeds} as a parameter.
+ * {@code .ci/explore} searches the sources for this annotation, and runs each test with new seeds.
+ */
+@Target(ElementType.METHOD)
+@Retention(RetentionPolicy.RUNTIME)
+@Test
+@ExtendWith(SeededTest.Resolver.class)
+public @interface SeededTest {
+    /** Supplies the parameter of a seeded test. */
+    final class Resolver extends TypeBasedParameterResolver<Seeds> {
+        @Override
+        public Seeds resolveParameter(ParameterContext parameter, ExtensionContext context) {
+            return Seeds.of(
+                    context.getRequiredTestClass(),
+                    context.getRequiredTestMethod(),
+                    Long.getLong("explore.test.millis", 0));
+        }
+    }
+}

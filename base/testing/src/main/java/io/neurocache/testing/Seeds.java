@@ -1,0 +1,159 @@
+package io.neurocache.testing;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the seeds of one randomized test.
+ *
+ * <ul>
+ *   <li>A normal build runs the seeds 1, 2, 3 and so on, followed by the test's entries in the
+ *       module's {@code src/test/regression-seeds.txt}. The seeds are fixed so that a change cannot
+ *       fail because of a bug that it did not cause.
+ *   <li>{@code -Dseed=N} runs only that seed, to replay a failure.
+ *   <li>{@code .ci/explore} runs new seeds for a given time, and appends a seed that fails to the
+ *       module's list.
+ * </ul>
+ */
+public final class Seeds {
+    /** New seeds are below this bound, so a simulation can give larger ones a special meaning. */
+    public static final long BOUND = 1_000_000_000;
+
+    private static final Path LIST = Path.of("src/test/regression-seeds.txt");
+    private static final Pattern ENTRY = Pattern.compile("(\\w+#\\w+) +(\\d+)( +#.*)?");
+
+    private final String test;
+    private final Path list;
+    private final @Nullable Long replayed;
+    private final long exploreMillis;
+
+    /** One run of a randomized test. */
+    @FunctionalInterface
+    public interface Run {
+        /** Runs the test with a seed, and throws if it fails. */
+        void with(long seed) throws Throwable;
+    }
+
+    Seeds(String test, Path list, @Nullable Long replayed, long exploreMillis) {
+        this.test = test;
+        this.list = list;
+        this.replayed = replayed;
+        this.exploreMillis = exploreMillis;
+    }
+
+    static Seeds of(Class<?> type, Method method, long exploreMillis) {
+        String seed = System.getProperty("seed");
+        return new Seeds(
+                type.getSimpleName() + "#" + method.getName(),
+                LIST,
+                seed == null ? null : Long.valueOf(seed),
+                exploreMillis);
+    }
+
+    /** Returns whether {@code -Dseed} selects a single run, which should then print its steps. */
+    public boolean isReplay() {
+        return replayed != null;
+    }
+
+    /**
+     * Returns whether the fixed seeds are run. Only then can a test assert something about all runs
+     * together, such as that each kind of fault has occurred.
+     */
+    public boolean areFixed() {
+        return replayed == null && exploreMillis == 0;
+    }
+
+    /**
+     * Runs a test once for each seed, and stops at the first failure.
+     *
+     * @param count how many consecutive seeds a normal build runs, starting with 1
+     * @throws AssertionError if a run fails; the message names the seed
+     */
+    public void forEach(int count, Run run) {
+        if (replayed != null) {
+            runOne(replayed, run);
+        } else if (exploreMillis > 0) {
+            explore(run);
+        } else {
+            fixedSeeds(count).forEach(seed -> runOne(seed, run));
+        }
+    }
+
+    private Set<Long> fixedSeeds(int count) {
+        Set<Long> seeds = new LinkedHashSet<>();
+        LongStream.rangeClosed(1, count).forEach(seeds::add);
+        for (String line : readList().lines().map(String::strip).toList()) {
+            if (line.isEmpty() || line.startsWith("#")) {
+                continue;
+            }
+            Matcher entry = ENTRY.matcher(line);
+            if (!entry.matches()) {
+                throw new IllegalStateException(
+                        "%s: expected \"Class#method seed\", but found \"%s\""
+                                .formatted(list, line));
+            }
+            if (entry.group(1).equals(test)) {
+                seeds.add(Long.valueOf(entry.group(2)));
+            }
+        }
+        return seeds;
+    }
+
+    private void explore(Run run) {
+        SplittableRandom random = new SplittableRandom();
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(exploreMillis);
+        long runs = 0;
+        do {
+            long seed = random.nextLong(BOUND);
+            try {
+                runOne(seed, run);
+            } catch (AssertionError failure) {
+                addToList(seed, failure);
+                throw failure;
+            }
+            runs++;
+        } while (System.nanoTime() - endNanos < 0);
+        System.out.printf("%s passed. New seeds: %d%n", test, runs);
+    }
+
+    private static void runOne(long seed, Run run) {
+        try {
+            run.with(seed);
+        } catch (Throwable failure) {
+            // TestReport copies the option from this message into the command that it prints.
+            throw new AssertionError("With -Dseed=" + seed + ": " + failure, failure);
+        }
+    }
+
+    private String readList() {
+        try {
+            return Files.exists(list) ? Files.readString(list) : "";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void addToList(long seed, AssertionError failure) {
+        String before = readList();
+        String lineBreak = before.isEmpty() || before.endsWith("\n") ? "" : "\n";
+        try {
+            Files.writeString(list, lineBreak + test + " " + seed + "\n", CREATE, APPEND);
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.neurocache.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.testing.TestReport.Outcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TestReportTest {
+    private final TestReport report;
+
+    TestReportTest(@TempDir Path project) throws IOException {
+        Path target = project.resolve("edge/target");
+        write(
+                target.resolve("surefire-reports/TEST-a.xml"),
+                """
+                <testcase classname="a.GlobTest" name="matches" time="2.0"/>
+                <testcase classname="a.GlobTest" name="needsLinux"><skipped/></testcase>
+                <testcase classname="a.GlobTest" name="holds(Seeds)" time="0.1">
+                  <failure message="With -Dseed=42: wrong"/>
+                </testcase>
+                """);
+        write(
+                target.resolve("failsafe-reports/TEST-b.xml"),
+                """
+                <testcase classname="a.PeersIT" name="" time="2.0"><error/></testcase>
+                <testcase classname="a.PeersIT" name="waits" time="6.0"/>
+                """);
+        Path old = target.resolve("surefire-reports/TEST-old.xml");
+        write(old, "<testcase classname='a.DeletedTest' name='ran'/>");
+        Files.setLastModifiedTime(old, FileTime.fromMillis(0));
+        report = TestReport.read(project, "edge", Instant.ofEpochSecond(1));
+    }
+
+    @Test
+    void countsOnlyTheTestsOfThisBuild() {
+        assertThat(report.counts()).isEqualTo("Tests run: 5, Failures: 1, Errors: 1, Skipped: 1");
+    }
+
+    @Test
+    void theCommandForAFailureHasItsMethodAndSeed() {
+        assertThat(report.with(Outcome.FAILURE).getFirst().command(false))
+                .isEqualTo("./mvnw -Dquick -pl edge -am test -Dtest='a.GlobTest#holds' -Dseed=42");
+    }
+
+    @Test
+    void aClassThatFailedAsAWholeIsRepeatedAsAWhole() {
+        assertThat(report.with(Outcome.ERROR).getFirst().command(true))
+                .endsWith("-Pfull -pl edge -am verify -Dtest=None -Dit.test='a.PeersIT'");
+    }
+
+    @Test
+    void anIntegrationTestMayTakeLongerBeforeItCountsAsSlow() {
+        assertThat(report.slowTests())
+                .containsExactly("   6.0 s  a.PeersIT#waits", "   2.0 s  a.GlobTest#matches");
+    }
+
+    private static void write(Path file, String tests) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "<testsuite>" + tests + "</testsuite>");
+    }
+}
