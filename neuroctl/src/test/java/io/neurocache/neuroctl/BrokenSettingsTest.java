@@ -1,8 +1,8 @@
 package io.neurocache.neuroctl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.neuroctl.command.Io;
 import java.io.ByteArrayOutputStream;
@@ -52,19 +52,19 @@ final class BrokenSettingsTest {
     void aDamagedLoginIsNamed() throws IOException {
         Files.writeString(file, "url=\\uXX");
         assertEquals(1, run("get", "k"));
-        assertTrue(err.startsWith("error: cannot read " + file), err);
+        assertThat(err).startsWith("error: cannot read " + file);
     }
 
     @Test
     void aMissingSecretFileIsOnlyAWarningWhenTheSettingsAreShown() {
         assertEquals(0, run("settings", "--origin", "--secret-file", "/does/not/exist"));
-        assertTrue(out.contains("/does/not/exist  --secret-file"), out);
-        assertTrue(err.contains("/does/not/exist: no such file"), err);
+        assertThat(out).contains("/does/not/exist  --secret-file");
+        assertThat(err).contains("/does/not/exist: no such file");
     }
 
     @Test
     void argumentsThatTheLocaleDoesNotSupportAreRejected() {
         assertEquals(2, run("put", "k", "caf\ufffd\ufffd"));
-        assertTrue(err.contains("LC_ALL=C.UTF-8"), err);
+        assertThat(err).contains("LC_ALL=C.UTF-8");
     }
 }

@@ -1,9 +1,8 @@
 package io.neurocache.neuroctl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.client.FakeServer;
 import io.neurocache.cluster.protocol.Reply;
@@ -56,9 +55,9 @@ class DnsIT {
                         "--address 2=192.0.2.2,2001:db8::2",
                         member(1, "192.0.2.1:8080", ""),
                         member(2, "10.0.0.2:8080", ""));
-        assertTrue(config.contains("addrs_v4 => [ 192.0.2.1, 192.0.2.2 ]"), config);
-        assertTrue(config.contains("addrs_v6 => [ 2001:db8:0:0:0:0:0:2 ]"), config);
-        assertFalse(config.contains("geoip2_db"), config);
+        assertThat(config).contains("addrs_v4 => [ 192.0.2.1, 192.0.2.2 ]");
+        assertThat(config).contains("addrs_v6 => [ 2001:db8:0:0:0:0:0:2 ]");
+        assertThat(config).doesNotContain("geoip2_db");
     }
 
     @ParameterizedTest
@@ -74,13 +73,13 @@ class DnsIT {
     void incompleteOptionsAreRejected(String options, String message) throws IOException {
         String error =
                 dns(2, options, member(1, "192.0.2.1:8080", "a"), member(2, "192.0.2.2:8080", "b"));
-        assertTrue(error.contains(message), error);
+        assertThat(error).contains(message);
     }
 
     @Test
     void aZoneHasOnePortForChecks() throws IOException {
         String error =
                 dns(1, "", member(1, "192.0.2.1:8080", "a"), member(2, "192.0.2.2:8081", "a"));
-        assertTrue(error.contains("[8080, 8081]"), error);
+        assertThat(error).contains("[8080, 8081]");
     }
 }

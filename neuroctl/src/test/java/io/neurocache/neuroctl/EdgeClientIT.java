@@ -1,9 +1,9 @@
 package io.neurocache.neuroctl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
@@ -107,7 +107,7 @@ public class EdgeClientIT {
                         + "Content-Length: 7\r\n\r\n"
                         + "Not so.";
         assertEquals(exitCode, against(response, "cache put a value"), err::toString);
-        assertTrue(err.toString(UTF_8).contains("Not so."), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("Not so.");
 
         Path large = Files.write(folder.resolve("large"), new byte[2 << 20]);
         assertEquals(exitCode, against(response, "cache put a @" + large), err::toString);
@@ -120,7 +120,7 @@ public class EdgeClientIT {
                 against(
                         "HTTP/1.1 302 Found\r\nLocation: /b\r\nContent-Length: 0\r\n\r\n",
                         "cache get a"));
-        assertTrue(err.toString(UTF_8).contains("status 302"), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("status 302");
     }
 
     @Test
@@ -128,7 +128,7 @@ public class EdgeClientIT {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String edge = "127.0.0.1:" + silent.getLocalPort();
             assertEquals(4, run("cache", "get", "a", "--timeout", "100ms", "--edge", edge));
-            assertTrue(err.toString(UTF_8).contains("no response from the edge"), err::toString);
+            assertThat(err.toString(UTF_8)).as(err::toString).contains("no response from the edge");
         }
     }
 

@@ -1,8 +1,8 @@
 package io.neurocache.neuroctl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.neuroctl.command.Io;
 import java.io.ByteArrayOutputStream;
@@ -58,6 +58,6 @@ class HelpTest {
             Files.writeString(file, out.toString(UTF_8));
         }
         assertEquals(Files.readString(file), out.toString(UTF_8));
-        assertTrue(out.toString(UTF_8).contains("Examples:\n  neuroctl "), command);
+        assertThat(out.toString(UTF_8)).as(command).contains("Examples:\n  neuroctl ");
     }
 }

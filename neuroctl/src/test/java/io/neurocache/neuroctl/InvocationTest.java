@@ -1,7 +1,7 @@
 package io.neurocache.neuroctl;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -96,7 +96,7 @@ class InvocationTest {
                             CommandException.class,
                             () -> parse(CachePurgeCommand.class, option, "x"));
             assertEquals("unknown option \"" + option + "\"", e.getMessage());
-            assertFalse(e.hint().contains("--all") || e.hint().contains("--yes"), e::hint);
+            assertThat(e.hint()).doesNotContain("--all").doesNotContain("--yes");
         }
     }
 

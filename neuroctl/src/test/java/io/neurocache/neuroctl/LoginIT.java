@@ -1,9 +1,9 @@
 package io.neurocache.neuroctl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -198,11 +198,11 @@ class LoginIT {
                         + token,
                 seen.getLast());
         assertEquals(0, run("", "settings"));
-        assertFalse(out.contains(token), out);
+        assertThat(out).doesNotContain(token);
 
         environment.put("NEURO_URL", node("ok"));
         assertEquals(0, run("", "put a 1"), err);
-        assertTrue(seen.getLast().endsWith(" null"), "another cluster must not get the token");
+        assertThat(seen.getLast()).as("another cluster must not get the token").endsWith(" null");
 
         assertEquals(0, run("", "logout"));
         assertFalse(Files.exists(file));
@@ -217,10 +217,10 @@ class LoginIT {
                 "error: the certificate of 127.0.0.1:%s is neither from this cluster nor from a trusted CA, so nothing was sent\n"
                         .formatted(port(url));
         assertEquals(1, run(other, "login " + url));
-        assertTrue(err.startsWith(error), err);
+        assertThat(err).startsWith(error);
         environment.putAll(Map.of("NEURO_URL", url, "NEURO_TOKEN", other));
         assertEquals(1, run("", "put a 1"));
-        assertTrue(err.startsWith(error), err);
+        assertThat(err).startsWith(error);
         assertEquals(List.of(), seen);
         assertFalse(Files.exists(folder.resolve("neuroctl")));
     }
@@ -232,7 +232,7 @@ class LoginIT {
         Path file =
                 Files.writeString(folder.resolve("ca.pem"), Pem.encode("CERTIFICATE", authority));
         assertEquals(1, run("own-token", "login " + url + " --ca " + file));
-        assertTrue(err.contains("is for another host"), err);
+        assertThat(err).contains("is for another host");
         assertEquals(
                 0, run("own-token", "login https://localhost:" + port(url) + " --ca " + file), err);
     }
@@ -245,9 +245,9 @@ class LoginIT {
                 0,
                 run("", "token create --scope read --secret-file " + folder.resolve("secret")),
                 err);
-        assertTrue(seen.getLast().endsWith(secret.adminTokens().getFirst()), seen::toString);
-        assertTrue(out.strip().endsWith(token.substring(token.indexOf('.'))), out);
-        assertTrue(err.endsWith("neuroctl login " + url + "\n"), err);
+        assertThat(seen.getLast()).as(seen::toString).endsWith(secret.adminTokens().getFirst());
+        assertThat(out.strip()).as(out).endsWith(token.substring(token.indexOf('.')));
+        assertThat(err).endsWith("neuroctl login " + url + "\n");
     }
 
     @Test
@@ -281,7 +281,7 @@ class LoginIT {
         replies.addAll(List.of(424, 504));
         assertEquals(4, run("", "cluster promote 2"));
         assertEquals(2, relayed.size());
-        assertTrue(err.contains("may have been applied"), err);
+        assertThat(err).contains("may have been applied");
         replies.addAll(List.of(403, 403));
         assertEquals(5, run("", "cluster promote 2"));
     }
@@ -292,11 +292,11 @@ class LoginIT {
         Files.writeString(folder.resolve("address"), start(HttpServer.create(), "ok") + "\n");
         Path own = Files.writeString(folder.resolve("local-token"), "own-token\n");
         assertEquals(0, run("", "put a 1"), err);
-        assertTrue(seen.getLast().endsWith("/admin/raft?to= Bearer own-token"), seen::toString);
+        assertThat(seen.getLast()).as(seen::toString).endsWith("/admin/raft?to= Bearer own-token");
 
         Files.delete(own);
         Files.createSymbolicLink(own, folder.resolve("secret"));
         assertEquals(0, run("", "put a 1"), err);
-        assertTrue(seen.getLast().endsWith(" null"), "a link is not followed");
+        assertThat(seen.getLast()).as("a link is not followed").endsWith(" null");
     }
 }

@@ -1,8 +1,8 @@
 package io.neurocache.neuroctl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.neurocache.cluster.client.FakeServer;
@@ -67,8 +67,8 @@ class NeuroctlIT {
         assertEquals(4, failing(ErrorCode.TIMEOUT, "100ms"));
         assertEquals(4, failing(ErrorCode.OVERLOADED, "100ms"));
         assertEquals(5, failing(ErrorCode.UNAUTHORIZED, "1m"));
-        assertTrue(err.toString(UTF_8).contains("error: "), err.toString(UTF_8));
-        assertTrue(err.toString(UTF_8).contains("hint: "), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("error: ");
+        assertThat(err.toString(UTF_8)).contains("hint: ");
         assertEquals("", out.toString(UTF_8));
     }
 
@@ -107,14 +107,16 @@ class NeuroctlIT {
         assertEquals(1, against(replies, "watch", "a", "--exec", command));
         assertEquals("put a two words\ntwo words\ndel a \n\n", Files.readString(file));
         assertEquals("", out.toString(UTF_8));
-        assertTrue(err.toString(UTF_8).contains("the command exited with 1 for a"), err::toString);
+        assertThat(err.toString(UTF_8))
+                .as(err::toString)
+                .contains("the command exited with 1 for a");
     }
 
     @Test
     void aFailedCasPrintsTheCurrentValue() throws IOException {
         Content current = new Content.Value(ByteString.utf8("125"));
         assertEquals(6, against(r -> new Reply.CasFailed(current, "no"), "cas", "a", "1", "2"));
-        assertTrue(err.toString(UTF_8).contains("\"125\""), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("\"125\"");
     }
 
     @Test
@@ -125,15 +127,13 @@ class NeuroctlIT {
                                 ? new Reply.Members(List.of())
                                 : new Reply.Status(HealthTest.status(1, "follower"));
         assertEquals(7, against(follower, "status", "--check"));
-        assertTrue(
-                out.toString(UTF_8).endsWith("cached objects are still served\n"),
-                out.toString(UTF_8));
+        assertThat(out.toString(UTF_8)).endsWith("cached objects are still served\n");
     }
 
     @Test
     void anUnreachableServerIsATemporaryFailure() {
         assertEquals(4, run(out, "get", "a", "--endpoints", "127.0.0.1:1"));
-        assertTrue(err.toString(UTF_8).startsWith("error: connection refused (127.0.0.1:"));
+        assertThat(err.toString(UTF_8)).startsWith("error: connection refused (127.0.0.1:");
     }
 
     @Test
@@ -154,7 +154,7 @@ class NeuroctlIT {
                             "--timeout",
                             "500ms"));
         }
-        assertTrue(err.toString(UTF_8).contains("hint: the nodes may be busy"), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("hint: the nodes may be busy");
     }
 
     @Test
@@ -184,7 +184,7 @@ class NeuroctlIT {
                             : new Reply.Written(1);
                 };
         assertEquals(0, against(replies, "set", "a", "1"));
-        assertTrue(err.toString(UTF_8).startsWith("note: \"set\" is \"neuroctl put\" here\n"));
+        assertThat(err.toString(UTF_8)).startsWith("note: \"set\" is \"neuroctl put\" here\n");
         assertEquals(0, against(replies, "get", "--prefix", "user/", "-q"));
         assertEquals(0, against(replies, "get", "user/", "--prefix", "-q"));
         assertEquals(ByteString.utf8("a"), ((KvRequest.Put) requests.getFirst()).key());
@@ -194,18 +194,18 @@ class NeuroctlIT {
         assertEquals(2, run(out, "member", "frobnicate"));
         assertEquals(2, run(out, "endpoint"));
         assertEquals(2, run(out, "expire", "a", "10"));
-        assertTrue(err.toString(UTF_8).contains("neither expiry nor leases"), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("neither expiry nor leases");
     }
 
     @Test
     void completionScriptsNameAllCommandsAndAreValid(@TempDir Path folder) throws Exception {
         assertEquals(0, run(out, "completion", "fish"));
         String fish = out.toString(UTF_8);
-        assertTrue(fish.contains("'__fish_seen_subcommand_from cache' -a purge -d 'Purge"), fish);
+        assertThat(fish).contains("'__fish_seen_subcommand_from cache' -a purge -d 'Purge");
         out.reset();
         assertEquals(0, run(out, "completion", "bash"));
         String script = out.toString(UTF_8);
-        assertTrue(script.contains("transfer-leader") && script.contains("--if-absent"), script);
+        assertThat(script).contains("transfer-leader").contains("--if-absent");
         Path file = Files.writeString(folder.resolve("neuroctl"), script);
         Process bash = new ProcessBuilder("bash", "-n", file.toString()).inheritIO().start();
         assertEquals(0, bash.waitFor());
@@ -217,36 +217,36 @@ class NeuroctlIT {
         assertEquals(0, run(out, "manual"));
         String page = out.toString(UTF_8);
         assertEquals(Commands.all().count(), page.lines().filter(".SS"::equals).count());
-        assertTrue(page.contains(".TP\n.B \\-\\-if\\-absent\nExit with 6"), page);
+        assertThat(page).contains(".TP\n.B \\-\\-if\\-absent\nExit with 6");
     }
 
     @Test
     void wrongUsageIsExplained() {
         assertEquals(2, run(out, "gte", "a"));
-        assertTrue(err.toString(UTF_8).contains("did you mean \"get\"?"), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("did you mean \"get\"?");
         assertEquals(2, run(out, "get", "a", "--metta"));
         assertEquals(2, run(out, "get"));
-        assertTrue(err.toString(UTF_8).contains("KEY is missing"), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("KEY is missing");
     }
 
     @Test
     void removingAMemberNeedsConfirmation() {
         assertEquals(2, run(out, "cluster", "remove", "3"));
-        assertTrue(err.toString(UTF_8).contains("--yes"), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("--yes");
     }
 
     @Test
     void aVoterThatIsSlowToCatchUpCanBePromotedLater() throws IOException {
         Reply late = new Reply.Failed(ErrorCode.TIMEOUT, "still catching up");
         assertEquals(4, against(r -> late, "cluster", "add", "3", "localhost:7003"));
-        assertTrue(err.toString(UTF_8).contains("neuroctl cluster promote 3"), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("neuroctl cluster promote 3");
     }
 
     @Test
     void helpNeedsNoServer() {
         assertEquals(0, run(out, "help"));
         assertEquals(0, run(out, "get", "--help"));
-        assertTrue(out.toString(UTF_8).contains("neuroctl get alpha --out value.bin"));
+        assertThat(out.toString(UTF_8)).contains("neuroctl get alpha --out value.bin");
         assertEquals("", err.toString(UTF_8));
     }
 
@@ -272,11 +272,11 @@ class NeuroctlIT {
     @Test
     void theColorFlagWinsOverTheEnvironment() {
         assertEquals(2, run(out, "gte", "--color", "always"));
-        assertTrue(err.toString(UTF_8).startsWith("\u001b[31merror:\u001b[0m "));
+        assertThat(err.toString(UTF_8)).startsWith("\u001b[31merror:\u001b[0m ");
         err.reset();
         environment.put("CLICOLOR_FORCE", "1");
         assertEquals(2, run(out, "gte", "--color=never"));
-        assertTrue(err.toString(UTF_8).startsWith("error: "));
+        assertThat(err.toString(UTF_8)).startsWith("error: ");
         assertEquals(2, run(out, "get", "a", "--color", "sometimes"));
     }
 
@@ -320,11 +320,11 @@ class NeuroctlIT {
     void aScanReadsAllPages() throws IOException {
         assertEquals(0, against(new KeyServer(), "scan", "-o", "name", "--limit", "24000"));
         assertEquals(24_000, out.toString(UTF_8).lines().count());
-        assertTrue(err.toString(UTF_8).startsWith("more keys follow; continue with --after \"k"));
+        assertThat(err.toString(UTF_8)).startsWith("more keys follow; continue with --after \"k");
         out.reset();
         assertEquals(0, against(new KeyServer(), "scan", "--limit", "1000000", "--json"));
         assertEquals(25_000, out.toString(UTF_8).split("\"key\"", -1).length - 1);
-        assertTrue(out.toString(UTF_8).endsWith("],\"more\":false}\n"));
+        assertThat(out.toString(UTF_8)).endsWith("],\"more\":false}\n");
     }
 
     @Test
@@ -334,7 +334,7 @@ class NeuroctlIT {
         assertEquals("11 keys would be deleted\n", out.toString(UTF_8));
         assertEquals(
                 2, against(keys, "del", "--prefix", "k2499"), "no terminal for the confirmation");
-        assertTrue(err.toString(UTF_8).contains("11 keys would be deleted"));
+        assertThat(err.toString(UTF_8)).contains("11 keys would be deleted");
         assertEquals(25_000, keys.stored.size());
         assertEquals(0, against(keys, "del", "--prefix", "k2499", "--yes"));
         assertEquals(24_989, keys.stored.size());
@@ -366,7 +366,7 @@ class NeuroctlIT {
     @Test
     void printsTheHelpWithoutArguments() {
         assertEquals(0, run(out), "without arguments it prints the help");
-        assertTrue(out.toString(UTF_8).startsWith("Command-line client"), out.toString(UTF_8));
+        assertThat(out.toString(UTF_8)).startsWith("Command-line client");
     }
 
     @Test
@@ -515,7 +515,7 @@ class NeuroctlIT {
     void invalidCredentialsAreReportedBeforeConnecting(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("secret"), "short\n");
         assertEquals(1, run(out, "get", "a", "--secret-file", file.toString()));
-        assertTrue(err.toString(UTF_8).contains("32 to 512"), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("32 to 512");
         assertEquals(2, run(out, "get", "a", "--tls-cert", file.toString()));
     }
 

@@ -1,6 +1,7 @@
 package io.neurocache.neuroctl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -167,11 +168,9 @@ class NodeCommandsIT {
         assertEquals(4, run("events"), "the stream ended");
         List<String> lines = out.toString(UTF_8).lines().toList();
         assertEquals(3, lines.size(), out::toString);
-        assertTrue(
-                lines.get(0).endsWith("incident  A. Not over. Look. (seen by n1, n2)"),
-                lines.get(0));
-        assertTrue(lines.get(1).endsWith("purge     Purged \\u001b[2J"), lines.get(1));
-        assertTrue(lines.get(2).contains("A. Visitors got 253 errors. Until 19"), lines.get(2));
+        assertThat(lines.get(0)).endsWith("incident  A. Not over. Look. (seen by n1, n2)");
+        assertThat(lines.get(1)).endsWith("purge     Purged \\u001b[2J");
+        assertThat(lines.get(2)).contains("A. Visitors got 253 errors. Until 19");
 
         assertEquals(
                 0,
@@ -212,13 +211,13 @@ class NodeCommandsIT {
         statuses.put("/purge", 202);
         assertEquals(8, run("cache", "purge", "a", "--json"));
         assertEquals(pending + "\n", out.toString(UTF_8));
-        assertTrue(err.toString(UTF_8).contains("n7 until 2030-01-01T00:00:00Z"), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("n7 until 2030-01-01T00:00:00Z");
 
         pages.put("/purge/17", "{\"index\":17,\"pending\":[]}");
         targets.clear();
         assertEquals(0, run("cache", "purge", "a", "--wait"), err::toString);
         assertEquals(List.of("/purge", "/purge/17"), targets);
-        assertTrue(err.toString(UTF_8).endsWith("purged on all edges\n"), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).endsWith("purged on all edges\n");
     }
 
     @Test
@@ -234,7 +233,7 @@ class NodeCommandsIT {
         assertEquals(0, run("cache", "purge", "https://example.com/a?utm_source=x", "img/b"));
         assertEquals("purged on all edges\n", err.toString(UTF_8));
         assertEquals(0, run("cache", "purge", "--tag", "a", "--tag", "b", "--soft"));
-        assertTrue(err.toString(UTF_8).contains("objects with a tag are not counted"));
+        assertThat(err.toString(UTF_8)).contains("objects with a tag are not counted");
         assertEquals(List.of("POST", "POST"), methods);
         assertEquals(
                 List.of(
@@ -248,7 +247,7 @@ class NodeCommandsIT {
         pages.put("/purge", "{\"index\":18,\"found\":false}");
         err.reset();
         assertEquals(3, run("cache", "purge", "none"));
-        assertFalse(err.toString(UTF_8).contains("purged on all edges"), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).doesNotContain("purged on all edges");
         pages.put("/purge", "{\"ok\":true}");
         assertEquals(1, run("cache", "purge", "none"), "an origin's response confirms nothing");
         statuses.put("/purge", 503);
@@ -270,8 +269,8 @@ class NodeCommandsIT {
         assertEquals(0, run("cache", "ls", "/a*", "--after", "0", "--limit", "1"));
         assertEquals(List.of("/admin/objects?prefix=%2Fa*&after=0&limit=1&timeout=20000"), targets);
         assertEquals("a\t10\tn1,n3\t7\t0f0f0f0f\n", out.toString(UTF_8));
-        assertTrue(err.toString(UTF_8).contains("n2,n4 did not reply"), err::toString);
-        assertTrue(err.toString(UTF_8).contains("continue with --after \"a\""), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("n2,n4 did not reply");
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("continue with --after \"a\"");
     }
 
     @Test
@@ -280,7 +279,7 @@ class NodeCommandsIT {
         pages.put("/admin/object", OBJECT.replace("}", ",\"missing_nodes\":[2]}"));
         assertEquals(0, run("cache", "stat", "a", "--json"));
         assertEquals(OBJECT + "\n", out.toString(UTF_8));
-        assertTrue(err.toString(UTF_8).contains("n2 did not reply"), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("n2 did not reply");
         statuses.put("/admin/object", 504);
         assertEquals(4, run("cache", "stat", "a"));
     }
@@ -324,8 +323,10 @@ class NodeCommandsIT {
                 7         0       6       0       900 B  80 ms  x\\u001b[2J
                 """,
                 out.toString(UTF_8));
-        assertTrue(err.toString(UTF_8).contains("55 min; the lists are estimated"), err::toString);
-        assertTrue(err.toString(UTF_8).contains("n2 did not reply"), err::toString);
+        assertThat(err.toString(UTF_8))
+                .as(err::toString)
+                .contains("55 min; the lists are estimated");
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("n2 did not reply");
         assertEquals(0, run("top", "--json"));
         assertTrue(
                 out.toString(UTF_8).matches("(?s).*\\{\"seconds\":3300,.*\"findings\":\\[\\{.*"),
@@ -337,7 +338,7 @@ class NodeCommandsIT {
     @Test
     void topOfAnUnknownSitePointsToTheListOfSites() {
         assertEquals(3, run("top", "b.example"), err::toString);
-        assertTrue(err.toString(UTF_8).contains("hint: neuroctl site list"), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("hint: neuroctl site list");
     }
 
     @Test
@@ -345,7 +346,7 @@ class NodeCommandsIT {
         pages.put("/purge", "{\"index\":17}");
         pages.put("/admin/purge", "{\"objects\":1,\"complete\":true}");
         assertEquals(2, run("cache", "purge", "--prefix", "img/"));
-        assertTrue(err.toString(UTF_8).contains("1 object would be purged"), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("1 object would be purged");
         assertEquals(2, run("cache", "purge", "--all"));
         assertEquals(0, run("cache", "purge", "a", "b c", "--dry-run"));
         assertEquals("2 objects would be purged\n", out.toString(UTF_8));
@@ -362,9 +363,9 @@ class NodeCommandsIT {
         pages.put("/admin/purge", "{\"objects\":100000,\"complete\":false}");
         assertEquals(0, run("cache", "purge", "--all", "--yes"));
         assertEquals("{\"soft\":false,\"all\":true}", bodies.getLast());
-        assertTrue(
-                err.toString(UTF_8).endsWith("purged on all edges: at least 100000 objects\n"),
-                err::toString);
+        assertThat(err.toString(UTF_8))
+                .as(err::toString)
+                .endsWith("purged on all edges: at least 100000 objects\n");
     }
 
     @Test
@@ -391,8 +392,8 @@ class NodeCommandsIT {
                 4,
                 run("events", "--journal", "--types", "leader", "--record", file.toString()),
                 "the stream ended");
-        assertTrue(targets.contains("/wire?types=&after=7"), targets::toString);
-        assertTrue(out.toString(UTF_8).endsWith("n2   leader     id=2 term=7\n"), out::toString);
+        assertThat(targets).contains("/wire?types=&after=7");
+        assertThat(out.toString(UTF_8)).as(out::toString).endsWith("n2   leader     id=2 term=7\n");
         assertEquals(
                 List.of(
                         "{\"neurocache\":\"recording\",\"v\":1}",
@@ -416,16 +417,16 @@ class NodeCommandsIT {
                         Io.Terminals.NONE,
                         environment);
         assertEquals(1, program.run(List.of(get)));
-        assertTrue(
-                err.toString(UTF_8).startsWith("error: " + address() + " is the HTTP port\n"),
-                err::toString);
+        assertThat(err.toString(UTF_8))
+                .as(err::toString)
+                .startsWith("error: " + address() + " is the HTTP port\n");
         err.reset();
         try (ServerSocket raftPort = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> closeAll(raftPort));
             String port = "127.0.0.1:" + raftPort.getLocalPort();
             assertEquals(1, run("cache", "get", "a", "--edge", port));
         }
-        assertTrue(err.toString(UTF_8).contains("use the HTTP port"), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("use the HTTP port");
     }
 
     /** Does what a Raft port does with a request that is too long for it. */
@@ -460,7 +461,7 @@ class NodeCommandsIT {
         err.reset();
         assertEquals(
                 0, run("cache", "get", "large", "--edge", address(), "--out", file.toString()));
-        assertFalse(err.toString(UTF_8).contains("MiB"), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).doesNotContain("MiB");
     }
 
     @Test
@@ -474,7 +475,9 @@ class NodeCommandsIT {
 
         out.reset();
         assertEquals(0, run("cache", "slabs"));
-        assertTrue(out.toString(UTF_8).endsWith("64 B           1      9      2\n"), out::toString);
+        assertThat(out.toString(UTF_8))
+                .as(out::toString)
+                .endsWith("64 B           1      9      2\n");
         out.reset();
         pages.put("/admin/link", "{\"path\":\"/ui/#code=nc_a\",\"needs_own_host\":false}");
         assertEquals(0, run("ui"));
@@ -493,7 +496,7 @@ class NodeCommandsIT {
         out.reset();
         assertEquals(1, run("config", "reload", "--all"));
         assertEquals("n1: origins.yaml:1:28: unknown key \"orign\"\n", out.toString(UTF_8));
-        assertTrue(err.toString(UTF_8).contains("keep their old configuration"), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("keep their old configuration");
         out.reset();
         assertEquals(1, run("config", "reload", "--all", "--json"));
         assertEquals(
@@ -534,11 +537,11 @@ class NodeCommandsIT {
                 out.toString(UTF_8));
         pages.put("/metrics.json", metrics.formatted(1, counters, counters));
         assertEquals(0, run("predict", "status"));
-        assertTrue(out.toString(UTF_8).contains("learned   86.1  80.0"), out::toString);
+        assertThat(out.toString(UTF_8)).as(out::toString).contains("learned   86.1  80.0");
         pages.put("/metrics.json", "{\"predict\":{\"budget\":0}}");
         assertEquals(0, run("predict", "status", "--json"));
         assertEquals(0, run("predict", "status"));
-        assertTrue(out.toString(UTF_8).contains("neuroctl predict on"), out::toString);
+        assertThat(out.toString(UTF_8)).as(out::toString).contains("neuroctl predict on");
     }
 
     @Test
@@ -590,7 +593,7 @@ class NodeCommandsIT {
         pages.put("/purge", "{\"index\":1}");
         assertEquals(2, run("cache", "purge", "--all"), "it still needs a confirmation");
         assertEquals(5, run("cache", "purge", "--all", "--dry-run"));
-        assertFalse(targets.contains("/purge"));
+        assertThat(targets).doesNotContain("/purge");
         assertEquals(0, run("cache", "purge", "--all", "--yes"), err::toString);
         assertEquals("/purge", targets.getLast());
     }
@@ -637,7 +640,7 @@ class NodeCommandsIT {
         }
         assertEquals(Arrays.asList("Bearer nc_other", null, null, "Bearer nc_own"), credentials);
         assertEquals(4, run("logs", "--token-file", folder.resolve("none").toString()));
-        assertTrue(err.toString(UTF_8).contains("cannot read the token"), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("cannot read the token");
     }
 
     @Test
@@ -693,12 +696,12 @@ class NodeCommandsIT {
                     exchange.close();
                 });
         assertEquals(3, run("config", "rollback", "0"), err::toString);
-        assertTrue(err.toString(UTF_8).contains("config history"), err::toString);
-        assertTrue(err.toString(UTF_8).contains("would remove all sites"), err::toString);
-        assertFalse(methods.contains("PUT"), methods::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("config history");
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("would remove all sites");
+        assertThat(methods).doesNotContain("PUT");
 
         assertEquals(0, run("config", "rollback", "1"), err::toString);
-        assertTrue(err.toString(UTF_8).contains("- ttl: 1h"), err::toString);
+        assertThat(err.toString(UTF_8)).as(err::toString).contains("- ttl: 1h");
     }
 
     @Test
@@ -728,7 +731,7 @@ class NodeCommandsIT {
                         "ok    n1       free disk      4768 MiB",
                         "warn  n1       certificate    a.example: 0 days left",
                         "warn  n1       configuration  version 3: it needs a restart")) {
-            assertTrue(report.contains(expected), () -> expected + " is not in\n" + report);
+            assertThat(report).as(() -> expected + " is not in\n" + report).contains(expected);
         }
         assertFalse(targets.stream().anyMatch(target -> target.startsWith("/admin/config")));
         Map<String, String> files = new HashMap<>();
@@ -739,11 +742,11 @@ class NodeCommandsIT {
         }
         assertEquals(report, files.get("doctor.txt"));
         assertEquals("{\"status\":\"ok\"}", files.get("n1/health.json"));
-        assertFalse(files.containsKey("n1/profile.jfr"));
+        assertThat(files).doesNotContainKey("n1/profile.jfr");
 
         pages.put("/admin/profile", "what the node did");
         assertEquals(0, run("doctor", "--profile", "--bundle", file.toString()), err::toString);
-        assertTrue(targets.contains("/admin/profile?seconds=10"), targets::toString);
+        assertThat(targets).contains("/admin/profile?seconds=10");
         assertEquals(2, run("doctor", "--profile"));
 
         edge.stop(0);

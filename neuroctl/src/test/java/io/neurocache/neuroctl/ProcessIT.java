@@ -1,6 +1,7 @@
 package io.neurocache.neuroctl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -132,7 +133,7 @@ class ProcessIT {
     void aStartLoadsItsClassesFromTheAotCache() throws Exception {
         Path cache = folder.resolve("neuroctl.aot");
         ProcessResult training = shell(training(cache));
-        assertTrue(training.out().startsWith("1"), () -> training.out() + training.err());
+        assertThat(training.out()).as(() -> training.out() + training.err()).startsWith("1");
         assertTrue(Files.size(cache) > 0, training.err());
         Path loaded = folder.resolve("loaded");
         try (FakeServer server =

@@ -1,6 +1,7 @@
 package io.neurocache.neuroctl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -76,7 +77,7 @@ class SnapshotCommandsIT {
     void theThirdFailureReportsTheErrorOfTheLeader() throws IOException {
         Path file = folder.resolve("backup.snap");
         assertEquals(1, save(file, 3));
-        assertTrue(err.toString(UTF_8).contains("error: damaged"), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("error: damaged");
         assertFalse(Files.exists(file));
     }
 
@@ -90,7 +91,7 @@ class SnapshotCommandsIT {
     void theHintForAnUnusableSurvivorNamesOtherSources() throws IOException {
         String survivor = Files.createDirectory(folder.resolve("old")).toString();
         assertEquals(1, run("snapshot", "restore", survivor, "--data-dir", folder + "/new"));
-        assertTrue(err.toString(UTF_8).contains("a backup"), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("a backup");
     }
 
     @Test
@@ -98,7 +99,7 @@ class SnapshotCommandsIT {
         Path left = Files.createDirectories(folder.resolve("new/raft.tmp"));
         String source = Files.writeString(folder.resolve("other.snap"), "no snapshot").toString();
         assertEquals(1, run("snapshot", "restore", source, "--data-dir", folder + "/new"));
-        assertTrue(err.toString(UTF_8).contains("not a complete snapshot"), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("not a complete snapshot");
         assertTrue(Files.notExists(left));
     }
 }

@@ -1,8 +1,8 @@
 package io.neurocache.neuroctl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
@@ -111,7 +111,7 @@ class TokenCommandsIT {
         assertEquals("purge", tokens.getFirst().scope());
         assertTrue(tokens.getFirst().sha256().matches("[0-9a-f]{64}"));
         assertEquals(CA, tokens.getFirst().authority());
-        assertFalse(stored.toString().contains(secret));
+        assertThat(stored.toString()).doesNotContain(secret);
         // The purge returns when all nodes have applied the change.
         assertTrue(
                 server.requests().getLast() instanceof EdgeRequest.Purge,

@@ -1,8 +1,8 @@
 package io.neurocache.neurod;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
@@ -57,7 +57,7 @@ final class BackupsTest {
     void doesNotFillTheDisk() throws Exception {
         Backups backups = new Backups(directory, 1, Long.MAX_VALUE);
         IOException e = assertThrows(IOException.class, () -> backups.save(DAY, this::snapshot));
-        assertTrue(String.valueOf(e.getMessage()).endsWith("would be left in " + directory));
+        assertThat(String.valueOf(e.getMessage())).endsWith("would be left in " + directory);
         assertEquals(List.of(), names());
     }
 

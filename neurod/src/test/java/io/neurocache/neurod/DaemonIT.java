@@ -1,6 +1,7 @@
 package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -332,10 +333,10 @@ final class DaemonIT {
                         .formatted(taken.getLocalPort());
         try {
             try (Running first = startWithClusterConfig(site)) {
-                assertTrue(first.awaitReloadError().contains("address already in use"));
+                assertThat(first.awaitReloadError()).contains("address already in use");
             }
             try (Running again = start()) {
-                assertTrue(again.awaitReloadError().contains("address already in use"));
+                assertThat(again.awaitReloadError()).contains("address already in use");
                 assertEquals(503, again.health());
                 Await.until(
                         () ->
@@ -376,7 +377,7 @@ final class DaemonIT {
         Files.delete(clients);
 
         try (Running running = start()) {
-            assertTrue(running.awaitReloadError().contains("clients.pem"));
+            assertThat(running.awaitReloadError()).contains("clients.pem");
             assertFalse(running.servesSites(), "neither those of its own file");
             assertEquals(503, running.health());
 
@@ -594,9 +595,9 @@ final class DaemonIT {
                                         .parseClusterOrigins(
                                                 "sites: [{ hosts: a.example, origin: http://a,"
                                                         + " cert: tls/a.pem }]"));
-        assertTrue(
-                e.errors().getFirst().contains("must be an absolute path, such as /etc/neurocache"),
-                e::getMessage);
+        assertThat(e.errors().getFirst())
+                .as(e::getMessage)
+                .contains("must be an absolute path, such as /etc/neurocache");
     }
 
     @Test
@@ -607,7 +608,7 @@ final class DaemonIT {
         }
         Path saved = directory.resolve("data/snapshots/n1-1970-01-01.snap");
         try (InputStream in = new GZIPInputStream(Files.newInputStream(saved))) {
-            assertTrue(new String(in.readAllBytes(), UTF_8).contains(TWO_ROUTES));
+            assertThat(new String(in.readAllBytes(), UTF_8)).contains(TWO_ROUTES);
         }
     }
 
@@ -685,7 +686,7 @@ final class DaemonIT {
             running.daemon.requestReload();
 
             String reason = "origins.yaml:1:28: unknown key \"orign\" (did you mean \"origin\"?)";
-            assertTrue(running.awaitReloadError().contains(reason), log.list::toString);
+            assertThat(running.awaitReloadError()).as(log.list::toString).contains(reason);
             assertEquals(before, running.node.edge.routes());
             assertTrue(logged(reason));
             assertTrue(logged("keeping the old configuration"));
@@ -709,8 +710,8 @@ final class DaemonIT {
 
             String errors = client.send(request, HttpResponse.BodyHandlers.ofString()).body();
 
-            assertTrue(errors.contains("/origins.yaml:1:28: unknown key"), errors);
-            assertTrue(errors.contains("/origins.yaml:1:60: "), "all errors: " + errors);
+            assertThat(errors).contains("/origins.yaml:1:28: unknown key");
+            assertThat(errors).as("all errors: " + errors).contains("/origins.yaml:1:60: ");
         }
     }
 
@@ -794,8 +795,8 @@ final class DaemonIT {
 
         assertEquals("cannot listen on 0.0.0.0:443: permission denied", exception.getMessage());
         String hint = exception.hint();
-        assertTrue(hint.contains("AmbientCapabilities=CAP_NET_BIND_SERVICE"), hint);
-        assertTrue(hint.contains("\"listen\" in origins.yaml"), hint);
+        assertThat(hint).contains("AmbientCapabilities=CAP_NET_BIND_SERVICE");
+        assertThat(hint).contains("\"listen\" in origins.yaml");
     }
 
     @Test
@@ -818,6 +819,6 @@ final class DaemonIT {
         StartException exception = assertThrows(StartException.class, daemon::run);
 
         String message = String.valueOf(exception.getMessage());
-        assertTrue(message.contains("no certificate found"), message);
+        assertThat(message).contains("no certificate found");
     }
 }

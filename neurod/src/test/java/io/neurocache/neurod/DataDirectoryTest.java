@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -68,7 +69,7 @@ final class DataDirectoryTest {
         Files.writeString(path.resolve("VERSION"), version);
         String message = String.valueOf(openFailure(path).getMessage());
 
-        assertTrue(message.contains("this neurod supports version 1"), message);
+        assertThat(message).contains("this neurod supports version 1");
         Files.writeString(path.resolve("VERSION"), "neurocache-data 1\n");
         DataDirectory.open(path).close();
     }
@@ -100,7 +101,7 @@ final class DataDirectoryTest {
         Files.writeString(parent.resolve("letter.txt"), "dear");
         String message = String.valueOf(openFailure(parent).getMessage());
 
-        assertTrue(message.contains("it contains \"letter.txt\" but no VERSION file"), message);
+        assertThat(message).contains("it contains \"letter.txt\" but no VERSION file");
     }
 
     @Test
@@ -129,7 +130,7 @@ final class DataDirectoryTest {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxrwxrwx"));
         String message = String.valueOf(openFailure(path).getMessage());
 
-        assertTrue(message.endsWith("is writable by all users"), message);
+        assertThat(message).endsWith("is writable by all users");
     }
 
     @Test
@@ -137,9 +138,9 @@ final class DataDirectoryTest {
         Path file = Files.createFile(parent.resolve("file"));
 
         String message = String.valueOf(openFailure(file).getMessage());
-        assertTrue(message.endsWith("is not a directory"), message);
+        assertThat(message).endsWith("is not a directory");
         String below = String.valueOf(openFailure(file.resolve("below")).getMessage());
-        assertTrue(below.startsWith("cannot use the data directory"), below);
+        assertThat(below).startsWith("cannot use the data directory");
     }
 
     @Test
@@ -147,6 +148,6 @@ final class DataDirectoryTest {
         Files.createDirectory(parent.resolve("lock"));
         String message = String.valueOf(openFailure(parent).getMessage());
 
-        assertTrue(message.startsWith("cannot use the data directory " + parent), message);
+        assertThat(message).startsWith("cannot use the data directory " + parent);
     }
 }

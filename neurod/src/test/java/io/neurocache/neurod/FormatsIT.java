@@ -1,6 +1,7 @@
 package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -112,7 +113,7 @@ final class FormatsIT {
             ClusterStore store = new ClusterStore(node.raft);
             assertEquals(new Content.Value(ByteString.utf8("one")), store.read("in-snapshot"));
             assertEquals(new Content.Value(ByteString.utf8("two")), store.read("in-log"));
-            assertTrue(node.clusterConfig.current().text().contains("recorded/**"));
+            assertThat(node.clusterConfig.current().text()).contains("recorded/**");
             URI upload =
                     URI.create(
                             "http://127.0.0.1:" + node.edge.address().getPort() + "/cache/upload");
@@ -187,8 +188,8 @@ final class FormatsIT {
         Daemon daemon = daemon(Node::new);
         daemon.requestStop();
         StartException e = assertThrows(StartException.class, daemon::run, message);
-        assertTrue(String.valueOf(e.getMessage()).contains(message), e.getMessage());
-        assertTrue(e.hint().startsWith("nothing was changed"), e.hint());
+        assertThat(String.valueOf(e.getMessage())).as(e.getMessage()).contains(message);
+        assertThat(e.hint()).startsWith("nothing was changed");
         assertEquals(before, contents(), message);
     }
 
@@ -231,6 +232,6 @@ final class FormatsIT {
         }
         assertEquals(defined, listed);
         String range = "This build supports cluster " + VersionRange.OF_BUILD.describe() + ".";
-        assertTrue(page.replace('\n', ' ').contains(range), range);
+        assertThat(page.replace('\n', ' ')).as(range).contains(range);
     }
 }

@@ -1,8 +1,8 @@
 package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.LoggerContext;
@@ -55,7 +55,7 @@ final class LogbackTest {
         String line = logged(Map.of(), "io.neurocache.edge.Edge", "key a\n2026 ERROR\u001b[31m");
 
         assertEquals(1, line.lines().count(), line);
-        assertFalse(line.contains("\u001b"), line);
+        assertThat(line).doesNotContain("\u001b");
     }
 
     @Test
@@ -67,10 +67,10 @@ final class LogbackTest {
                         "say \"hi\"\n");
 
         assertEquals(1, line.lines().count(), line);
-        assertTrue(line.startsWith("{") && line.endsWith("}\n"), line);
-        assertTrue(line.contains("\"formattedMessage\":\"say \\\"hi\\\"\\n\""), line);
-        assertTrue(line.contains("\"node\":\"7\""), line);
-        assertTrue(line.contains("\"level\":\"INFO\""), line);
+        assertThat(line).startsWith("{").endsWith("}\n");
+        assertThat(line).contains("\"formattedMessage\":\"say \\\"hi\\\"\\n\"");
+        assertThat(line).contains("\"node\":\"7\"");
+        assertThat(line).contains("\"level\":\"INFO\"");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -66,7 +67,7 @@ final class NeurodTest {
     void helpNamesEveryOption(String flag, String label) {
         assertEquals(0, run("--help"));
 
-        assertTrue(out().contains(flag + "=" + label), out());
+        assertThat(out()).contains(flag + "=" + label);
         assertEquals("", err());
     }
 
@@ -85,13 +86,13 @@ final class NeurodTest {
     void helpSaysThatTrainTakesItsLogsAsArguments() {
         run("-h");
 
-        assertTrue(out().contains("neurod train ACCESS_LOG... [OPTION...]"), out());
+        assertThat(out()).contains("neurod train ACCESS_LOG... [OPTION...]");
     }
 
     @Test
     void printsTheVersion() {
         assertEquals(0, run("--version"));
-        assertTrue(out().startsWith("neurod "), out());
+        assertThat(out()).startsWith("neurod ");
     }
 
     @ParameterizedTest
@@ -127,7 +128,7 @@ final class NeurodTest {
             })
     void argumentsAbbreviateAFile(String arguments, String line) {
         assertEquals(0, run((arguments + " --check-config").split(" ", -1)), err());
-        assertTrue(out().contains(line), out());
+        assertThat(out()).contains(line);
     }
 
     @ParameterizedTest
@@ -144,13 +145,13 @@ final class NeurodTest {
             })
     void rejectsSitesThatCannotWork(String arguments, String error) {
         assertEquals(2, run(arguments.split(" ", -1)));
-        assertTrue(err().contains(error), err());
+        assertThat(err()).contains(error);
     }
 
     @Test
     void rejectsARepeatedOption() {
         assertEquals(2, run("--id", "1", "--id", "2"));
-        assertTrue(err().startsWith("error: --id was given 2 times, expected once\n"), err());
+        assertThat(err()).startsWith("error: --id was given 2 times, expected once\n");
     }
 
     @Test
@@ -166,7 +167,7 @@ final class NeurodTest {
                         + ":1:1: unknown key \"a\"; accepted: sites, listen, origins,"
                         + " trusted-proxies, acme, notify",
                 lines.getFirst());
-        assertTrue(lines.getLast().startsWith("hint: "), err());
+        assertThat(lines.getLast()).as(err()).startsWith("hint: ");
         assertEquals("", out());
     }
 
@@ -174,8 +175,8 @@ final class NeurodTest {
     void checkConfigAcceptsAValidConfigurationWithoutSideEffects() {
         assertEquals(0, run("--check-config", "--limit", "max-uri=4k,max-streams=7", "--id=3"));
 
-        assertTrue(out().startsWith("configuration is valid: id=3 "), out());
-        assertTrue(out().contains("max-uri=4KiB") && out().contains("max-streams=7"), out());
+        assertThat(out()).startsWith("configuration is valid: id=3 ");
+        assertThat(out()).contains("max-uri=4KiB").contains("max-streams=7");
         assertEquals("", err());
         assertFalse(Files.exists(directory.resolve(".local")));
     }
@@ -183,7 +184,7 @@ final class NeurodTest {
     @Test
     void checkConfigReadsTheCertificate() {
         assertEquals(2, run("--check-config", "--tls-cert", "no.pem", "--tls-key", "no.pem"));
-        assertTrue(err().startsWith("error: no.pem: no such file"), err());
+        assertThat(err()).startsWith("error: no.pem: no such file");
     }
 
     @Test
@@ -195,15 +196,15 @@ final class NeurodTest {
     @ParameterizedTest
     @ValueSource(strings = {"HUP", "TERM", "INT"})
     void theManualDescribesEverySignal(String signal) throws Exception {
-        assertTrue(manual().contains(signal));
+        assertThat(manual()).contains(signal);
     }
 
     @ParameterizedTest
     @MethodSource("options")
     void theManualListsEveryOptionAndItsVariable(String flag) throws Exception {
         String variable = "NEURO_" + flag.substring(2).toUpperCase(Locale.ROOT).replace('-', '_');
-        assertTrue(manual().contains("`" + flag + "`"), flag);
-        assertTrue(manual().contains("`" + variable + "`"), variable);
+        assertThat(manual()).as(flag).contains("`" + flag + "`");
+        assertThat(manual()).as(variable).contains("`" + variable + "`");
     }
 
     @ParameterizedTest
@@ -272,8 +273,8 @@ final class NeurodTest {
         if (warning == null) {
             assertEquals("", err());
         } else {
-            assertTrue(err().startsWith("warning: " + file + ":6: "), err());
-            assertTrue(err().contains(warning), err());
+            assertThat(err()).startsWith("warning: " + file + ":6: ");
+            assertThat(err()).contains(warning);
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.neurocache.neurod;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -168,7 +168,7 @@ class NodeIT {
                     assertDoesNotThrow(() -> reloader.reload());
                     reloader.renew();
                     assertNotEquals(certificates.own(), node.edge.certificates().own());
-                    assertTrue(node.metrics.health().reload().error().contains("typo"));
+                    assertThat(node.metrics.health().reload().error()).contains("typo");
                     return node;
                 };
 
@@ -289,8 +289,8 @@ class NodeIT {
             StartException exception = assertThrows(StartException.class, this::run);
 
             String message = String.valueOf(exception.getMessage());
-            assertTrue(message.startsWith(fault.message), message);
-            assertFalse(message.contains("Exception"), message);
+            assertThat(message).startsWith(fault.message);
+            assertThat(message).doesNotContain("Exception");
             assertFalse(exception.hint().isEmpty());
             assertEquals(PARTS.subList(0, fault.opened), logged("started "));
             assertEquals(PARTS.subList(0, fault.opened).reversed(), logged("closing "));

@@ -1,9 +1,9 @@
 package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -180,7 +180,7 @@ final class ReloadProperties {
                     return null;
                 });
         Thread.ofPlatform().name("daemon").start(life);
-        assertTrue(outcome().startsWith("ready on"));
+        assertThat(outcome()).startsWith("ready on");
     }
 
     @AfterContainer

@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -74,7 +75,7 @@ final class TokenFileTest {
 
         assertEquals(
                 "the token file " + file + " is accessible to other users", exception.getMessage());
-        assertTrue(exception.hint().startsWith("chmod 600 " + file));
+        assertThat(exception.hint()).startsWith("chmod 600 " + file);
     }
 
     @ParameterizedTest
@@ -85,7 +86,7 @@ final class TokenFileTest {
         String message =
                 String.valueOf(assertThrows(StartException.class, this::ensure).getMessage());
 
-        assertTrue(message.contains("does not contain a valid token"), message);
+        assertThat(message).contains("does not contain a valid token");
         assertTrue(text.isEmpty() || !message.contains(text), message);
     }
 

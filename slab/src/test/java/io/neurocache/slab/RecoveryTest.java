@@ -2,6 +2,7 @@ package io.neurocache.slab;
 
 import static io.neurocache.slab.TestSlab.body;
 import static io.neurocache.slab.TestSlab.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -120,7 +121,7 @@ class RecoveryTest {
         SlabConfig other = SlabConfig.of(file, 17 * TestSlab.SMALL_BYTES);
         try (Slab slab = Slab.open(other, Reclaimer.NEVER)) {
             assertEquals(RecoveryReport.Outcome.RECREATED, slab.recovery().outcome());
-            assertTrue(slab.recovery().detail().contains("size changed"));
+            assertThat(slab.recovery().detail()).contains("size changed");
             assertEquals(0, slab.stats().objects());
             assertEquals(17 * TestSlab.SMALL_BYTES, Files.size(file));
             assertTrue(TestSlab.put(slab, "k", body(1, 10)));
@@ -131,8 +132,8 @@ class RecoveryTest {
     void otherFormatVersionIsRejectedAndTheFileKept() throws IOException {
         patch(8, (byte) 9);
         SlabException e = assertThrows(SlabException.class, () -> TestSlab.open(file));
-        assertTrue(message(e).contains("version 9"), message(e));
-        assertTrue(message(e).contains("only format 3 is supported"), message(e));
+        assertThat(message(e)).contains("version 9");
+        assertThat(message(e)).contains("only format 3 is supported");
         patch(8, (byte) Superblock.FORMAT_VERSION);
         try (Slab slab = TestSlab.open(file)) {
             assertAllThere(slab);
@@ -159,7 +160,7 @@ class RecoveryTest {
         try (Slab slab = TestSlab.open(file)) {
             assertAllThere(slab);
             SlabException e = assertThrows(SlabException.class, () -> TestSlab.open(file));
-            assertTrue(message(e).contains(file.toString()), message(e));
+            assertThat(message(e)).contains(file.toString());
         }
     }
 
@@ -172,8 +173,8 @@ class RecoveryTest {
                 assertThrows(
                         SlabException.class,
                         () -> Slab.open(SlabConfig.of(large, size), Reclaimer.NEVER));
-        assertTrue(message(e).contains("needs " + size + " bytes"), message(e));
-        assertTrue(message(e).contains("available"), message(e));
+        assertThat(message(e)).contains("needs " + size + " bytes");
+        assertThat(message(e)).contains("available");
         assertFalse(Files.exists(large));
     }
 
@@ -181,7 +182,7 @@ class RecoveryTest {
     void errorNamesADirectoryThatCannotBeCreated() {
         Path inFile = file.resolve("below");
         IOException e = assertThrows(IOException.class, () -> TestSlab.open(inFile));
-        assertTrue(message(e).contains(file.toString()), message(e));
+        assertThat(message(e)).contains(file.toString());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.neurocache.edge.access;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -54,7 +55,7 @@ class BrowserSessionsTest {
                         "neurocache-session-0=[-0-9a-f]{98}; Path=/; Max-Age=43200;"
                                 + " HttpOnly; SameSite=Strict"),
                 cookie);
-        assertTrue(start(true).endsWith("; SameSite=Strict; Secure"));
+        assertThat(start(true)).endsWith("; SameSite=Strict; Secure");
     }
 
     @Test
@@ -108,7 +109,7 @@ class BrowserSessionsTest {
         RequestHead other = new RequestHead("GET", "http", "h:8081", "/wire", Fields.EMPTY);
         String here = pair(start(false));
         String there = pair(browserSessions.start(other, TOKEN, false).value(0));
-        assertTrue(there.startsWith("neurocache-session-8081="), there);
+        assertThat(there).startsWith("neurocache-session-8081=");
         // A browser sends both cookies to both nodes.
         String both = there + "; " + here;
         assertTrue(has(both));

@@ -1,8 +1,8 @@
 package io.neurocache.edge.address;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,7 +60,7 @@ final class OriginAddressTest {
     void rejectsMalformedOriginsWithAReason(String url, String reason) {
         IllegalArgumentException refusal =
                 assertThrows(IllegalArgumentException.class, () -> OriginAddress.parse(url));
-        assertTrue(String.valueOf(refusal.getMessage()).contains(reason), refusal.getMessage());
+        assertThat(String.valueOf(refusal.getMessage())).as(refusal.getMessage()).contains(reason);
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -79,7 +80,7 @@ class CacheLeaseTest {
 
             assertEquals("v002", fetched.body(), "the origin would have said 304");
             assertEquals("v003", hit.body());
-            assertTrue(EdgeRig.status(hit).contains("hit"), EdgeRig.status(hit));
+            assertThat(EdgeRig.status(hit)).contains("hit");
             assertEquals(3, origin.requests());
             assertEquals(2, rig.edge().counters().unleased.sum());
         }
@@ -145,7 +146,7 @@ class CacheLeaseTest {
             HttpResponse<String> refused = rig.get(PATH);
             assertEquals(503, refused.statusCode());
             assertEquals("1", refused.headers().firstValue("Retry-After").orElse(""));
-            assertTrue(refused.body().contains("partitioned from its cluster"), refused.body());
+            assertThat(refused.body()).contains("partitioned from its cluster");
             assertEquals(503, rig.get("/cache/other").statusCode());
 
             rig.cluster().regainLease();
@@ -248,7 +249,7 @@ class CacheLeaseTest {
 
             assertEquals(202, purge.statusCode());
             String start = "{\"index\":11,\"pending\":[{\"node\":7,\"until\":\"";
-            assertTrue(purge.body().startsWith(start), purge.body());
+            assertThat(purge.body()).startsWith(start);
             Instant until =
                     Instant.parse(purge.body().substring(start.length()).replace("\"}]}\n", ""));
             assertEquals(60, Duration.between(before, until).toMinutes());
@@ -292,7 +293,7 @@ class CacheLeaseTest {
             rig.get(PATH);
             rig.cluster().loseLease(SECOND);
             rig.cluster().apply(new Purge(Purge.Target.TAGS, List.of("t"), true));
-            assertTrue(EdgeRig.status(rig.get(PATH)).contains("fwd-status=304"));
+            assertThat(EdgeRig.status(rig.get(PATH))).contains("fwd-status=304");
 
             rig.cluster().apply(new Purge(Purge.Target.TAGS, List.of("t"), false));
             assertEquals("v002", rig.get(PATH).body());

@@ -1,7 +1,7 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Routes;
@@ -39,10 +39,10 @@ class CacheTest {
             HttpResponse<String> hit = rig.get("/a");
 
             assertEquals("hello", miss.body());
-            assertTrue(EdgeRig.status(miss).contains("fwd=uri-miss"), EdgeRig.status(miss));
-            assertTrue(EdgeRig.status(miss).contains("stored"), EdgeRig.status(miss));
+            assertThat(EdgeRig.status(miss)).contains("fwd=uri-miss");
+            assertThat(EdgeRig.status(miss)).contains("stored");
             assertEquals("hello", hit.body());
-            assertTrue(EdgeRig.status(hit).startsWith("NeuroCache; hit; ttl="));
+            assertThat(EdgeRig.status(hit)).startsWith("NeuroCache; hit; ttl=");
             assertEquals("yes", hit.headers().firstValue("X-Own").orElse(""));
             assertEquals("5", hit.headers().firstValue("Content-Length").orElse(""));
             assertTrue(hit.headers().firstValue("Age").isPresent());
@@ -93,9 +93,9 @@ class CacheTest {
             HttpResponse<String> hit = rig.get("/a");
 
             assertEquals("body", validated.body());
-            assertTrue(EdgeRig.status(validated).contains("fwd=stale; fwd-status=304"));
+            assertThat(EdgeRig.status(validated)).contains("fwd=stale; fwd-status=304");
             assertEquals("2", validated.headers().firstValue("X-New").orElse(""));
-            assertTrue(EdgeRig.status(hit).contains("hit"), EdgeRig.status(hit));
+            assertThat(EdgeRig.status(hit)).contains("hit");
             assertEquals("1", hit.headers().firstValue("X-Old").orElse(""));
             assertEquals("\"v1\"", origin.requests().get(1).field("If-None-Match"));
             assertEquals(2, origin.requests().size());
@@ -123,7 +123,7 @@ class CacheTest {
 
             assertEquals(200, stale.statusCode());
             assertEquals("good", stale.body());
-            assertTrue(EdgeRig.status(stale).contains("fwd=stale; fwd-status=503"));
+            assertThat(EdgeRig.status(stale)).contains("fwd=stale; fwd-status=503");
         }
     }
 
@@ -138,7 +138,7 @@ class CacheTest {
             HttpResponse<String> served = rig.get("/a");
 
             assertEquals("good", served.body());
-            assertTrue(EdgeRig.status(served).contains("unreachable"), EdgeRig.status(served));
+            assertThat(EdgeRig.status(served)).contains("unreachable");
             assertEquals(502, rig.get("/never-seen").statusCode());
         }
     }
@@ -159,7 +159,7 @@ class CacheTest {
             HttpResponse<String> again = rig.get("/a", "Accept-Language", "de");
 
             assertEquals("for de", again.body());
-            assertTrue(EdgeRig.status(again).contains("hit"), EdgeRig.status(again));
+            assertThat(EdgeRig.status(again)).contains("hit");
             assertEquals(2, origin.requests().size());
             assertEquals(204, rig.send("DELETE", keyPath(rig, "/a"), "").statusCode());
             assertEquals("for de", rig.get("/a", "Accept-Language", "de").body());
@@ -179,8 +179,8 @@ class CacheTest {
             rig.get("/a");
             HttpResponse<String> second = rig.get("/a");
 
-            assertFalse(EdgeRig.status(second).contains("hit"), EdgeRig.status(second));
-            assertTrue(EdgeRig.status(second).contains("private"), EdgeRig.status(second));
+            assertThat(EdgeRig.status(second)).doesNotContain("hit");
+            assertThat(EdgeRig.status(second)).contains("private");
             assertEquals(2, origin.requests().size());
         }
     }
@@ -221,7 +221,7 @@ class CacheTest {
             HttpResponse<String> insisted =
                     rig.get("/a", "Cache-Control", "no-cache, max-age=0", "Pragma", "no-cache");
 
-            assertTrue(EdgeRig.status(insisted).contains("hit"), EdgeRig.status(insisted));
+            assertThat(EdgeRig.status(insisted)).contains("hit");
             assertEquals(1, origin.requests().size());
         }
     }
@@ -232,7 +232,7 @@ class CacheTest {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(old));
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/a");
-            assertTrue(EdgeRig.status(rig.get("/a")).contains("hit"));
+            assertThat(EdgeRig.status(rig.get("/a"))).contains("hit");
             for (String field : List.of("Cookie", "Authorization", "Cache-Control")) {
                 int before = origin.requests().size();
                 rig.get("/a", field, "max-age=0");
@@ -283,7 +283,7 @@ class CacheTest {
             HttpResponse<String> second = rig.send("GET", "/search", "two");
 
             assertEquals("one", first.body());
-            assertTrue(EdgeRig.status(first).contains("fwd=request"), EdgeRig.status(first));
+            assertThat(EdgeRig.status(first)).contains("fwd=request");
             assertEquals("two", second.body());
         }
     }

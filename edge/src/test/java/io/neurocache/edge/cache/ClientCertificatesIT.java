@@ -1,10 +1,9 @@
 package io.neurocache.edge.cache;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -143,14 +142,14 @@ class ClientCertificatesIT {
     @Test
     void onlyClientsWithACertificateAreServed() throws Exception {
         String page = get(with(client), PRIVATE, PRIVATE);
-        assertTrue(page.endsWith("page"), page);
-        assertFalse(page.contains("Alt-Svc"), page);
+        assertThat(page).endsWith("page");
+        assertThat(page).doesNotContain("Alt-Svc");
         assertThrows(IOException.class, () -> get(without(), PRIVATE, PRIVATE));
         ServerCertificate stranger = TestClients.selfSigned("partner");
         assertThrows(IOException.class, () -> get(with(stranger), PRIVATE, PRIVATE));
 
         String open = get(without(), OPEN, OPEN);
-        assertTrue(open.endsWith("page") && open.contains("Alt-Svc"), open);
+        assertThat(open).endsWith("page").contains("Alt-Svc");
     }
 
     @Test
@@ -198,8 +197,8 @@ class ClientCertificatesIT {
 
     @Test
     void aConnectionForAnotherHostIsNotEnough() throws Exception {
-        assertTrue(get(with(client), OPEN, PRIVATE).startsWith("HTTP/1.1 421 "));
-        assertTrue(get(with(client), PRIVATE, OPEN).endsWith("page"));
+        assertThat(get(with(client), OPEN, PRIVATE)).startsWith("HTTP/1.1 421 ");
+        assertThat(get(with(client), PRIVATE, OPEN)).endsWith("page");
         assertEquals(1, origin.requests().size());
     }
 
@@ -210,12 +209,12 @@ class ClientCertificatesIT {
     void theSessionOfAnotherHostIsNotEnough(String protocol) throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/openssl")), "openssl is not installed");
         String session = folder.resolve("session").toString();
-        assertTrue(openssl(OPEN, protocol, "-sess_out", session).contains("page"));
+        assertThat(openssl(OPEN, protocol, "-sess_out", session)).contains("page");
         String resumed = openssl(OPEN, protocol, "-sess_in", session);
-        assertTrue(resumed.contains("page") && resumed.contains("Reused, TLS"), resumed);
+        assertThat(resumed).contains("page").contains("Reused, TLS");
         String refused = openssl(PRIVATE, protocol, "-sess_in", session);
-        assertFalse(refused.contains("HTTP/1.1"), refused);
-        assertFalse(refused.contains("Reused, TLS"), refused);
+        assertThat(refused).doesNotContain("HTTP/1.1");
+        assertThat(refused).doesNotContain("Reused, TLS");
     }
 
     private String openssl(String host, String... options) throws Exception {
@@ -238,7 +237,7 @@ class ClientCertificatesIT {
 
     @Test
     void theNodesOwnListenerDoesNotServeIt() throws Exception {
-        assertTrue(rig.ask("GET", PRIVATE, "/").startsWith("HTTP/1.1 421 "));
+        assertThat(rig.ask("GET", PRIVATE, "/")).startsWith("HTTP/1.1 421 ");
         assertEquals(0, origin.requests().size());
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -159,7 +160,7 @@ class CompressionTest {
             assertEquals("", field(brotli, "Repr-Digest"));
             assertEquals(brotli.body().length + "", field(brotli, "Content-Length"));
             assertTrue(brotli.body().length < SCRIPT.length() / 4);
-            assertTrue(field(brotli, "Cache-Status").contains("hit"));
+            assertThat(field(brotli, "Cache-Status")).contains("hit");
 
             HttpResponse<byte[]> gzip = get(rig, "/a.js", "gzip");
             assertEquals(SCRIPT, decoded(gzip));

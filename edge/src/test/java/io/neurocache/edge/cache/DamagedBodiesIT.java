@@ -1,9 +1,9 @@
 package io.neurocache.edge.cache;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.RouteKey;
@@ -193,7 +193,7 @@ class DamagedBodiesIT {
     private void damage() throws IOException {
         Path slab = folder.resolve("holder/slab");
         String all = Files.readString(slab, ISO_8859_1);
-        assertTrue(all.contains(MARK));
+        assertThat(all).contains(MARK);
         try (FileChannel file = FileChannel.open(slab, StandardOpenOption.WRITE)) {
             for (int at = all.indexOf(MARK); at >= 0; at = all.indexOf(MARK, at + 1)) {
                 file.write(ByteBuffer.wrap(new byte[] {'X'}), at);

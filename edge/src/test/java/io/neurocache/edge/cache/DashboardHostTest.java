@@ -1,9 +1,8 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Conditions;
@@ -47,9 +46,8 @@ class DashboardHostTest {
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             String token = "Authorization: Bearer " + EdgeRig.TOKEN;
             for (String target : List.of("/cache/a", "/metric")) {
-                assertTrue(
-                        rig.ask("GET", "localhost", target, token, "NeuroCache-Session: k")
-                                .contains(PAGE));
+                assertThat(rig.ask("GET", "localhost", target, token, "NeuroCache-Session: k"))
+                        .contains(PAGE);
                 assertNull(origin.requests().getLast().field("Authorization"));
                 assertNull(origin.requests().getLast().field("NeuroCache-Session"));
             }
@@ -66,7 +64,7 @@ class DashboardHostTest {
             rig.edge().activate(new Routes(List.of(rule.when(Conditions.ofHost("a.example")))));
             rig.ask("PUT", "a.example", "/admin/config", "Authorization: Bearer " + EdgeRig.TOKEN);
             assertEquals(List.of(), origin.requests());
-            assertTrue(rig.ask("GET", "a.example", "/admin/config").contains(PAGE));
+            assertThat(rig.ask("GET", "a.example", "/admin/config")).contains(PAGE);
         }
     }
 
@@ -82,8 +80,8 @@ class DashboardHostTest {
                                     new HostMap<>(Map.of(HostMap.ANY, site)),
                                     List.of(),
                                     List.of()));
-            assertTrue(rig.ask("GET", "localhost", "/a.html").contains(PAGE));
-            assertFalse(rig.ask("GET", HOST, "/a.html").contains(PAGE));
+            assertThat(rig.ask("GET", "localhost", "/a.html")).contains(PAGE);
+            assertThat(rig.ask("GET", HOST, "/a.html")).doesNotContain(PAGE);
         }
     }
 
@@ -93,15 +91,14 @@ class DashboardHostTest {
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             String own = "Sec-Fetch-Site: same-origin";
             for (String target : List.of("/", "/a.html", "/cache/a.html", "//ui/", "/%75i/")) {
-                assertFalse(rig.ask("GET", HOST, target).contains(PAGE), target);
-                assertFalse(rig.ask("POST", HOST, target).contains(PAGE), target);
-                assertFalse(
-                        rig.ask("GET", HOST, target, own, "Sec-Fetch-Dest: document")
-                                .contains(PAGE),
-                        target);
+                assertThat(rig.ask("GET", HOST, target)).as(target).doesNotContain(PAGE);
+                assertThat(rig.ask("POST", HOST, target)).as(target).doesNotContain(PAGE);
+                assertThat(rig.ask("GET", HOST, target, own, "Sec-Fetch-Dest: document"))
+                        .as(target)
+                        .doesNotContain(PAGE);
             }
             assertEquals(List.of(), origin.requests());
-            assertTrue(rig.ask("GET", HOST, "/", own, "Sec-Fetch-Dest: empty").contains(PAGE));
+            assertThat(rig.ask("GET", HOST, "/", own, "Sec-Fetch-Dest: empty")).contains(PAGE);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,7 +31,7 @@ class ErrorPagesTest {
             assertEquals(502, page.statusCode());
             assertEquals("text/html; charset=utf-8", field(page, "Content-Type"));
             assertTrue(id.matches("[0-9a-f]{16}"), id);
-            assertTrue(page.body().contains("<code>" + id + "</code>"), page.body());
+            assertThat(page.body()).contains("<code>" + id + "</code>");
 
             HttpResponse<String> line = rig.get("/b", "Accept", "*/*");
             assertEquals("The origin sent no usable response: malformed.\n", line.body());
@@ -45,8 +45,8 @@ class ErrorPagesTest {
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             HttpResponse<String> page =
                     rig.send("POST", "/purge", "{\"<script>\":1}", "Accept", BROWSER);
-            assertTrue(page.body().contains("&lt;script>"), page.body());
-            assertFalse(page.body().contains("<script"), page.body());
+            assertThat(page.body()).contains("&lt;script>");
+            assertThat(page.body()).doesNotContain("<script");
         }
     }
 }

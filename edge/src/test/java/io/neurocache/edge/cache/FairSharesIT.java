@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -164,11 +165,11 @@ class FairSharesIT {
     void aSmallBodyIsReadBeforeTheOriginIsAsked() throws Exception {
         Socket slow =
                 send(connect(0), "POST /form", "Expect: 100-continue\r\nContent-Length: 4\r\n\r\n");
-        assertTrue(readHead(slow).startsWith("HTTP/1.1 100"));
+        assertThat(readHead(slow)).startsWith("HTTP/1.1 100");
         assertEquals(0, rig.edge().originCounters().holding.sum());
 
         slow.getOutputStream().write("body".getBytes(ISO_8859_1));
-        assertTrue(readHead(slow).startsWith("HTTP/1.1 200"));
+        assertThat(readHead(slow)).startsWith("HTTP/1.1 200");
         assertEquals("got 4", new String(slow.getInputStream().readNBytes(5), ISO_8859_1));
     }
 
@@ -243,7 +244,7 @@ class FairSharesIT {
         assertEquals(2, responses.stream().filter(head -> head.contains("stored")).count());
         assertEquals(4, responses.stream().filter(head -> head.contains("no-room")).count());
         rig.get("/page");
-        assertTrue(EdgeRig.status(rig.get("/page")).contains("hit"));
+        assertThat(EdgeRig.status(rig.get("/page"))).contains("hit");
     }
 
     @ParameterizedTest
@@ -253,13 +254,13 @@ class FairSharesIT {
             assertEquals(FILM_BYTES, rig.get("/film?" + i).body().length());
         }
         for (int i = 0; i < 4; i++) {
-            assertTrue(readHead(get(i % addresses, "/film?" + i)).contains("hit"));
+            assertThat(readHead(get(i % addresses, "/film?" + i))).contains("hit");
         }
         awaitInUse(inUse -> inUse.pinnedBytes() == 4L * FILM_BYTES);
 
         rig.get("/page");
         awaitInUse(inUse -> inUse.objects() == 3);
-        assertTrue(EdgeRig.status(rig.get("/page")).contains("hit"));
+        assertThat(EdgeRig.status(rig.get("/page"))).contains("hit");
     }
 
     @Test

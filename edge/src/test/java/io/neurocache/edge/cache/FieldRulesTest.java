@@ -1,7 +1,7 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -171,15 +171,15 @@ class FieldRulesTest {
 
         for (String from : List.of("first", "second")) {
             String response = rig.ask("GET", "a", "/p", "Origin: " + from);
-            assertTrue(response.contains("Link: </o>\r\n"), response);
-            assertTrue(response.contains("Link: <" + from + ">\r\n"), response);
+            assertThat(response).contains("Link: </o>\r\n");
+            assertThat(response).contains("Link: <" + from + ">\r\n");
             assertTrue(response.matches("(?s).*X-Id: \\p{XDigit}{16}\r\n.*"), response);
-            assertTrue(response.contains("max-age=999"), response);
-            assertTrue(response.contains("Vary: origin\r\n"), response);
+            assertThat(response).contains("max-age=999");
+            assertThat(response).contains("Vary: origin\r\n");
         }
         assertEquals(1, origin.requests().size());
         String missing = rig.ask("GET", "a", "/missing");
-        assertTrue(missing.contains("max-age=60") && missing.contains("X-Id"), missing);
-        assertFalse(missing.contains("max-age=999"), missing);
+        assertThat(missing).contains("max-age=60").contains("X-Id");
+        assertThat(missing).doesNotContain("max-age=999");
     }
 }

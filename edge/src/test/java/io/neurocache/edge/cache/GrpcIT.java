@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,8 +42,8 @@ class GrpcIT {
                     Http2Frames client = Http2Frames.accept(with.socket());
                     client.send(Http2Frames.SETTINGS, 0, 0, new byte[0]);
                     Frame head = client.await(Http2Frames.HEADERS);
-                    assertTrue(head.text().contains("application/grpc"), head::text);
-                    assertTrue(head.text().contains("trailers"), head::text);
+                    assertThat(head.text()).contains("application/grpc");
+                    assertThat(head.text()).contains("trailers");
                     method.call(client, head.stream());
                     with.awaitEnd();
                 };
@@ -75,7 +76,7 @@ class GrpcIT {
 
     private static void assertStatus(Frame trailers) {
         assertTrue(trailers.endsStream());
-        assertTrue(trailers.text().contains("grpc-status"), trailers::text);
+        assertThat(trailers.text()).contains("grpc-status");
     }
 
     @Test
@@ -197,7 +198,7 @@ class GrpcIT {
                 },
                 edge -> {
                     Frame head = edge.await(Http2Frames.HEADERS);
-                    assertTrue(head.text().contains("502"), head::text);
+                    assertThat(head.text()).contains("502");
                 });
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -93,7 +94,7 @@ class InvalidatorTest {
         change("/article", VISITOR);
         rig.pass(Duration.ofSeconds(1));
 
-        assertTrue(purgedNames().contains("//127.0.0.1:8080/article"));
+        assertThat(purgedNames()).contains("//127.0.0.1:8080/article");
         int bytes = purgedNames().stream().mapToInt(String::length).sum();
         assertTrue(bytes < (64 + 6 * 2) << 10, bytes + " bytes");
         rig.pass(Duration.ofMinutes(1));
@@ -109,7 +110,7 @@ class InvalidatorTest {
         change("/article", VISITOR);
         rig.pass(Duration.ofSeconds(1));
 
-        assertTrue(purgedNames().contains("//127.0.0.1:8080/article"));
+        assertThat(purgedNames()).contains("//127.0.0.1:8080/article");
     }
 
     @Test
@@ -120,7 +121,7 @@ class InvalidatorTest {
         change("/article", VISITOR);
         rig.pass(Duration.ofMinutes(1));
 
-        assertTrue(purgedNames().contains("//127.0.0.1:8080/article"));
+        assertThat(purgedNames()).contains("//127.0.0.1:8080/article");
         assertTrue(purgedNames().size() < 1050, purgedNames().size() + " names");
     }
 }

@@ -1,7 +1,7 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.KeyNormalizer.Parameters;
 import io.neurocache.edge.config.RouteKey;
@@ -44,7 +44,7 @@ class MappedUrlsTest {
     }
 
     private static void assertLocation(String url, String response) {
-        assertTrue(response.contains("\r\nLocation: " + url + "\r\n"), response);
+        assertThat(response).contains("\r\nLocation: " + url + "\r\n");
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -213,7 +214,7 @@ class OriginAllowanceTest {
         }
         assertOriginSentLessThan(68);
         rig.get("/small");
-        assertTrue(cacheStatus(rig.get("/small")).contains("; hit"), "pages are still stored");
+        assertThat(cacheStatus(rig.get("/small"))).as("pages are still stored").contains("; hit");
     }
 
     @Test
@@ -235,7 +236,7 @@ class OriginAllowanceTest {
         assertStalledDownloadsCostLessThan(90);
         HttpResponse<byte[]> passed = rig.begin("GET", "/file", "").bytes();
         assertEquals(file.length, passed.body().length);
-        assertTrue(cacheStatus(passed).contains("over-allowance"), cacheStatus(passed));
+        assertThat(cacheStatus(passed)).contains("over-allowance");
     }
 
     @Test

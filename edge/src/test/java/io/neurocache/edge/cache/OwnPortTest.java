@@ -1,8 +1,7 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Routes;
@@ -44,21 +43,22 @@ class OwnPortTest {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(PAGE));
                 VirtualEdge rig =
                         VirtualEdge.start(folder, site(host, true, origin).withSiteListeners())) {
-            assertTrue(rig.ask("GET", HOST, "/a", TOKEN).contains(PAGE));
+            assertThat(rig.ask("GET", HOST, "/a", TOKEN)).contains(PAGE);
             var request = new RequestHead("GET", "http", HOST, "/a", Fields.EMPTY);
             long route = rig.edge().routes().match(HOST, UrlPath.of("/a"), request).identity();
             String peer = rig.expectPeer(route);
-            assertTrue(rig.ask("GET", HOST, "/a", peer).contains(PAGE));
+            assertThat(rig.ask("GET", HOST, "/a", peer)).contains(PAGE);
 
             String forgedPeer = peer.replaceFirst("key=:.{4}", "key=:AAAA");
             String forgedToken = "Authorization: Bearer nc_" + "a".repeat(43);
             for (String field : List.of("X-Forwarded-Proto: https", forgedPeer, forgedToken)) {
                 for (String method : List.of("GET", "POST")) {
-                    assertTrue(
-                            rig.ask(method, HOST, "/a", field).startsWith("HTTP/1.1 421"), field);
+                    assertThat(rig.ask(method, HOST, "/a", field))
+                            .as(field)
+                            .startsWith("HTTP/1.1 421");
                 }
             }
-            assertFalse(rig.ask("GET", HOST, "/").contains(PAGE));
+            assertThat(rig.ask("GET", HOST, "/")).doesNotContain(PAGE);
         }
     }
 
@@ -67,7 +67,7 @@ class OwnPortTest {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(PAGE));
                 VirtualEdge rig =
                         VirtualEdge.start(folder, site(HOST, false, origin).withSiteListeners())) {
-            assertTrue(rig.ask("GET", HOST, "/a", TOKEN).startsWith("HTTP/1.1 421"));
+            assertThat(rig.ask("GET", HOST, "/a", TOKEN)).startsWith("HTTP/1.1 421");
         }
     }
 
@@ -79,8 +79,8 @@ class OwnPortTest {
             assertEquals(404, rig.get("/cache/a").statusCode());
             assertEquals(List.of(), origin.requests());
 
-            assertTrue(rig.ask("GET", HOST, "/cache/a", TOKEN).contains(PAGE));
-            assertTrue(rig.ask("GET", HOST, "/cache/a", TOKEN).contains("; hit"));
+            assertThat(rig.ask("GET", HOST, "/cache/a", TOKEN)).contains(PAGE);
+            assertThat(rig.ask("GET", HOST, "/cache/a", TOKEN)).contains("; hit");
             assertEquals(404, rig.get("/cache/a").statusCode(), "nor its stored copy");
 
             assertEquals(201, rig.send("PUT", "/cache/b", "upload").statusCode());

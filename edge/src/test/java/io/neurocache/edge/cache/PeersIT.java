@@ -1,8 +1,8 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.AddressRange;
@@ -178,7 +178,7 @@ class PeersIT {
         for (int object = 0; object < 20; object++) {
             for (EdgeRig rig : rigs) {
                 HttpResponse<String> again = rig.get("/cache/site/" + object);
-                assertTrue(EdgeRig.status(again).contains("; hit"), EdgeRig.status(again));
+                assertThat(EdgeRig.status(again)).contains("; hit");
             }
         }
     }
@@ -264,7 +264,7 @@ class PeersIT {
         String loop = "CDN-Loop: " + origin.requests().getFirst().field("CDN-Loop");
         for (EdgeRig rig : rigs) {
             String response = rig.ask("GET", "example.com", "/site/b", loop);
-            assertTrue(response.startsWith("HTTP/1.1 508"), response);
+            assertThat(response).startsWith("HTTP/1.1 508");
         }
     }
 
@@ -272,7 +272,7 @@ class PeersIT {
     void anUnknownEdgeDoesNotReachTheOriginAsAVisitor() throws Exception {
         String unknown = "NeuroCache-Peer: member=9, ordered=0, origins=1, key=:a2V5:";
         String response = edge(1).ask("GET", "example.com", "/site/a", unknown);
-        assertTrue(response.startsWith("HTTP/1.1 504"), response);
+        assertThat(response).startsWith("HTTP/1.1 504");
         assertEquals(List.of(), origin.requests());
     }
 
@@ -291,9 +291,11 @@ class PeersIT {
                 "NeuroCache; fwd=uri-miss; fwd-status=200; stored; detail=fill-" + fetcher,
                 EdgeRig.status(answer));
         assertTrue(answer.headers().firstValueAsLong("Age").orElse(0) >= 7, "its age");
-        assertFalse(answer.headers().map().containsKey("neurocache-peer"), "kept between edges");
+        assertThat(answer.headers().map())
+                .as("kept between edges")
+                .doesNotContainKey("neurocache-peer");
         String hit = EdgeRig.status(edge(other(fetcher)).get("/cache/site/a"));
-        assertTrue(hit.startsWith("NeuroCache; hit; ttl=59"), hit);
+        assertThat(hit).startsWith("NeuroCache; hit; ttl=59");
     }
 
     @Test
@@ -308,9 +310,9 @@ class PeersIT {
         HttpResponse<String> answer = edge(other(owner, previous)).get("/cache/site/a");
 
         assertEquals("v1", answer.body());
-        assertTrue(
-                EdgeRig.status(answer).endsWith("; detail=peer-" + owner),
-                "the source of the response");
+        assertThat(EdgeRig.status(answer))
+                .as("the source of the response")
+                .endsWith("; detail=peer-" + owner);
         assertEquals(1, origin.requests().size());
     }
 
@@ -329,7 +331,7 @@ class PeersIT {
         for (EdgeRig rig : rigs) {
             assertEquals("first", rig.get("/cache/logo").body());
             String status = EdgeRig.status(rig.get("/cache/logo"));
-            assertTrue(status.contains("; hit"), status);
+            assertThat(status).contains("; hit");
         }
         assertEquals(204, edge(2).send("PUT", "/cache/logo", "second").statusCode());
         for (EdgeRig rig : rigs) {
@@ -355,13 +357,13 @@ class PeersIT {
         EdgeRig requester = edge(other(fetcher(key)));
         requester.cluster().holdPurges();
         requester.ask("GET", "example.com", "/site/a");
-        assertTrue(edge(fetcher(key)).ask("GET", "example.com", "/site/a").contains("; hit"));
+        assertThat(edge(fetcher(key)).ask("GET", "example.com", "/site/a")).contains("; hit");
         page.set("v2");
 
         requester.ask("POST", "example.com", "/site/a", "Content-Length: 0");
 
         String next = requester.ask("GET", "example.com", "/site/a");
-        assertTrue(next.endsWith("v2"), next);
+        assertThat(next).endsWith("v2");
     }
 
     /** Each edge may have fetched the page for the visitors of another. */
@@ -369,8 +371,7 @@ class PeersIT {
     void aNameWithoutAPortStandsForThePortsOfAllEdges() {
         List<String> names = edge(1).edge().names().parse("localhost/site/a");
         for (EdgeRig rig : rigs) {
-            assertTrue(
-                    names.contains("https://localhost:" + rig.port() + "/site/a"), names::toString);
+            assertThat(names).contains("https://localhost:" + rig.port() + "/site/a");
         }
     }
 
@@ -392,9 +393,9 @@ class PeersIT {
         HttpResponse<String> answer = edge(requester).get("/cache/site/a");
         assertTrue(requested.await(20, TimeUnit.SECONDS), "no request to the peer");
         behind.join();
-        assertTrue(
-                EdgeRig.status(answer).endsWith("detail=fill-" + fetcher),
-                "the source of the response");
+        assertThat(EdgeRig.status(answer))
+                .as("the source of the response")
+                .endsWith("detail=fill-" + fetcher);
     }
 
     @Test
@@ -410,7 +411,7 @@ class PeersIT {
         HttpResponse<String> copy = edge(requester).get("/cache/site/a");
         assertEquals("v1", copy.body());
         assertTrue(copy.headers().firstValue(TagHashes.FIELD).isEmpty());
-        assertTrue(EdgeRig.status(edge(requester).get("/cache/site/a")).contains("; hit"));
+        assertThat(EdgeRig.status(edge(requester).get("/cache/site/a"))).contains("; hit");
         for (int member : List.of(fetcher, requester)) {
             edge(member)
                     .cluster()
@@ -560,7 +561,7 @@ class PeersIT {
                     () -> rig.edge().counters().stored.sum() == 2,
                     () -> "stored " + rig.edge().counters().stored.sum());
             String status = EdgeRig.status(rig.get("/cache/site/a"));
-            assertTrue(status.contains("; hit"), status);
+            assertThat(status).contains("; hit");
             assertEquals(2, rig.edge().counters().prefetchesDropped.sum());
             rig.edge().prefetch(List.of("site/a"));
         }
@@ -599,7 +600,7 @@ class PeersIT {
                 rig.edge().activate(new Routes(List.of(route(aging))));
             }
             for (EdgeRig rig : rigs) {
-                assertTrue(rig.ask("GET", "host.example", "/site/hot").endsWith("v1"));
+                assertThat(rig.ask("GET", "host.example", "/site/hot")).endsWith("v1");
             }
             List<CompletableFuture<CacheRefresher.Result>> results = new ArrayList<>();
             for (EdgeRig rig : rigs) {

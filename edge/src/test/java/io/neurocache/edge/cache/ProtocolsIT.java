@@ -1,7 +1,7 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Limits;
@@ -124,11 +124,10 @@ class ProtocolsIT {
         try (FakeOrigin origin = FakeOrigin.start(script);
                 EdgeRig rig = EdgeRig.start(folder, origin)) {
             String host = "127.0.0.1:" + rig.port();
-            assertTrue(rig.ask("GET", host, "/").startsWith("HTTP/1.1 301"));
+            assertThat(rig.ask("GET", host, "/")).startsWith("HTTP/1.1 301");
             assertEquals("the shop", https(rig, "/"));
-            assertTrue(
-                    rig.ask("GET", host, "/", "X-Forwarded-Proto: https")
-                            .startsWith("HTTP/1.1 301"));
+            assertThat(rig.ask("GET", host, "/", "X-Forwarded-Proto: https"))
+                    .startsWith("HTTP/1.1 301");
             assertEquals("the shop", https(rig, "/"));
             assertEquals(2, origin.requests().size());
         }

@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -205,7 +206,7 @@ class RelayTest {
         rig.send("POST", "/a", "", "Remote-User", "root");
         assertNull(arrived().field("Remote-User"));
         rig.get("/a");
-        assertTrue(EdgeRig.status(rig.get("/a", "Remote-User", "root")).contains("hit"));
+        assertThat(EdgeRig.status(rig.get("/a", "Remote-User", "root"))).contains("hit");
     }
 
     @Test
@@ -216,8 +217,8 @@ class RelayTest {
         assertEquals(
                 List.of(target, target),
                 origin.requests().stream().map(Conversation.Request::target).toList());
-        assertTrue(rig.ask("PURGE", "localhost", target).startsWith("HTTP/1.1 400"));
-        assertTrue(rig.ask("DELETE", "localhost", "/cache" + target).startsWith("HTTP/1.1 400"));
+        assertThat(rig.ask("PURGE", "localhost", target)).startsWith("HTTP/1.1 400");
+        assertThat(rig.ask("DELETE", "localhost", "/cache" + target)).startsWith("HTTP/1.1 400");
     }
 
     @Test
@@ -227,7 +228,7 @@ class RelayTest {
         assertNull(arrived().field("Accept-Encoding"));
         String status = EdgeRig.status(rig.get("/a", "Accept-Encoding", "zstd"));
         assertEquals("zstd", arrived().field("Accept-Encoding"));
-        assertTrue(status.contains("detail=private"), status);
+        assertThat(status).contains("detail=private");
         assertNull(arrived().field("Via"));
     }
 
@@ -239,7 +240,7 @@ class RelayTest {
             responseFields = PUBLIC;
             rig.get("/a");
         }
-        assertTrue(EdgeRig.status(rig.get("/a")).contains("hit"));
+        assertThat(EdgeRig.status(rig.get("/a"))).contains("hit");
     }
 
     @ParameterizedTest
@@ -271,7 +272,7 @@ class RelayTest {
         assertEquals(isCompressed, got.headers().firstValue("Content-Encoding").isPresent());
         if (isCompressed) {
             assertTrue(body.length < PAGE.length() / 10);
-            assertTrue(got.headers().firstValue("Vary").orElseThrow().contains("Accept-Encoding"));
+            assertThat(got.headers().firstValue("Vary").orElseThrow()).contains("Accept-Encoding");
             body = new GZIPInputStream(new ByteArrayInputStream(body)).readAllBytes();
         }
         assertEquals(PAGE, new String(body, ISO_8859_1));

@@ -1,9 +1,8 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.address.HostMap;
@@ -96,7 +95,7 @@ class RouteOptionsTest {
                                 new Routes(List.of(route(origin, Conditions.NONE, IGNORING))))) {
             rig.ask("GET", "a", "/p?a=1");
             String purge = "{\"keys\":[\"https://a/p?utm_source=x&a=1\"]}";
-            assertTrue(rig.send("POST", "/purge", purge).body().contains("\"found\":true"));
+            assertThat(rig.send("POST", "/purge", purge).body()).contains("\"found\":true");
             rig.ask("GET", "a", "/p?a=1");
             assertEquals(2, origin.requests().size());
             rig.ask("POST", "a", "/p?utm_source=y&a=1");
@@ -202,13 +201,15 @@ class RouteOptionsTest {
                                 rig.ask("POST", "a", "/p"),
                                 rig.ask("GET", "a", "/gone"));
                 for (String response : responses) {
-                    assertTrue(response.contains("Cache-Control: no-cache\r\n"), response);
-                    assertFalse(response.contains("max-age"), response);
-                    assertFalse(response.toLowerCase(Locale.ROOT).contains("\r\nserver"), response);
-                    assertFalse(response.contains("PHP"), response);
+                    assertThat(response).contains("Cache-Control: no-cache\r\n");
+                    assertThat(response).doesNotContain("max-age");
+                    assertThat(response.toLowerCase(Locale.ROOT))
+                            .as(response)
+                            .doesNotContain("\r\nserver");
+                    assertThat(response).doesNotContain("PHP");
                 }
-                assertTrue(responses.get(1).contains("NeuroCache; hit"), responses.get(1));
-                assertTrue(responses.get(1).contains("X-Server: a\r\n"), responses.get(1));
+                assertThat(responses.get(1)).contains("NeuroCache; hit");
+                assertThat(responses.get(1)).contains("X-Server: a\r\n");
                 assertEquals(
                         List.of(200, 200, 304, 200, 502),
                         responses.stream().map(RouteOptionsTest::status).toList());
@@ -306,10 +307,10 @@ class RouteOptionsTest {
             try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(route)))) {
                 String response = rig.ask("GET", "a", "/old/x?y=1");
                 assertEquals(301, status(response));
-                assertTrue(response.contains("Location: http://a/x?y=1\r\n"), response);
+                assertThat(response).contains("Location: http://a/x?y=1\r\n");
                 // Browsers would take //evil.example for another host.
                 String evil = rig.ask("GET", "a", "/old//evil.example");
-                assertTrue(evil.contains("Location: http://a//evil.example\r\n"), evil);
+                assertThat(evil).contains("Location: http://a//evil.example\r\n");
                 String peer = "NeuroCache-Peer: member=2, ordered=0, origins=1";
                 assertEquals(301, status(rig.ask("GET", "a", "/old/x", peer)));
                 assertEquals(301, status(rig.ask("GET", "a", "/cache/old/x")));
@@ -383,7 +384,7 @@ class RouteOptionsTest {
                                 folder, new Routes(List.of(access.apply(route(origin)))))) {
             String right = basic("ali:open: sésame");
             assertEquals("a/p", body(rig.ask("GET", "a", "/p", right)));
-            assertTrue(rig.ask("GET", "a", "/p", right).contains("NeuroCache; hit"));
+            assertThat(rig.ask("GET", "a", "/p", right)).contains("NeuroCache; hit");
             assertNull(origin.requests().getFirst().field("Authorization"));
             for (String wrong :
                     List.of(
@@ -395,7 +396,7 @@ class RouteOptionsTest {
                             "X-No: credentials")) {
                 String response = rig.ask("GET", "a", "/p", wrong);
                 assertEquals(401, status(response), wrong);
-                assertTrue(response.contains("WWW-Authenticate: Basic realm="), response);
+                assertThat(response).contains("WWW-Authenticate: Basic realm=");
             }
             assertEquals(401, status(rig.ask("GET", "a", "/cache/p")));
             assertEquals(1, origin.requests().size());
@@ -442,13 +443,13 @@ class RouteOptionsTest {
             assertEquals(200, status(rig.ask("GET", "a", "/p")));
             String response = rig.ask("GET", "a", "/p");
             assertEquals(429, status(response));
-            assertTrue(response.contains("Retry-After: 1"), response);
+            assertThat(response).contains("Retry-After: 1");
             long routeIdentity = rig.edge().routes().all().getFirst().route().identity();
             String forged = "NeuroCache-Peer: member=2, ordered=0, origins=" + routeIdentity;
             for (String key : List.of("", ", key=::", ", key=:a2V5:")) {
                 String rejected = rig.ask("GET", "a", "/p", forged + key);
                 assertEquals(429, status(rejected), key);
-                assertFalse(rejected.contains("NeuroCache-Peer"), rejected);
+                assertThat(rejected).doesNotContain("NeuroCache-Peer");
             }
             assertEquals(200, status(rig.ask("GET", "a", "/p", rig.expectPeer(routeIdentity))));
         }
@@ -498,8 +499,7 @@ class RouteOptionsTest {
                 String token = "Authorization: Bearer a-token-for-the-tests-0123";
                 String response = rig.ask(method, "a", "/", field, token);
                 assertEquals(200, status(response), response);
-                assertTrue(
-                        response.contains(field.endsWith(".*") ? "all sites" : "tags: "), response);
+                assertThat(response).contains(field.endsWith(".*") ? "all sites" : "tags: ");
                 rig.ask("GET", "a", "/p");
                 assertEquals(purges ? 2 : 1, origin.requests().size());
             }

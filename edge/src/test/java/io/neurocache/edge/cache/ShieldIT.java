@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -201,7 +202,7 @@ class ShieldIT {
     }
 
     private static void assertGets(String status, String body, String response) {
-        assertTrue(response.contains(status) && response.endsWith("\r\n" + body), response);
+        assertThat(response).contains(status).endsWith("\r\n" + body);
     }
 
     @Test
@@ -244,7 +245,7 @@ class ShieldIT {
         String response = front.ask("GET", "a", "/p");
 
         assertGets("fwd-status=304; detail=", "v1", response);
-        assertTrue(response.contains("image/png"), response);
+        assertThat(response).contains("image/png");
         for (EdgeRig rig : rigs) {
             assertGets("; hit", "v1", rig.ask("GET", "a", "/p"));
         }
@@ -284,8 +285,8 @@ class ShieldIT {
 
         for (EdgeRig rig : rigs) {
             assertGets("HTTP/1.1 200", "v1", rig.ask("GET", "a", "/p", login));
-            assertTrue(rig.ask("GET", "a", "/p").startsWith("HTTP/1.1 401"));
-            assertTrue(rig.ask("GET", "a", "/p", forged).startsWith("HTTP/1.1 401"));
+            assertThat(rig.ask("GET", "a", "/p")).startsWith("HTTP/1.1 401");
+            assertThat(rig.ask("GET", "a", "/p", forged)).startsWith("HTTP/1.1 401");
         }
         assertEquals(1, fetches().size());
         assertNull(fetches().getFirst().field("Authorization"));
@@ -342,7 +343,7 @@ class ShieldIT {
             assertGets("HTTP/1.1 200", "v1", front.ask("GET", "a", "/p"));
         }
         purge("news", false);
-        assertTrue(front.ask("GET", "a", "/p").startsWith("HTTP/1.1 50"));
+        assertThat(front.ask("GET", "a", "/p")).startsWith("HTTP/1.1 50");
     }
 
     @Test

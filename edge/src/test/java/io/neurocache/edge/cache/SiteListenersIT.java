@@ -1,9 +1,8 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.address.HostMap;
@@ -170,7 +169,7 @@ class SiteListenersIT {
         String response = http("GET", "Shop.Example:8080", "/a?b=c");
         assertEquals(308, status(response));
         String location = "Location: https://shop.example:" + httpsPort + "/a?b=c\r\n";
-        assertTrue(response.contains(location), response);
+        assertThat(response).contains(location);
         assertEquals(308, status(http("POST", HOST, "/")));
         assertEquals("", body(http("HEAD", HOST, "/")));
         assertEquals(0, origin.requests().size());
@@ -190,7 +189,7 @@ class SiteListenersIT {
     void unknownHostsAreMisdirected(String host) throws Exception {
         String response = http("GET", host, "/");
         assertEquals(421, status(response));
-        assertTrue(!response.contains("Location"), response);
+        assertThat(response).doesNotContain("Location");
     }
 
     @ParameterizedTest
@@ -216,8 +215,10 @@ class SiteListenersIT {
         String peer = rig.expectPeer(routes(false, List.of()).all().getFirst().route().identity());
         String page = rig.ask("GET", HOST, "/admin/", peer);
         assertEquals("shop", body(page));
-        assertTrue(page.contains("\r\nNeuroCache-Peer: "), page);
-        assertFalse(https("GET", "/admin/", peer).contains("NeuroCache-Peer"), "not for peers");
+        assertThat(page).contains("\r\nNeuroCache-Peer: ");
+        assertThat(https("GET", "/admin/", peer))
+                .as("not for peers")
+                .doesNotContain("NeuroCache-Peer");
         assertEquals(404, status(rig.ask("GET", HOST, "/admin/")));
     }
 
@@ -233,7 +234,7 @@ class SiteListenersIT {
     @Test
     void visitorsLearnThePublicPort() throws Exception {
         String own = https("GET", "/");
-        assertTrue(own.contains("Alt-Svc: h3=\":" + httpsPort + "\"; ma=86400"), own);
+        assertThat(own).contains("Alt-Svc: h3=\":" + httpsPort + "\"; ma=86400");
         EdgeRig first = rig;
         rig = EdgeRig.start(folder.resolve("second"), routes(false, List.of()));
         first.close();
@@ -241,9 +242,9 @@ class SiteListenersIT {
         httpsPort = URI.create(bound.getFirst()).getPort();
         httpPort = URI.create(bound.getLast()).getPort();
         String mapped = https("GET", "/");
-        assertTrue(mapped.contains("Alt-Svc: h3=\":443\"; ma=86400"), mapped);
+        assertThat(mapped).contains("Alt-Svc: h3=\":443\"; ma=86400");
         String redirect = http("GET", HOST, "/");
-        assertTrue(redirect.contains("Location: https://shop.example/\r\n"), redirect);
+        assertThat(redirect).contains("Location: https://shop.example/\r\n");
     }
 
     @Test
@@ -281,7 +282,7 @@ class SiteListenersIT {
         String token = "Authorization: Bearer " + EdgeRig.TOKEN;
         String from = "X-Forwarded-For: 192.0.2.1";
         String secure = "X-Forwarded-Proto: https";
-        assertTrue(body(http("PURGE", HOST, "/", token, from)).contains("revoke it"));
+        assertThat(body(http("PURGE", HOST, "/", token, from))).contains("revoke it");
         assertEquals(200, status(http("PURGE", HOST, "/", token, from, secure)));
         assertEquals(403, status(rig.ask("DELETE", "localhost", "/cache/a", token, from)));
         assertEquals(404, status(rig.ask("DELETE", "localhost", "/cache/a", token, from, secure)));

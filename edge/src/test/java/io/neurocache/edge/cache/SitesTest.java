@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -192,9 +193,7 @@ class SitesTest {
             for (String method : List.of("GET", "GET", "POST")) {
                 String redirect =
                         rig.ask(method, "shop.example", "/docs", "X-Forwarded-Proto: https");
-                assertTrue(
-                        redirect.contains("\r\nLocation: https://shop.example/docs/\r\n"),
-                        redirect);
+                assertThat(redirect).contains("\r\nLocation: https://shop.example/docs/\r\n");
             }
             assertEquals(2, origin.requests().size());
         }
@@ -231,7 +230,7 @@ class SitesTest {
             rig.ask("GET", spelled, "/p");
             assertEquals(1, origin.requests().size());
             String purge = "{\"keys\":[\"https://" + spelled + "/p\"]}";
-            assertTrue(rig.send("POST", "/purge", purge).body().contains("\"found\":true"));
+            assertThat(rig.send("POST", "/purge", purge).body()).contains("\"found\":true");
             rig.ask("GET", "shop.example", "/p");
             assertEquals(2, origin.requests().size());
         }
@@ -290,9 +289,9 @@ class SitesTest {
             String cookie = "Cookie: theme=dark; session=1";
             assertEquals("shop", body(rig.ask("GET", "shop.example", "/p", cookie)));
             String passed = rig.ask("GET", "shop.example", "/p", cookie);
-            assertTrue(passed.contains("Cache-Status: NeuroCache; fwd=bypass"), passed);
+            assertThat(passed).contains("Cache-Status: NeuroCache; fwd=bypass");
             rig.ask("GET", "shop.example", "/p", "Cookie: theme=dark");
-            assertTrue(rig.ask("GET", "shop.example", "/p").contains("NeuroCache; hit"));
+            assertThat(rig.ask("GET", "shop.example", "/p")).contains("NeuroCache; hit");
             rig.ask("GET", "shop.example", "/p", cookie);
             // Three requests with a session, the one with a theme, and its repetition as a guest.
             assertEquals(5, origin.requests().size());

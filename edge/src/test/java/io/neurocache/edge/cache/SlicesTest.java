@@ -1,9 +1,9 @@
 package io.neurocache.edge.cache;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -164,7 +164,7 @@ class SlicesTest {
         assertEquals(12, requests());
         HttpResponse<byte[]> hit = assertWhole(1);
         assertEquals(12, requests());
-        assertTrue(field(hit, "Cache-Status").startsWith("NeuroCache; hit"));
+        assertThat(field(hit, "Cache-Status")).startsWith("NeuroCache; hit");
         assertEquals("\"1\"", field(hit, "ETag"));
         assertEquals("", field(hit, Slices.FIELD));
         assertEquals(
@@ -243,7 +243,7 @@ class SlicesTest {
         assertEquals(200, other.bytes().statusCode());
         if (isCompleted) {
             assertArrayEquals(FileOrigin.bytes(1, 0, LENGTH), call.bytes().body());
-            assertTrue(field(assertRange(1, LENGTH - 1, 1), "Cache-Status").contains("hit"));
+            assertThat(field(assertRange(1, LENGTH - 1, 1), "Cache-Status")).contains("hit");
         } else {
             assertThrows(IOException.class, call::bytes);
         }
@@ -470,8 +470,8 @@ class SlicesTest {
         atSlice(4, () -> file.fields = "Cache-Control: private\r\nETag: \"%d\"\r\n");
         start();
         assertWhole(1);
-        assertTrue(field(assertRange(1, 9 * SLICE, 10), "Cache-Status").contains("fwd=uri-miss"));
-        assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("hit"));
+        assertThat(field(assertRange(1, 9 * SLICE, 10), "Cache-Status")).contains("fwd=uri-miss");
+        assertThat(field(assertRange(1, 0, 10), "Cache-Status")).contains("hit");
     }
 
     @Test
@@ -519,11 +519,11 @@ class SlicesTest {
         start();
         assertRange(1, 0, 10);
         get("Range", "bytes=-1", "X-Ms-Range", "bytes=0-0");
-        assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("hit"));
+        assertThat(field(assertRange(1, 0, 10), "Cache-Status")).contains("hit");
 
         demandToken(403);
         get("Range", "bytes=-1", "X-Ms-Range", "bytes=0-0", "X-Token", "a");
-        assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("hit"));
+        assertThat(field(assertRange(1, 0, 10), "Cache-Status")).contains("hit");
     }
 
     @ParameterizedTest
@@ -546,7 +546,7 @@ class SlicesTest {
         start();
         get("Range", "bytes=-1", "X-Ms-Range", "none");
         assertRange(1, 0, 10);
-        assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("hit"));
+        assertThat(field(assertRange(1, 0, 10), "Cache-Status")).contains("hit");
     }
 
     @Test
@@ -712,7 +712,7 @@ class SlicesTest {
         assertRange(1, 0, 10);
         assertEquals(
                 status, get("Range", "bytes=-1", "Referer", "https://other.example/").statusCode());
-        assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("hit"));
+        assertThat(field(assertRange(1, 0, 10), "Cache-Status")).contains("hit");
     }
 
     @ParameterizedTest
@@ -766,11 +766,11 @@ class SlicesTest {
         start();
         assertRange(1, 0, 10);
         rig.pass(Duration.ofSeconds(61));
-        assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("fwd-status=304"));
+        assertThat(field(assertRange(1, 0, 10), "Cache-Status")).contains("fwd-status=304");
         assertEquals(3, requests());
         rig.pass(Duration.ofSeconds(61));
         origin.close();
-        assertTrue(field(assertRange(1, 0, 10), "Cache-Status").contains("unreachable"));
+        assertThat(field(assertRange(1, 0, 10), "Cache-Status")).contains("unreachable");
         assertEquals(502, get("Range", "bytes=-1").statusCode());
     }
 
@@ -795,7 +795,7 @@ class SlicesTest {
         assertEquals(12, requests());
         rig.close();
         start();
-        assertFalse(field(assertWhole(1), "Cache-Status").contains("fwd"));
+        assertThat(field(assertWhole(1), "Cache-Status")).doesNotContain("fwd");
         assertEquals(12, requests());
     }
 }

@@ -1,8 +1,8 @@
 package io.neurocache.edge.cache;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
@@ -162,7 +162,7 @@ class UploadLimitIT {
             socket.getOutputStream().write(request.getBytes(ISO_8859_1));
             String response = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
 
-            assertTrue(response.endsWith("\r\n0\r\nX-Sum: 1\r\n\r\n"), response);
+            assertThat(response).endsWith("\r\n0\r\nX-Sum: 1\r\n\r\n");
         }
     }
 
@@ -183,8 +183,7 @@ class UploadLimitIT {
             socket.getOutputStream().write(requests.getBytes(ISO_8859_1));
             String responses = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
 
-            assertTrue(
-                    responses.startsWith("HTTP/1.1 413") && responses.endsWith("page"), responses);
+            assertThat(responses).startsWith("HTTP/1.1 413").endsWith("page");
             assertEquals(
                     List.of("/next"),
                     origin.requests().stream().map(each -> each.target()).toList());

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -84,9 +85,9 @@ class WebSocketIT {
                 EdgeRig rig = EdgeRig.start(folder, origin);
                 Socket client = plain(rig)) {
             String head = open(client);
-            assertTrue(head.startsWith("HTTP/1.1 101 "), head);
-            assertTrue(head.contains("\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"), head);
-            assertTrue(head.contains("\r\nSec-WebSocket-Accept: proof\r\n"), head);
+            assertThat(head).startsWith("HTTP/1.1 101 ");
+            assertThat(head).contains("\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n");
+            assertThat(head).contains("\r\nSec-WebSocket-Accept: proof\r\n");
             assertEquals("hello ", read(client, 6));
             send(client, "one");
             assertEquals("one", read(client, 3));
@@ -125,7 +126,7 @@ class WebSocketIT {
                 ProtocolsIT.trustAll()
                         .getSocketFactory()
                         .createSocket(InetAddress.getLoopbackAddress(), rig.port())) {
-            assertTrue(open(client).startsWith("HTTP/1.1 101 "));
+            assertThat(open(client)).startsWith("HTTP/1.1 101 ");
             String text = "0123456789".repeat(50_000);
             Thread.ofVirtual()
                     .start(() -> {
@@ -146,7 +147,7 @@ class WebSocketIT {
                 EdgeRig rig = EdgeRig.start(folder, origin);
                 Socket client = plain(rig)) {
             for (int i = 0; i < 2; i++) {
-                assertTrue(open(client).startsWith("HTTP/1.1 426 "));
+                assertThat(open(client)).startsWith("HTTP/1.1 426 ");
                 assertEquals("no", read(client, 2));
             }
         }
@@ -165,7 +166,7 @@ class WebSocketIT {
                             "/",
                             "Connection: Upgrade",
                             "Upgrade: " + protocol);
-            assertTrue(response.startsWith("HTTP/1.1 200 "), response);
+            assertThat(response).startsWith("HTTP/1.1 200 ");
             assertNull(origin.requests().getFirst().field("Upgrade"));
         }
     }
@@ -188,7 +189,7 @@ class WebSocketIT {
                     "POST /exec HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: h2c, tcp\r\n"
                             + "Content-Length: 2\r\n\r\n{}ping");
             String response = readToEnd(client);
-            assertTrue(response.endsWith("\r\nUpgrade: tcp\r\n\r\nping"), response);
+            assertThat(response).endsWith("\r\nUpgrade: tcp\r\n\r\nping");
             assertEquals("tcp", origin.requests().getFirst().field("Upgrade"));
             assertEquals("{}", origin.requests().getFirst().text());
         }
@@ -200,7 +201,7 @@ class WebSocketIT {
                         FakeOrigin.start(FakeOrigin.always(ACCEPTED.replace("websocket", "h2c")));
                 EdgeRig rig = EdgeRig.start(folder, origin);
                 Socket client = plain(rig)) {
-            assertTrue(open(client).startsWith("HTTP/1.1 502 "));
+            assertThat(open(client)).startsWith("HTTP/1.1 502 ");
         }
     }
 

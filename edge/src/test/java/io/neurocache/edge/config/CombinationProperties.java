@@ -1,10 +1,10 @@
 package io.neurocache.edge.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.address.OriginAddress;
@@ -198,7 +198,7 @@ class CombinationProperties {
     }
 
     private static void assertKept(Set<Object> before, Set<Object> after) {
-        assertTrue(after.containsAll(before), () -> before + " became " + after);
+        assertThat(after).as(() -> before + " became " + after).containsAll(before);
     }
 
     @Property(tries = 100)

@@ -1,9 +1,8 @@
 package io.neurocache.edge.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.OriginAddress;
@@ -81,7 +80,7 @@ class NameParserTest {
         String message =
                 assertThrows(IllegalArgumentException.class, () -> parser(sites).parse(name))
                         .getMessage();
-        assertTrue(String.valueOf(message).startsWith(start), message);
+        assertThat(String.valueOf(message)).as(message).startsWith(start);
     }
 
     @ParameterizedTest
@@ -96,15 +95,15 @@ class NameParserTest {
         NameParser listeners = parser("example.com", 8443);
         NameParser none = new NameParser(listeners.routes(), listeners.ports(), false);
 
-        assertFalse(listeners.parse("https://example.com:8443/cache/a").contains("a"));
-        assertTrue(listeners.parse("https://example.com/cache/a").contains("a"));
-        assertTrue(none.parse("https://example.com:8443/cache/a").contains("a"));
-        assertTrue(none.parsePrefix("https://example.com:8443/cache/img/").contains("img/"));
+        assertThat(listeners.parse("https://example.com:8443/cache/a")).doesNotContain("a");
+        assertThat(listeners.parse("https://example.com/cache/a")).contains("a");
+        assertThat(none.parse("https://example.com:8443/cache/a")).contains("a");
+        assertThat(none.parsePrefix("https://example.com:8443/cache/img/")).contains("img/");
     }
 
     @Test
     void aHostAloneIsThePrefixOfItsPages() {
-        assertTrue(parser("any").parsePrefix("example.com").contains("https://example.com/"));
+        assertThat(parser("any").parsePrefix("example.com")).contains("https://example.com/");
     }
 
     @Test

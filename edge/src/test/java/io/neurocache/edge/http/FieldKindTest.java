@@ -52,6 +52,6 @@ final class FieldKindTest {
         assertEquals(Fields.of("B", "2", "C", "3", "a", "4"), builder.set("a", "4").build());
         assertEquals(Fields.of("A", "1", "B", "2"), first);
         assertEquals(Fields.of("A", "1", "B", "2", "C", "3"), second);
-        assertFalse(first.contains("C"));
+        assertFalse(first.contains("C"), first::toString);
     }
 }

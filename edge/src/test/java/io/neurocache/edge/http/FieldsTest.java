@@ -19,7 +19,7 @@ class FieldsTest {
     @Test
     void findsNamesCaseInsensitively() {
         assertEquals("\"x\"", TWO_COOKIES.first("etag"));
-        assertTrue(TWO_COOKIES.contains("SET-COOKIE"));
+        assertTrue(TWO_COOKIES.contains("SET-COOKIE"), TWO_COOKIES::toString);
     }
 
     @Test
@@ -98,6 +98,6 @@ class FieldsTest {
         assertEquals(Fields.of("A", "1"), Fields.builder().add("A", "1").build());
         assertEquals(Fields.of("A", "1").hashCode(), Fields.of("A", "1").hashCode());
         assertNotEquals(Fields.of("A", "1"), Fields.of("a", "1"));
-        assertFalse(Fields.EMPTY.contains("A"));
+        assertFalse(Fields.EMPTY.contains("A"), Fields.EMPTY::toString);
     }
 }

@@ -1,8 +1,8 @@
 package io.neurocache.edge.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.RequestCheck.Accepted;
 import io.neurocache.edge.http.RequestCheck.Rejected;
@@ -358,6 +358,6 @@ class RequestCheckTest {
     @EnumSource(HttpVersion.class)
     void onlyTheBinaryVersionsAreMultiplexed(HttpVersion httpVersion) {
         assertEquals(httpVersion.name().compareTo("HTTP_2") >= 0, httpVersion.isMultiplexed());
-        assertTrue(httpVersion.name().startsWith("HTTP_"));
+        assertThat(httpVersion.name()).startsWith("HTTP_");
     }
 }

@@ -6,8 +6,8 @@ import static io.neurocache.edge.rules.Messages.get;
 import static io.neurocache.edge.rules.Messages.ok;
 import static io.neurocache.edge.rules.Messages.request;
 import static io.neurocache.edge.rules.Messages.response;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.neurocache.edge.http.Fields;
@@ -197,9 +197,9 @@ class Rfc9111StoringTest {
                         "3",
                         "Cache-Control",
                         "max-age=9");
-        assertFalse(kept.contains("a"));
-        assertFalse(kept.contains("b"));
-        assertFalse(kept.contains("Connection"));
+        assertThat(kept.first("a")).isNull();
+        assertThat(kept.first("b")).isNull();
+        assertThat(kept.first("Connection")).isNull();
         assertEquals("3", kept.first("c"));
     }
 
@@ -219,7 +219,7 @@ class Rfc9111StoringTest {
                 "Age"
             })
     void hopByHopFields(String name) {
-        assertFalse(stored(name, "x", "Cache-Control", "max-age=9").contains(name));
+        assertThat(stored(name, "x", "Cache-Control", "max-age=9").first(name)).isNull();
     }
 
     @ParameterizedTest
@@ -273,7 +273,7 @@ class Rfc9111StoringTest {
                 "Accept, Origin",
                 stored("Cache-Control", age, "Access-Control-Allow-Origin", "a", "Vary", "Accept")
                         .first("Vary"));
-        assertFalse(stored(FRESH).contains("Vary"));
+        assertThat(stored(FRESH).first("Vary")).isNull();
     }
 
     @Test
@@ -306,7 +306,7 @@ class Rfc9111StoringTest {
     void routesMayStripOrStoreCookies() {
         ResponseHead cookie = ok("Set-Cookie", "a=b", "Cache-Control", "max-age=9");
         Fields stripped = stored(cookie, StorePolicy.SetCookie.STRIP);
-        assertFalse(stripped.contains("Set-Cookie"));
+        assertThat(stripped.first("Set-Cookie")).isNull();
         Fields kept = stored(cookie, StorePolicy.SetCookie.STORE);
         assertEquals("a=b", kept.first("Set-Cookie"));
         ResponseHead guessed = ok("Set-Cookie", "a=b", "Last-Modified", date(-86_400));
@@ -315,7 +315,7 @@ class Rfc9111StoringTest {
                 Storability.decide(get(), guessed, TIMES, policy(StorePolicy.SetCookie.STORE)));
         ResponseHead named =
                 ok("Set-Cookie", "a=b", "Cache-Control", "max-age=9, no-cache=\"set-cookie\"");
-        assertFalse(stored(named, StorePolicy.SetCookie.STRIP).contains("Set-Cookie"));
+        assertThat(stored(named, StorePolicy.SetCookie.STRIP).first("Set-Cookie")).isNull();
         assertEquals(
                 new DoNotStore(Reason.PRIVATE),
                 Storability.decide(get(), named, TIMES, policy(StorePolicy.SetCookie.STORE)));

@@ -6,6 +6,7 @@ import static io.neurocache.edge.rules.Messages.get;
 import static io.neurocache.edge.rules.Messages.ok;
 import static io.neurocache.edge.rules.Messages.request;
 import static io.neurocache.edge.rules.Messages.response;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -117,9 +118,9 @@ class Rfc9111ValidationTest {
     void fieldsThatAreNotStored() {
         Fields merged =
                 updated("Connection", "X", "X", "1", "Keep-Alive", "5", "Age", "3").head().fields();
-        assertFalse(merged.contains("X"));
-        assertFalse(merged.contains("Keep-Alive"));
-        assertFalse(merged.contains("Age"));
+        assertThat(merged.first("X")).isNull();
+        assertThat(merged.first("Keep-Alive")).isNull();
+        assertThat(merged.first("Age")).isNull();
     }
 
     @Test
@@ -147,7 +148,7 @@ class Rfc9111ValidationTest {
         Freshening once = freshen(notModified("Cache-Control", "no-store", "Age", "9"));
         assertEquals(Storability.Reason.NO_STORE, once.notStored());
         assertEquals("kept", once.head().fields().first("Other"));
-        assertFalse(once.head().fields().contains("Age"));
+        assertThat(once.head().fields().first("Age")).isNull();
         assertEquals(9, once.freshness().currentAgeSeconds(after(3600)), "that of the 304");
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.edge.rules;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -154,8 +155,8 @@ class RulesProperties {
         Storability.Decision decision =
                 Storability.decide(request, response, Messages.TIMES, StorePolicy.DEFAULT);
         if (decision instanceof Storability.Store(ResponseHead head, Freshness freshness)) {
-            assertFalse(head.fields().contains("Connection"));
-            assertFalse(head.fields().contains("Age"));
+            assertThat(head.fields().first("Connection")).isNull();
+            assertThat(head.fields().first("Age")).isNull();
             assertTrue(HttpDate.parse(head.fields(), "Date", NOW) != HttpDate.INVALID);
             Reuse.decide(CacheControl.ofRequest(requestFields), freshness, NOW);
             Freshening.of(request, head, response, Messages.TIMES, StorePolicy.DEFAULT);

@@ -1,8 +1,8 @@
 package io.neurocache.edge.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -53,7 +53,7 @@ final class Http1IT {
             at = response.indexOf(" /p" + i, at);
             assertTrue(at > 0, "response " + i);
         }
-        assertTrue(response.endsWith(" /last"));
+        assertThat(response).endsWith(" /last");
     }
 
     @Test
@@ -66,50 +66,50 @@ final class Http1IT {
                 client.send(request.substring(i, i + 1));
             }
             String sum = Pattern.sum("abc".getBytes(StandardCharsets.ISO_8859_1));
-            assertTrue(client.readUntil(sum + " 3 t").startsWith("HTTP/1.1 200 OK\r\n"));
+            assertThat(client.readUntil(sum + " 3 t")).startsWith("HTTP/1.1 200 OK\r\n");
         }
     }
 
     @Test
     void http10ClosesAfterTheResponse() throws IOException {
         String response = server.exchange("GET / HTTP/1.0\r\n\r\n");
-        assertTrue(response.contains("\r\nConnection: close\r\n"));
-        assertTrue(response.endsWith("GET HTTP_1_0 http  /"), response);
+        assertThat(response).contains("\r\nConnection: close\r\n");
+        assertThat(response).endsWith("GET HTTP_1_0 http  /");
     }
 
     @Test
     void http10KeepsTheConnectionOpenOnRequest() throws IOException {
         try (RawClient client = server.connect()) {
             client.send("GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
-            assertTrue(client.readUntil("  /").contains("\r\nConnection: keep-alive\r\n"));
+            assertThat(client.readUntil("  /")).contains("\r\nConnection: keep-alive\r\n");
             client.send("GET / HTTP/1.0\r\n\r\n");
-            assertTrue(client.readToEnd().contains("\r\nConnection: close\r\n"));
+            assertThat(client.readToEnd()).contains("\r\nConnection: close\r\n");
         }
     }
 
     @Test
     void http10EndsABodyOfUnknownLengthByClosing() throws IOException {
         String response = server.exchange("GET /open/5 HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
-        assertFalse(response.toLowerCase(Locale.ROOT).contains("transfer-encoding"));
-        assertTrue(response.contains("Connection: close"));
-        assertTrue(response.endsWith(new String(Pattern.of(5), StandardCharsets.ISO_8859_1)));
+        assertThat(response.toLowerCase(Locale.ROOT)).doesNotContain("transfer-encoding");
+        assertThat(response).contains("Connection: close");
+        assertThat(response).endsWith(new String(Pattern.of(5), StandardCharsets.ISO_8859_1));
     }
 
     @Test
     void http11ChunksABodyOfUnknownLength() throws IOException {
         String response =
                 server.exchange("GET /open/5 HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
-        assertTrue(response.contains("\r\nTransfer-Encoding: chunked\r\n"));
+        assertThat(response).contains("\r\nTransfer-Encoding: chunked\r\n");
         String data = new String(Pattern.of(5), StandardCharsets.ISO_8859_1);
-        assertTrue(response.endsWith("5\r\n" + data + "\r\n0\r\nX-Trailer: end\r\n\r\n"));
+        assertThat(response).endsWith("5\r\n" + data + "\r\n0\r\nX-Trailer: end\r\n\r\n");
     }
 
     @Test
     void headResponsesHaveTheLengthButNoBody() throws IOException {
         String response =
                 server.exchange("HEAD /x HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
-        assertTrue(response.contains("\r\nContent-Length: 23\r\n"), response);
-        assertTrue(response.endsWith("\r\n\r\n"));
+        assertThat(response).contains("\r\nContent-Length: 23\r\n");
+        assertThat(response).endsWith("\r\n\r\n");
     }
 
     @Test
@@ -130,8 +130,8 @@ final class Http1IT {
                 server.exchange(
                         "POST /x HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n"
                                 + "Expect: 100-continue\r\n\r\n");
-        assertTrue(response.startsWith("HTTP/1.1 200 OK"));
-        assertTrue(response.contains("Connection: close"));
+        assertThat(response).startsWith("HTTP/1.1 200 OK");
+        assertThat(response).contains("Connection: close");
     }
 
     @Test
@@ -158,7 +158,7 @@ final class Http1IT {
     void acceptsOptionsWithAnAsterisk() throws IOException {
         String response =
                 server.exchange("OPTIONS * HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
-        assertTrue(response.endsWith("OPTIONS HTTP_1_1 http a *"));
+        assertThat(response).endsWith("OPTIONS HTTP_1_1 http a *");
     }
 
     @Test
@@ -166,14 +166,14 @@ final class Http1IT {
         String response =
                 server.exchange(
                         "GET http://b.test:8/p?q HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
-        assertTrue(response.endsWith("GET HTTP_1_1 http b.test:8 /p?q"), response);
+        assertThat(response).endsWith("GET HTTP_1_1 http b.test:8 /p?q");
     }
 
     @Test
     void ignoresEmptyLinesBeforeARequest() throws IOException {
         String response =
                 server.exchange("\r\n\r\nGET /e HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
-        assertTrue(response.endsWith(" /e"));
+        assertThat(response).endsWith(" /e");
     }
 
     @ParameterizedTest
@@ -185,13 +185,13 @@ final class Http1IT {
                                 + target
                                 + " HTTP/1.1\r\nHost: a\r\n\r\n"
                                 + "GET /next HTTP/1.1\r\nHost: a\r\n\r\n");
-        assertFalse(response.contains("/next"), response);
+        assertThat(response).doesNotContain("/next");
     }
 
     @Test
     void responds500IfTheHandlerThrows() throws IOException {
         String response = server.exchange("GET /throw HTTP/1.1\r\nHost: a\r\n\r\n");
-        assertTrue(response.startsWith("HTTP/1.1 500 "), response);
+        assertThat(response).startsWith("HTTP/1.1 500 ");
     }
 
     @ParameterizedTest

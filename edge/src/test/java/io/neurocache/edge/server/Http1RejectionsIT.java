@@ -1,8 +1,7 @@
 package io.neurocache.edge.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.exchange.ResponseListener;
@@ -234,9 +233,9 @@ final class Http1RejectionsIT {
         RECORDED.clear();
         String response = server.exchange(request + SMUGGLED);
         assertEquals(List.of(status), List.copyOf(RECORDED), what);
-        assertTrue(response.startsWith("HTTP/1.1 " + status + " "), what + ": " + response);
-        assertTrue(response.contains("\r\nConnection: close\r\n"), response);
-        assertFalse(response.contains("/smuggled"), response);
+        assertThat(response).as(what + ": " + response).startsWith("HTTP/1.1 " + status + " ");
+        assertThat(response).contains("\r\nConnection: close\r\n");
+        assertThat(response).doesNotContain("/smuggled");
         assertEquals(0, response.lastIndexOf("HTTP/1.1 " + status), response);
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -136,7 +137,7 @@ final class Http2IT {
     void deliversBodiesAndTrailers() throws IOException {
         client.headers(1, false, post("/sum"));
         client.data(1, false, "abc").headers(1, true, "x-trailer", "t");
-        assertTrue(client.await(Http2Frames.DATA).text().endsWith(" 3 t"));
+        assertThat(client.await(Http2Frames.DATA).text()).endsWith(" 3 t");
     }
 
     @Test
@@ -224,7 +225,7 @@ final class Http2IT {
     @Test
     void overlongPathsGet414() throws IOException {
         client.headers(1, true, get("/" + "a".repeat(2100)));
-        assertTrue(client.await(Http2Frames.DATA).text().contains("too long"));
+        assertThat(client.await(Http2Frames.DATA).text()).contains("too long");
         assertEquals(1, server.server.counters().rejected.of(RejectReason.URI_TOO_LONG));
     }
 
@@ -233,13 +234,13 @@ final class Http2IT {
         client.headers(1, false, post("/sum", "expect", "100-continue"));
         assertEquals(1, client.await(Http2Frames.HEADERS).stream());
         client.data(1, true, "abc");
-        assertTrue(client.await(Http2Frames.DATA).text().endsWith(" 3"));
+        assertThat(client.await(Http2Frames.DATA).text()).endsWith(" 3");
     }
 
     @Test
     void aRejectedRequestWithAPendingBodyResetsTheStream() throws IOException {
         client.headers(1, false, post("/x", "expect", "other"));
-        assertTrue(client.await(Http2Frames.DATA).text().contains("expectation"));
+        assertThat(client.await(Http2Frames.DATA).text()).contains("expectation");
         assertEquals(NO_ERROR, client.await(Http2Frames.RST_STREAM).errorCode());
     }
 
@@ -342,7 +343,7 @@ final class Http2IT {
             }
         }
         client.headers(stream, true, get("/still"));
-        assertTrue(client.await(Http2Frames.DATA, Http2Frames.GOAWAY).text().endsWith("/still"));
+        assertThat(client.await(Http2Frames.DATA, Http2Frames.GOAWAY).text()).endsWith("/still");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -62,7 +63,7 @@ final class Http3LimitsIT {
                 Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
             long startNanos = System.nanoTime();
             cancelRequests(client, FrequencyLimit.BURST / 2);
-            assertTrue(client.get("/still").endsWith("/still"), "half the limit is allowed");
+            assertThat(client.get("/still")).as("half the limit is allowed").endsWith("/still");
 
             cancelRequests(client, FLOOD);
             TestServer.await("the end", () -> !client.connection.isActive());
@@ -81,7 +82,7 @@ final class Http3LimitsIT {
             for (int i = 0; i < 2 * TestOptions.LIMITS.streams(); i++) {
                 client.cancelAtHead("/bytes/5000", H3_REQUEST_CANCELLED);
             }
-            assertTrue(client.get("/still").endsWith("/still"));
+            assertThat(client.get("/still")).endsWith("/still");
         }
     }
 
@@ -120,7 +121,7 @@ final class Http3LimitsIT {
             var codec = client.connection.pipeline().get(Http3ClientConnectionHandler.class);
             for (int i = 0; i < 2_000; i++) {
                 assertFalse(codec.isGoAwayReceived());
-                assertTrue(client.get("/next").endsWith("/next"));
+                assertThat(client.get("/next")).endsWith("/next");
             }
             TestServer.await("a GOAWAY", codec::isGoAwayReceived);
         }
@@ -143,7 +144,7 @@ final class Http3LimitsIT {
                                                 .sentBytes()
                                         > windows);
             }
-            assertTrue(client.get("/still").endsWith("/still"));
+            assertThat(client.get("/still")).endsWith("/still");
         }
     }
 
@@ -151,7 +152,7 @@ final class Http3LimitsIT {
     void aRefusedUploadDoesNotDelayTheDrain() throws Exception {
         try (TestServer server = server();
                 Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
-            assertTrue(client.upload("/unread").get(20, TimeUnit.SECONDS).endsWith("/unread"));
+            assertThat(client.upload("/unread").get(20, TimeUnit.SECONDS)).endsWith("/unread");
             assertTrue(server.server.drain(Duration.ofSeconds(10)));
         }
     }
@@ -190,7 +191,7 @@ final class Http3LimitsIT {
         try (TestServer server = server();
                 Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
             for (int i = 0; i < 3 * FrequencyLimit.BURST; i++) {
-                assertTrue(client.get("/next").endsWith("/next"));
+                assertThat(client.get("/next")).endsWith("/next");
             }
         }
     }
@@ -231,7 +232,7 @@ final class Http3LimitsIT {
         try (TestServer server = server();
                 Http3RawClient client =
                         Http3RawClient.connect(server.secure("/"), "X25519MLKEM768")) {
-            assertTrue(client.get("/safe").endsWith("/safe"));
+            assertThat(client.get("/safe")).endsWith("/safe");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -85,8 +86,8 @@ final class LifecycleIT {
             assertFalse(drained.isDone());
             server.handler.release();
             String response = busy.readToEnd();
-            assertTrue(response.endsWith("released"), response);
-            assertTrue(response.contains("Connection: close"), response);
+            assertThat(response).endsWith("released");
+            assertThat(response).contains("Connection: close");
             assertTrue(drained.get());
         }
     }
@@ -125,8 +126,8 @@ final class LifecycleIT {
             try (RawClient later = server.connect()) {
                 for (RawClient client : List.of(later, idle)) {
                     String response = client.send("GET /y HTTP/1.1\r\nHost: a\r\n\r\n").readToEnd();
-                    assertTrue(response.contains("Connection: close"), response);
-                    assertTrue(response.endsWith(" /y"), response);
+                    assertThat(response).contains("Connection: close");
+                    assertThat(response).endsWith(" /y");
                 }
             }
         }
@@ -144,7 +145,7 @@ final class LifecycleIT {
 
             try (Http2Frames later = Http2Frames.connect(server.server.address())) {
                 later.headers(1, true, request).await(Http2Frames.GOAWAY);
-                assertTrue(later.await(Http2Frames.DATA).text().endsWith(" /x"));
+                assertThat(later.await(Http2Frames.DATA).text()).endsWith(" /x");
             }
             server.server.startDraining();
             assertEquals(3, idle.await(Http2Frames.GOAWAY).payload().getInt(0));
@@ -216,7 +217,7 @@ final class LifecycleIT {
             assertFalse(nio.epoll());
             String response =
                     server.exchange("GET /n HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
-            assertTrue(response.endsWith(" /n"), response);
+            assertThat(response).endsWith(" /n");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -147,7 +148,7 @@ final class MemoryBudgetIT {
         }
         awaitCharged(12 * 16_000);
         server.handler.release();
-        assertTrue(client.data(1, true, "").await(Http2Frames.DATA).text().endsWith(" 192000"));
+        assertThat(client.data(1, true, "").await(Http2Frames.DATA).text()).endsWith(" 192000");
         TestServer.await("a small charge", () -> usedBytes() < 64 << 10);
     }
 
@@ -175,10 +176,10 @@ final class MemoryBudgetIT {
                         + "Transfer-Encoding: chunked\r\n"
                         + "Connection: close\r\n\r\n"
                         + "0\r\n";
-        assertTrue(
-                server.exchange(upload + "a:\r\n".repeat(200) + "\r\n").startsWith("HTTP/1.1 200"));
-        assertTrue(
-                server.exchange(upload + "a:\r\n".repeat(201) + "\r\n").startsWith("HTTP/1.1 400"));
+        assertThat(server.exchange(upload + "a:\r\n".repeat(200) + "\r\n"))
+                .startsWith("HTTP/1.1 200");
+        assertThat(server.exchange(upload + "a:\r\n".repeat(201) + "\r\n"))
+                .startsWith("HTTP/1.1 400");
     }
 
     @Test

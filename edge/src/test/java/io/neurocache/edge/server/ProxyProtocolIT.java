@@ -1,7 +1,7 @@
 package io.neurocache.edge.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.server.limits.RejectReason;
@@ -93,9 +93,9 @@ final class ProxyProtocolIT {
         byte[] addresses = HexFormat.of().parseHex("cb007107" + "c0000201" + "c350" + "01bb");
         try (TestServer server = start("127.0.0.1")) {
             String local = remote(server, version2(0x20, 0x11, addresses), ascii(REQUEST));
-            assertTrue(local.startsWith("127.0.0.1:"), local);
+            assertThat(local).startsWith("127.0.0.1:");
             String unknown = remote(server, ascii("PROXY UNKNOWN\r\n" + REQUEST));
-            assertTrue(unknown.startsWith("127.0.0.1:"), unknown);
+            assertThat(unknown).startsWith("127.0.0.1:");
         }
     }
 

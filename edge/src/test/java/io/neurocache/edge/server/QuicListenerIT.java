@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -88,7 +89,7 @@ final class QuicListenerIT {
                 Http3RawClient client = Http3RawClient.connect(router.uri(), GROUP)) {
             client.get("/before");
             router.changePort();
-            assertTrue(client.get("/after").endsWith("/after"));
+            assertThat(client.get("/after")).endsWith("/after");
         }
         assertEquals(1, threads.size());
     }
@@ -114,7 +115,7 @@ final class QuicListenerIT {
 
     private static void get(URI uri) throws Exception {
         try (Http3RawClient client = Http3RawClient.connect(uri, GROUP)) {
-            assertTrue(client.get("/a").endsWith("/a"));
+            assertThat(client.get("/a")).endsWith("/a");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.neurocache.edge.server;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -208,7 +209,7 @@ final class ServerNamesIT {
     @ValueSource(strings = {"b.example", "w.example", "x.y.w.example"})
     void anUnknownNameGetsNoCertificate(String name) {
         Exception failed = assertThrows(SSLHandshakeException.class, () -> overTcp(name));
-        assertTrue(String.valueOf(failed.getMessage()).contains("unrecognized_name"));
+        assertThat(String.valueOf(failed.getMessage())).contains("unrecognized_name");
         assertThrows(Exception.class, () -> overQuic(name));
         TestServer.await(
                 "the end of both connections",

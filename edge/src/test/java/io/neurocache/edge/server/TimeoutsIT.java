@@ -1,7 +1,7 @@
 package io.neurocache.edge.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
@@ -48,7 +48,7 @@ final class TimeoutsIT {
     void slowRequestHeadsGet408() throws IOException {
         start(new ServerTimeouts(SHORT, LONG, LONG, LONG, LONG));
         String response = server.exchange("GET / HTTP/1.1\r\nHost: a\r\nX: y");
-        assertTrue(response.startsWith("HTTP/1.1 408 "), response);
+        assertThat(response).startsWith("HTTP/1.1 408 ");
         assertEquals(1, server.server.counters().rejected.of(RejectReason.TOO_SLOW));
     }
 
@@ -74,7 +74,7 @@ final class TimeoutsIT {
     void closesIdleConnections() throws IOException {
         start(new ServerTimeouts(LONG, SHORT, LONG, LONG, LONG));
         String response = server.exchange("GET /x HTTP/1.1\r\nHost: a\r\n\r\n");
-        assertTrue(response.endsWith(" /x"), response);
+        assertThat(response).endsWith(" /x");
     }
 
     /** No sweep sees their streams, which open and close at once. */
@@ -90,7 +90,7 @@ final class TimeoutsIT {
                 assertEquals(
                         Http2Frames.HEADERS,
                         two.await(Http2Frames.HEADERS, Http2Frames.GOAWAY).type());
-                assertTrue(three.get("/x").endsWith("/x"));
+                assertThat(three.get("/x")).endsWith("/x");
                 TestServer.await("the next request", () -> System.nanoTime() > next);
             }
             TestServer.await(
@@ -103,8 +103,8 @@ final class TimeoutsIT {
         start(new ServerTimeouts(LONG, LONG, LONG, SHORT, LONG));
         String response =
                 server.exchange("POST /sum HTTP/1.1\r\nHost: a\r\nContent-Length: 9999\r\n\r\nabc");
-        assertTrue(response.contains("the request body is too slow"), response);
-        assertTrue(response.contains("Connection: close"), response);
+        assertThat(response).contains("the request body is too slow");
+        assertThat(response).contains("Connection: close");
     }
 
     /** Minutes may pass between the messages of a gRPC call. */
@@ -118,7 +118,7 @@ final class TimeoutsIT {
                     "the request body is too slow",
                     client.await(Http2Frames.DATA, Http2Frames.RST_STREAM).text());
             client.data(1, true, "abc");
-            assertTrue(client.await(Http2Frames.DATA).text().endsWith(" 3"));
+            assertThat(client.await(Http2Frames.DATA).text()).endsWith(" 3");
         }
     }
 
@@ -220,7 +220,7 @@ final class TimeoutsIT {
             client.send("GET /given HTTP/1.1\r\nHost: a\r\n\r\n");
             long end = System.nanoTime() + 3 * SHORT.toNanos();
             TestServer.await("the idle timeout to pass", () -> System.nanoTime() > end);
-            assertTrue(client.readToEnd().endsWith("\r\n0\r\n\r\n"));
+            assertThat(client.readToEnd()).endsWith("\r\n0\r\n\r\n");
         }
     }
 
@@ -270,11 +270,10 @@ final class TimeoutsIT {
     @Test
     void anExchangeEndsEvenIfItsHandlerNeverResponds() throws IOException {
         start(new ServerTimeouts(LONG, LONG, LONG, LONG, SHORT));
-        assertTrue(
-                server.exchange("GET /held HTTP/1.1\r\nHost: a\r\n\r\n")
-                        .startsWith("HTTP/1.1 504"));
-        assertFalse(
-                server.exchange("GET /begun HTTP/1.1\r\nHost: a\r\n\r\n").endsWith("0\r\n\r\n"));
+        assertThat(server.exchange("GET /held HTTP/1.1\r\nHost: a\r\n\r\n"))
+                .startsWith("HTTP/1.1 504");
+        assertThat(server.exchange("GET /begun HTTP/1.1\r\nHost: a\r\n\r\n"))
+                .doesNotEndWith("0\r\n\r\n");
         try (Http2Frames client = Http2Frames.connect(server.server.address())) {
             client.headers(
                     1,
@@ -358,7 +357,7 @@ final class TimeoutsIT {
         try (RawClient client = new RawClient(server.server.address(), 8192)) {
             Thread.ofVirtual().start(() -> trySend(client, ahead));
             TestServer.await("a full socket", () -> server.handler.filledBuffers.get() > 0);
-            assertTrue(client.readToEnd().endsWith("/last"));
+            assertThat(client.readToEnd()).endsWith("/last");
             assertEquals(count + 1, server.handler.handled.get());
             assertEquals(0, server.handler.unwritable.get());
         }

@@ -1,6 +1,7 @@
 package io.neurocache.edge.store;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -90,7 +91,7 @@ class PurgeSweeperTest {
             }
             Path slab = folder.resolve("slab");
             String bytes = Files.readString(slab, ISO_8859_1);
-            assertTrue(bytes.contains("intact"));
+            assertThat(bytes).contains("intact");
             Files.writeString(slab, bytes.replace("intact", "broken"), ISO_8859_1);
 
             try (VirtualEdge rig = rig(routes)) {
@@ -124,11 +125,11 @@ class PurgeSweeperTest {
                 for (int i = 0; i < 5; i++) {
                     rig.cluster().advance();
                 }
-                assertTrue(EdgeRig.status(rig.get("/cache/other")).contains("hit"));
-                assertTrue(EdgeRig.status(rig.get("/cache/soft")).contains("fwd-status=304"));
-                assertTrue(EdgeRig.status(rig.get("/cache/doubtful")).contains("fwd=uri-miss"));
-                assertTrue(EdgeRig.status(rig.get("/cache/soft")).contains("hit"));
-                assertTrue(EdgeRig.status(rig.get("/cache/doubtful")).contains("hit"));
+                assertThat(EdgeRig.status(rig.get("/cache/other"))).contains("hit");
+                assertThat(EdgeRig.status(rig.get("/cache/soft"))).contains("fwd-status=304");
+                assertThat(EdgeRig.status(rig.get("/cache/doubtful"))).contains("fwd=uri-miss");
+                assertThat(EdgeRig.status(rig.get("/cache/soft"))).contains("hit");
+                assertThat(EdgeRig.status(rig.get("/cache/doubtful"))).contains("hit");
                 assertEquals(before + 2, origin.requests());
             }
         }

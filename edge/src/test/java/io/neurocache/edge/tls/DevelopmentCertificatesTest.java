@@ -2,6 +2,7 @@ package io.neurocache.edge.tls;
 
 import static io.neurocache.edge.tls.CertificateFixtures.NOW;
 import static io.neurocache.edge.tls.CertificateFixtures.at;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -241,7 +242,7 @@ final class DevelopmentCertificatesTest {
 
         assertEquals(
                 Base64.getEncoder().encodeToString(digest), certificate.fingerprint().sha256());
-        assertFalse(certificate.toString().contains("rivateKey"));
+        assertThat(certificate.toString()).doesNotContain("rivateKey");
     }
 
     @ParameterizedTest

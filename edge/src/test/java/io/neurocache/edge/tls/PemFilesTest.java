@@ -4,6 +4,7 @@ import static io.neurocache.edge.tls.CertificateFixtures.NOW;
 import static io.neurocache.edge.tls.CertificateFixtures.at;
 import static io.neurocache.edge.tls.CertificateFixtures.pair;
 import static io.neurocache.edge.tls.CertificateFixtures.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -162,14 +163,13 @@ final class PemFilesTest {
         Path key = write(directory, "key.pem", pair.keyText());
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
 
-        assertTrue(warnings(chain, key, NOW).getFirst().contains("expires in 0 hours"));
-        assertTrue(warnings(chain, key, NOW.plusSeconds(4)).getFirst().contains("expired at"));
-        assertTrue(
-                warnings(chain, key, NOW.minus(Duration.ofDays(9))).stream()
-                        .anyMatch(w -> w.contains("not valid yet")));
+        assertThat(warnings(chain, key, NOW).getFirst()).contains("expires in 0 hours");
+        assertThat(warnings(chain, key, NOW.plusSeconds(4)).getFirst()).contains("expired at");
+        assertThat(warnings(chain, key, NOW.minus(Duration.ofDays(9))))
+                .anyMatch(w -> w.contains("not valid yet"));
 
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
-        assertTrue(warnings(chain, key, NOW).stream().anyMatch(w -> w.contains("all users")));
+        assertThat(warnings(chain, key, NOW)).anyMatch(w -> w.contains("all users"));
     }
 
     private static List<String> warnings(Path chain, Path key, Instant now) throws Exception {
@@ -193,10 +193,10 @@ final class PemFilesTest {
     private void assertRejected(String chain, String key, String reason) {
         InvalidCertificateException refusal =
                 assertThrows(InvalidCertificateException.class, () -> load(chain, key));
-        assertTrue(String.valueOf(refusal.getMessage()).contains(reason), refusal.getMessage());
-        assertTrue(
-                String.valueOf(refusal.getMessage()).contains(directory.toString()),
-                refusal.getMessage());
+        assertThat(String.valueOf(refusal.getMessage())).as(refusal.getMessage()).contains(reason);
+        assertThat(String.valueOf(refusal.getMessage()))
+                .as(refusal.getMessage())
+                .contains(directory.toString());
     }
 
     /** Returns the older key format, which is in the octet string at the end of a PKCS#8 key. */

@@ -1,8 +1,8 @@
 package io.neurocache.edge.write;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Cluster.Outcome;
@@ -136,7 +136,7 @@ class OrderedPutTest {
 
         assertEquals(202, status(put));
         String body = put.get().body();
-        assertTrue(body.startsWith("{\"index\":11,\"pending\":[{\"node\":7,\"until\":\"20"), body);
+        assertThat(body).startsWith("{\"index\":11,\"pending\":[{\"node\":7,\"until\":\"20");
         assertEquals("new", rig.get(PATH).body());
     }
 

@@ -1,9 +1,9 @@
 package io.neurocache.edge.write;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.Purge.Target;
@@ -49,7 +49,7 @@ class PurgeBodyTest {
     /** The parser would keep it. */
     @Test
     void aLongFieldNameIsNotRead() {
-        assertTrue(rejected("{\"" + "a".repeat(600) + "\":1}").contains("Name length"));
+        assertThat(rejected("{\"" + "a".repeat(600) + "\":1}")).contains("Name length");
     }
 
     @Test
@@ -110,8 +110,8 @@ class PurgeBodyTest {
             return;
         }
         String said = rejected(body == null ? "" : body);
-        assertTrue(said.startsWith(message), said);
-        assertTrue(said.endsWith("."), said);
+        assertThat(said).startsWith(message);
+        assertThat(said).endsWith(".");
         assertEquals(1, said.lines().count(), said);
     }
 

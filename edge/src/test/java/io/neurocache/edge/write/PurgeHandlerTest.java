@@ -1,5 +1,6 @@
 package io.neurocache.edge.write;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -110,8 +111,8 @@ class PurgeHandlerTest {
             HttpResponse<String> hit = rig.get(PATH);
 
             assertEquals("v001", validated.body());
-            assertTrue(EdgeRig.status(validated).contains("fwd=stale; fwd-status=304"));
-            assertTrue(EdgeRig.status(hit).contains("hit"), EdgeRig.status(hit));
+            assertThat(EdgeRig.status(validated)).contains("fwd=stale; fwd-status=304");
+            assertThat(EdgeRig.status(hit)).contains("hit");
             assertEquals(2, origin.requests());
             assertEquals(1, rig.edge().counters().foundSoftPurged.sum());
         }
@@ -128,7 +129,7 @@ class PurgeHandlerTest {
 
             HttpResponse<String> stale = rig.get(PATH);
             assertEquals("v001", stale.body());
-            assertTrue(EdgeRig.status(stale).contains("hit; ttl=-1"), EdgeRig.status(stale));
+            assertThat(EdgeRig.status(stale)).contains("hit; ttl=-1");
             assertEquals(2, rig.edge().counters().stored.sum());
             assertEquals("v002", rig.get(PATH).body());
         }
@@ -161,10 +162,10 @@ class PurgeHandlerTest {
                 VirtualEdge rig = rig(origin)) {
             Rule rule = Rules.of(Glob.of("**"), List.of(origin.origin().address()));
             rig.edge().activate(new Routes(List.of(rule.with(RouteKey.SORT_QUERY, true))));
-            assertTrue(rig.ask("GET", "example.com", "/a?z=1&b=2").endsWith("v001"));
+            assertThat(rig.ask("GET", "example.com", "/a?z=1&b=2")).endsWith("v001");
 
             rig.cluster().apply(new Purge(target, List.of(name), false));
-            assertTrue(rig.ask("GET", "example.com", "/a?z=1&b=2").endsWith("v002"));
+            assertThat(rig.ask("GET", "example.com", "/a?z=1&b=2")).endsWith("v002");
         }
     }
 
@@ -274,8 +275,8 @@ class PurgeHandlerTest {
             rig.get("/cache/other");
             rig.cluster().missed();
 
-            assertTrue(EdgeRig.status(rig.get(PATH)).contains("fwd=uri-miss"));
-            assertTrue(EdgeRig.status(rig.get(PATH)).contains("hit"));
+            assertThat(EdgeRig.status(rig.get(PATH))).contains("fwd=uri-miss");
+            assertThat(EdgeRig.status(rig.get(PATH))).contains("hit");
             origin.fails();
             assertEquals(503, rig.get("/cache/other").statusCode());
             assertEquals(0, rig.edge().traffic().total().requests(List.of(Outcome.STALE)));
@@ -491,7 +492,7 @@ class PurgeHandlerTest {
             for (HttpResponse<String> answer : answers) {
                 assertEquals(503, answer.statusCode());
                 assertEquals("1", answer.headers().firstValue("Retry-After").orElse(""));
-                assertTrue(answer.body().startsWith("It failed. " + sentence), answer.body());
+                assertThat(answer.body()).startsWith("It failed. " + sentence);
             }
             assertEquals("v001", rig.get(PATH).body(), "the upload is dropped");
         }
@@ -517,7 +518,7 @@ class PurgeHandlerTest {
                 VirtualEdge rig = rig(origin)) {
             HttpResponse<String> unknown = rig.send("POST", "/purge", "{\"kyes\":[\"a\"]}");
             assertEquals(400, unknown.statusCode());
-            assertTrue(unknown.body().startsWith("Unknown field \"kyes\""), unknown.body());
+            assertThat(unknown.body()).startsWith("Unknown field \"kyes\"");
             assertEquals(400, rig.send("POST", "/purge", "").statusCode());
 
             HttpResponse<String> wrongMethod = rig.get("/purge");
@@ -577,9 +578,8 @@ class PurgeHandlerTest {
                                     PeerSet.Place.DEFAULT,
                                     PeerSet.Shields.NONE));
             // The cluster would reject a purge with this name.
-            assertTrue(
-                    rig.ask("POST", "localhost", "/page?\205", "Content-Length: 0")
-                            .startsWith("HTTP/1.1 200"));
+            assertThat(rig.ask("POST", "localhost", "/page?\205", "Content-Length: 0"))
+                    .startsWith("HTTP/1.1 200");
             rig.send("POST", "/page", "x");
             List<Purge> soon = rig.cluster().submitted();
             rig.passUntil(() -> !soon.isEmpty(), () -> "nothing is purged elsewhere");
@@ -620,7 +620,7 @@ class PurgeHandlerTest {
             }
             hold.countDown();
             assertEquals("v001", download.get().body());
-            assertTrue(EdgeRig.status(rig.get(PATH)).contains("; hit"));
+            assertThat(EdgeRig.status(rig.get(PATH))).contains("; hit");
         }
     }
 }

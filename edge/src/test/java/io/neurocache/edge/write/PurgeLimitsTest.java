@@ -1,9 +1,9 @@
 package io.neurocache.edge.write;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
@@ -110,7 +110,7 @@ class PurgeLimitsTest {
         for (String tags : List.of("x".repeat(CacheTag.MAX_TAG_CHARS + 1), "\u00fc", tooMany)) {
             origin.adds("Cache-Tags: " + tags + "\r\n");
             String status = EdgeRig.status(rig.get(PATH));
-            assertTrue(status.endsWith("detail=tags"), status);
+            assertThat(status).endsWith("detail=tags");
         }
         assertEquals(0, rig.edge().storage().objects());
     }
@@ -207,7 +207,7 @@ class PurgeLimitsTest {
         tags(900).forEach(this::purge);
         HttpResponse<String> late = rig.send("POST", "/purge", "{\"tags\":[\"x\"]}");
         assertEquals(503, late.statusCode());
-        assertTrue(late.body().contains("Nothing was changed"), late.body());
+        assertThat(late.body()).contains("Nothing was changed");
 
         Call waiting = rig.begin("POST", "/purge", "{\"tags\":[\"y\"]}");
         assertFalse(waiting.isDone());

@@ -1,5 +1,6 @@
 package io.neurocache.edge.write;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -151,7 +152,7 @@ class UploadCopiesIT {
         HttpResponse<String> put = edge(1).send("PUT", PATH, "new");
 
         assertEquals(503, put.statusCode());
-        assertTrue(put.body().contains("second copy"), put.body());
+        assertThat(put.body()).contains("second copy");
         Await.until(() -> edge(1).edge().storage().objects() == 0, () -> "still staged");
     }
 

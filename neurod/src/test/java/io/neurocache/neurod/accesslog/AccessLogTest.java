@@ -1,5 +1,6 @@
 package io.neurocache.neurod.accesslog;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -109,8 +110,8 @@ class AccessLogTest {
             }
             log.responseEnded(EndedResponse.to("/2"));
         }
-        assertTrue(Files.readString(renamed).contains(" /1 "));
-        assertTrue(Files.readString(file()).contains(" /2 "));
+        assertThat(Files.readString(renamed)).contains(" /1 ");
+        assertThat(Files.readString(file())).contains(" /2 ");
     }
 
     @Test
@@ -149,6 +150,6 @@ class AccessLogTest {
     void namesAFileThatCannotBeOpened() throws IOException {
         Files.writeString(directory.resolve("access logs (1)"), "");
         IOException exception = assertThrows(IOException.class, () -> open(Format.JSON));
-        assertTrue(exception.toString().contains("access logs (1)"), exception.toString());
+        assertThat(exception.toString()).contains("access logs (1)");
     }
 }

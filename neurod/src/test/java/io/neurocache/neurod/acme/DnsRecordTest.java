@@ -1,5 +1,6 @@
 package io.neurocache.neurod.acme;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -92,7 +93,9 @@ final class DnsRecordTest {
         IOException e =
                 assertThrows(IOException.class, () -> update(Action.PRESENT, "", "b3RoZXI=", 1));
 
-        assertTrue(String.valueOf(e.getMessage()).endsWith("not signed with the key"), e::toString);
+        assertThat(String.valueOf(e.getMessage()))
+                .as(e::toString)
+                .endsWith("not signed with the key");
     }
 
     private void update(Action action, String alias, String secret, int messages) throws Exception {

@@ -1,7 +1,7 @@
 package io.neurocache.neurod.admin;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -75,14 +75,14 @@ class DiagnosticsApiTest {
         LOG.info("first\nforged");
         LOG.warn("second", new IOException("the cause"));
         String all = text(api.logs(7, 0, Level.INFO));
-        assertTrue(all.contains(" INFO  n7 DiagnosticsApiTest first forged\""), all);
-        assertTrue(all.contains("second java.io.IOException: the cause"), all);
+        assertThat(all).contains(" INFO  n7 DiagnosticsApiTest first forged\"");
+        assertThat(all).contains("second java.io.IOException: the cause");
 
-        assertFalse(text(api.logs(7, 0, Level.WARN)).contains("first"));
+        assertThat(text(api.logs(7, 0, Level.WARN))).doesNotContain("first");
         long last = AdminJson.read(all, JsonNode.class).get("last").asLong();
-        assertFalse(text(api.logs(7, last, Level.INFO)).contains("second"));
+        assertThat(text(api.logs(7, last, Level.INFO))).doesNotContain("second");
         // A client that knows a later number has seen another process.
-        assertTrue(text(api.logs(7, last + 1000, Level.INFO)).contains("second"));
+        assertThat(text(api.logs(7, last + 1000, Level.INFO))).contains("second");
     }
 
     @Test

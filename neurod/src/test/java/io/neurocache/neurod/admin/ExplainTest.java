@@ -1,7 +1,7 @@
 package io.neurocache.neurod.admin;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -243,7 +243,7 @@ class ExplainTest {
                         Set.of(2),
                         rig.now().toEpochMilli(),
                         null);
-        assertTrue(explanation.text().contains(explanation.diagnosis().title()));
+        assertThat(explanation.text()).contains(explanation.diagnosis().title());
         return AdminJson.write(explanation.json());
     }
 
@@ -265,8 +265,8 @@ class ExplainTest {
             try (VirtualEdge rig = start(origins)) {
                 rig.get("/credential", "Cookie", "lang=de");
                 String json = explain(rig, origins, "/credential");
-                assertTrue(json.contains("had an unknown cookie"), json);
-                assertTrue(json.contains("pass-cookies: none"), json);
+                assertThat(json).contains("had an unknown cookie");
+                assertThat(json).contains("pass-cookies: none");
             }
         }
     }
@@ -292,10 +292,10 @@ class ExplainTest {
                     String json = explain(rig, origins, each.path());
                     assertEquals(each.code(), code(json), json);
                     String line = line(json);
-                    assertTrue(line.contains(each.suggestion()), json);
+                    assertThat(line).as(json).contains(each.suggestion());
                     assertEquals(each.suggestion().isEmpty(), line.isEmpty(), json);
-                    assertTrue(json.contains("{\"field\":\"" + each.field() + "\""), json);
-                    assertFalse(json.contains("secret"), json);
+                    assertThat(json).contains("{\"field\":\"" + each.field() + "\"");
+                    assertThat(json).doesNotContain("secret");
                 }
                 int asked = origin.requests().size();
                 CASES.forEach(each -> explain(rig, origins, each.path()));
@@ -345,8 +345,8 @@ class ExplainTest {
                 rig.get("/cart");
                 String json = explain(rig, origins, "/cart");
                 assertEquals("private", code(json));
-                assertTrue(json.contains("\"line\":\"\""), json);
-                assertFalse(json.contains("max-age"), json);
+                assertThat(json).contains("\"line\":\"\"");
+                assertThat(json).doesNotContain("max-age");
             }
         }
     }
@@ -381,7 +381,7 @@ class ExplainTest {
                 for (Map.Entry<String, Integer> each : Map.of("/off/x", 2, "/x", 9).entrySet()) {
                     String json = explain(rig, origins, each.getKey());
                     String line = "\"file\":\"" + file + "\",\"line\":" + each.getValue();
-                    assertTrue(json.contains(line), json);
+                    assertThat(json).contains(line);
                 }
             }
         }
@@ -409,7 +409,9 @@ class ExplainTest {
                                             () -> explain(rig, origins, word),
                                             word)
                                     .getMessage();
-                    assertTrue(String.valueOf(message).startsWith("enter a URL such as"), message);
+                    assertThat(String.valueOf(message))
+                            .as(message)
+                            .startsWith("enter a URL such as");
                 }
             }
         }
@@ -420,7 +422,7 @@ class ExplainTest {
         Origins origins = origins("origins: [{ pattern: '**', origin: 'http://127.0.0.1:1' }]");
         try (VirtualEdge rig = start(origins)) {
             String command = line(explain(rig, origins, "/{a,b}/[1-9999999]"));
-            assertTrue(command.startsWith("curl -so /dev/null -g 'http"), command);
+            assertThat(command).startsWith("curl -so /dev/null -g 'http");
         }
     }
 
@@ -438,7 +440,7 @@ class ExplainTest {
             var report = rig.edge().explain("http://shop.example/a", question);
             long now = rig.now().toEpochMilli();
             String text = new Explanation(report, "", 1, Set.of(1), Set.of(), now, null).text();
-            assertTrue(text.contains("Set-Cookie: a?2J="), text);
+            assertThat(text).contains("Set-Cookie: a?2J=");
         }
     }
 
@@ -450,8 +452,8 @@ class ExplainTest {
             assertEquals(502, rig.get("/shop/cart").statusCode());
             String json = explain(rig, origins, "/shop/cart");
             assertEquals("origin-failed", code(json));
-            assertTrue(json.contains("curl -i 'http://127.0.0.1:1/shop/cart'"), json);
-            assertTrue(json.contains("\"outcomes\":[\"error\"]"), json);
+            assertThat(json).contains("curl -i 'http://127.0.0.1:1/shop/cart'");
+            assertThat(json).contains("\"outcomes\":[\"error\"]");
             assertEquals("no-route", code(explain(rig, origins, "/other")));
             assertEquals("no-route", code(explain(rig, origins, "/cache/other")));
         }
@@ -481,18 +483,17 @@ class ExplainTest {
                             0,
                             null);
             String text = explanation.text();
-            assertTrue(
-                    text.contains(
+            assertThat(text)
+                    .contains(
                             """
                               rules       line 2, *.csv: ttl 1h; request-headers X-Key
                                           line 5, shop/**: allow 10.0.0.0/8
                                           line 6, **: origin http://localhost
-                            """),
-                    text);
+                            """);
             String json = AdminJson.write(explanation.json());
-            assertTrue(json.contains("\"keys\":{\"allow\":\"10.0.0.0/8\"}"), json);
+            assertThat(json).contains("\"keys\":{\"allow\":\"10.0.0.0/8\"}");
             String all = json + AdminJson.write(OriginsJson.routes(origins.routes()));
-            assertFalse(all.contains("SECRET"), all);
+            assertThat(all).doesNotContain("SECRET");
         }
     }
 
@@ -514,18 +515,17 @@ class ExplainTest {
                             0,
                             ExplainedForecast.of(forecast));
             String text = explanation.text();
-            assertTrue(
-                    text.contains(
+            assertThat(text)
+                    .contains(
                             """
                             The chance of a visit within its lifetime of 10 min is 25 %.
                             Not refreshed if it expired now: it is worth 0.30 visits, and the price is 0.50.
                             A request for it fetches these if they are stale:
                                 /a.css
-                            """),
-                    text);
+                            """);
             String json = AdminJson.write(explanation.json());
-            assertTrue(json.contains("\"forecast\":{\"lifetime_s\":600,\"chance\":0.25,"), json);
-            assertTrue(json.contains("\"decision\":\"below-price\""), json);
+            assertThat(json).contains("\"forecast\":{\"lifetime_s\":600,\"chance\":0.25,");
+            assertThat(json).contains("\"decision\":\"below-price\"");
         }
     }
 
@@ -552,7 +552,7 @@ class ExplainTest {
                     assertEquals("xx", rig.get("/video", "Range", "bytes=0-1").body());
                     String json = explain(rig, origins, "/video");
                     assertEquals("too-large", code(json), json);
-                    assertTrue(json.contains("--limit max-body=1MiB"), json);
+                    assertThat(json).contains("--limit max-body=1MiB");
                 }
             }
         }
@@ -579,7 +579,7 @@ class ExplainTest {
             try (VirtualEdge rig = start(origins)) {
                 assertEquals(502, rig.get("/page").statusCode());
                 String json = explain(rig, origins, "/page");
-                assertTrue(json.contains("curl -i '" + address + "/page'"), json);
+                assertThat(json).contains("curl -i '" + address + "/page'");
             }
         }
     }
@@ -608,12 +608,12 @@ class ExplainTest {
         Origins origins = origins(origin);
         try (VirtualEdge rig = start(origins)) {
             rig.get("/page");
-            assertTrue(explain(rig, origins, "/page").contains("the next request checks it"));
+            assertThat(explain(rig, origins, "/page")).contains("the next request checks it");
             origin.close();
             assertEquals("hello", rig.get("/page").body());
             String json = explain(rig, origins, "/page");
-            assertTrue(json.contains("served because the origin does not respond"), json);
-            assertTrue(json.contains("\"outcomes\":[\"origin\",\"stale\"]"), json);
+            assertThat(json).contains("served because the origin does not respond");
+            assertThat(json).contains("\"outcomes\":[\"origin\",\"stale\"]");
         }
     }
 
@@ -730,7 +730,7 @@ class ExplainTest {
         codes.addAll(
                 Set.of("method", "request-body", "interim", "removed", "put", "never-requested"));
         for (Storability.Reason reason : Storability.Reason.values()) {
-            assertTrue(codes.contains(reason.detail()), reason + " has no test");
+            assertThat(codes).as(reason + " has no test").contains(reason.detail());
         }
         String guide = Files.readString(GUIDE);
         codes.removeIf(code -> guide.contains("\n**`" + code + "`**"));

@@ -1,8 +1,7 @@
 package io.neurocache.neurod.admin;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.admin.AdminReply.Finding;
 import io.neurocache.cluster.admin.AdminReply.Fix;
@@ -138,7 +137,7 @@ class FindingsTest {
     }
 
     private static void assertHit(String response) {
-        assertTrue(response.contains("; hit"), response);
+        assertThat(response).contains("; hit");
     }
 
     @Test
@@ -152,23 +151,22 @@ class FindingsTest {
         Finding found = only();
         assertEquals(
                 "68 % of origin requests for shop.example come from 203.0.113.7", found.title());
-        assertTrue(
-                found.text()
-                        .startsWith("It mostly requests /search and calls itself \"PriceBot\"."));
+        assertThat(found.text())
+                .startsWith("It mostly requests /search and calls itself \"PriceBot\".");
         assertEquals(
                 List.of("rate-limit=60/1m --path=/search", "deny+=203.0.113.7"), commands(found));
         Fix limit = found.fixes().getFirst();
-        assertTrue(limit.saving().contains("up to 204 origin requests (68 %)"), limit::saving);
-        assertTrue(limit.risk().startsWith("Every address"), limit::risk);
+        assertThat(limit.saving()).contains("up to 204 origin requests (68 %)");
+        assertThat(limit.risk()).startsWith("Every address");
 
         apply(limit);
         repeat(60, SCRAPER, "/search?s=#", "User-Agent: PriceBot");
-        assertTrue(get(SCRAPER, "/search").startsWith("HTTP/1.1 429"));
+        assertThat(get(SCRAPER, "/search")).startsWith("HTTP/1.1 429");
         assertEquals(List.of("deny+=203.0.113.7"), commands(only()));
 
         apply(only().fixes().getFirst());
-        assertTrue(get(SCRAPER, "/").startsWith("HTTP/1.1 403"));
-        assertTrue(get(VISITOR, "/search").startsWith("HTTP/1.1 200"));
+        assertThat(get(SCRAPER, "/")).startsWith("HTTP/1.1 403");
+        assertThat(get(VISITOR, "/search")).startsWith("HTTP/1.1 200");
         assertEquals(List.of(), findings());
     }
 
@@ -193,8 +191,8 @@ class FindingsTest {
         assertEquals(List.of("deny+=2001:db8::/64"), commands(only()));
 
         apply(only().fixes().getFirst());
-        assertTrue(get("2001:db8::8", "/").startsWith("HTTP/1.1 403"));
-        assertTrue(get("192.0.2.1", "/").startsWith("HTTP/1.1 403"));
+        assertThat(get("2001:db8::8", "/")).startsWith("HTTP/1.1 403");
+        assertThat(get("192.0.2.1", "/")).startsWith("HTTP/1.1 403");
     }
 
     @Test
@@ -205,7 +203,7 @@ class FindingsTest {
 
         get("10.0.0.3", "/");
         assertEquals(List.of(), only().fixes());
-        assertTrue(only().text().contains("trusted-proxies"));
+        assertThat(only().text()).contains("trusted-proxies");
     }
 
     @Test
@@ -232,16 +230,16 @@ class FindingsTest {
                         "set-cookie=strip pass-cookies=none '--path=/category/**'"),
                 commands(only()));
 
-        assertTrue(only().fixes().getLast().risk().contains("any session ID or form token"));
+        assertThat(only().fixes().getLast().risk()).contains("any session ID or form token");
 
         apply(only().fixes().getLast());
         assertEquals(List.of(), findings());
-        assertTrue(get(VISITOR, "/category/c", "Cookie: session=alice").endsWith("for null"));
+        assertThat(get(VISITOR, "/category/c", "Cookie: session=alice")).endsWith("for null");
         String shared = get(SCRAPER, "/category/c");
         assertHit(shared);
-        assertFalse(shared.contains("ab=1"), shared);
-        assertTrue(get(VISITOR, "/category/staff").startsWith("HTTP/1.1 403"));
-        assertTrue(get(VISITOR, "/cart", "Cookie: session=alice").endsWith("for session=alice"));
+        assertThat(shared).doesNotContain("ab=1");
+        assertThat(get(VISITOR, "/category/staff")).startsWith("HTTP/1.1 403");
+        assertThat(get(VISITOR, "/cart", "Cookie: session=alice")).endsWith("for session=alice");
     }
 
     @ParameterizedTest
@@ -308,7 +306,7 @@ class FindingsTest {
         apply(only().fixes().getLast());
         get(VISITOR, "/app/account/me", "Cookie: session=alice");
         String ofGuest = get(SCRAPER, "/app/account/me");
-        assertTrue(ofGuest.endsWith("for null"), ofGuest);
+        assertThat(ofGuest).endsWith("for null");
         get(VISITOR, "/app/a");
         assertHit(get(VISITOR, "/app/a"));
     }
@@ -320,8 +318,8 @@ class FindingsTest {
         repeat(15, SCRAPER, "/api/a");
         repeat(15, SCRAPER, "/api/b");
         apply(only().fixes().getLast());
-        assertTrue(get(VISITOR, "/api/me", "X-Api-Key: alice").contains("alice"));
-        assertFalse(get(SCRAPER, "/api/me").contains("alice"));
+        assertThat(get(VISITOR, "/api/me", "X-Api-Key: alice")).contains("alice");
+        assertThat(get(SCRAPER, "/api/me")).doesNotContain("alice");
     }
 
     @Test
@@ -367,7 +365,7 @@ class FindingsTest {
         assertEquals(List.of("ignore-query+=fbclid 'ignore-query+=utm_*'"), commands(only()));
 
         apply(only().fixes().getFirst());
-        assertTrue(text.endsWith("ignore-query: [ref, fbclid, utm_*]"), text);
+        assertThat(text).endsWith("ignore-query: [ref, fbclid, utm_*]");
         get(VISITOR, "/?fbclid=a");
         assertHit(get(VISITOR, "/?utm_source=b&ref=c"));
         assertEquals(List.of(), findings());
@@ -411,10 +409,10 @@ class FindingsTest {
         assertHit(get(VISITOR, "/news/a"));
         for (String page : List.of("/news/mine", "/news/account")) {
             get(VISITOR, page, "Cookie: session=alice");
-            assertTrue(get(SCRAPER, page, "Cookie: session=bob").endsWith("for session=bob"));
+            assertThat(get(SCRAPER, page, "Cookie: session=bob")).endsWith("for session=bob");
         }
         rig.pass(Duration.ofMinutes(2));
-        assertFalse(get(VISITOR, "/news/a").contains("; hit"));
+        assertThat(get(VISITOR, "/news/a")).doesNotContain("; hit");
     }
 
     @Test
@@ -426,6 +424,6 @@ class FindingsTest {
 
         rig.pass(Duration.ofMinutes(2));
         assertHit(get(VISITOR, "/invoice?page=2"));
-        assertFalse(get(VISITOR, "/invoice?token=abc").contains("; hit"));
+        assertThat(get(VISITOR, "/invoice?token=abc")).doesNotContain("; hit");
     }
 }

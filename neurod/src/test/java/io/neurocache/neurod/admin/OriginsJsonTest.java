@@ -1,7 +1,7 @@
 package io.neurocache.neurod.admin;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.edge.address.OriginAddress;
@@ -22,15 +22,14 @@ class OriginsJsonTest {
                                 Rules.of(Glob.of("img/**"), List.of(one, two)),
                                 Rules.of(Glob.of("**"), List.of(two))));
         String json = AdminJson.write(OriginsJson.routes(routes));
-        assertTrue(
-                json.startsWith(
+        assertThat(json)
+                .startsWith(
                         """
                         {"routes":[{"pattern":"img/**","conditions":"","line":0,"preset":"",\
                         "keys":{"origin":"%1$s, %2$s"},"host":"","origins":["%1$s","%2$s"]}\
                         """
-                                .formatted(one, two)),
-                json);
-        assertTrue(json.contains("},{\"pattern\":\"**\","), json);
+                                .formatted(one, two));
+        assertThat(json).contains("},{\"pattern\":\"**\",");
         assertEquals("{\"routes\":[]}", AdminJson.write(OriginsJson.routes(Routes.NONE)));
     }
 }

@@ -1,7 +1,7 @@
 package io.neurocache.neurod.admin;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ class ProfileTest {
                 RecordingFile.readAllEvents(file).stream()
                         .map((RecordedEvent event) -> event.getEventType().getName())
                         .collect(Collectors.toSet());
-        assertTrue(types.contains("jdk.ExecutionSample"), types::toString);
+        assertThat(types).contains("jdk.ExecutionSample");
         assertFalse(
                 types.stream()
                         .anyMatch(

@@ -1,9 +1,8 @@
 package io.neurocache.neurod.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.HostPort;
 import java.io.IOException;
@@ -73,8 +72,8 @@ final class AcmeReaderTest {
     void explainsErrorsInAcme(String acme, String error) throws Exception {
         List<String> errors = errors("sites: { a.example: 'http://b' }\n" + acme);
 
-        assertTrue(errors.getFirst().contains(error), errors::toString);
-        assertFalse(errors.toString().contains("hunter2"), errors::toString);
+        assertThat(errors.getFirst()).as(errors::toString).contains(error);
+        assertThat(errors.toString()).doesNotContain("hunter2");
     }
 
     @Test
@@ -90,7 +89,7 @@ final class AcmeReaderTest {
         assertEquals(
                 new Acme.Rfc2136(new HostPort("ns1", 53), "k", "hmac-sha256", "hunter22", ""),
                 acme.dns());
-        assertFalse(acme.toString().contains("hunter22"));
+        assertThat(acme.toString()).doesNotContain("hunter22");
     }
 
     @ParameterizedTest
@@ -102,6 +101,6 @@ final class AcmeReaderTest {
         OriginsFile.parseShared(text, SharedFiles.DEFAULT, errors);
 
         String error = assertThrows(ConfigException.class, errors::throwIfAny).errors().getFirst();
-        assertTrue(error.endsWith("only name a program in /etc/neurocache/hooks"), error);
+        assertThat(error).endsWith("only name a program in /etc/neurocache/hooks");
     }
 }

@@ -1,9 +1,9 @@
 package io.neurocache.neurod.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
@@ -71,8 +71,8 @@ final class DefaultSiteTest {
         Routes old = read("sites: [{ hosts: '*', origin: 'http://a', ignore-query: x }]").routes();
         Routes next = read("sites: { a.example: 'http://a' }").routes().withFormer(old.keyRules());
 
-        assertTrue(old.keysOf("//a.example/?x=1").contains("//a.example/"));
-        assertTrue(next.keysOf("//a.example/?x=1").contains("//a.example/"));
+        assertThat(old.keysOf("//a.example/?x=1")).contains("//a.example/");
+        assertThat(next.keysOf("//a.example/?x=1")).contains("//a.example/");
     }
 
     @Test

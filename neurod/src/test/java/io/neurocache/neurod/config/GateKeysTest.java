@@ -1,11 +1,11 @@
 package io.neurocache.neurod.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.address.AddressRange;
@@ -130,7 +130,7 @@ final class GateKeysTest {
                 assertEquals("bald zurück, $5, " + field(page, "X-Request-Id"), page.body());
                 assertEquals("text/html; charset=utf-8", field(page, "Content-Type"));
             }
-            assertTrue(rig.ask("HEAD", "a", "/a").endsWith("\r\n\r\n"));
+            assertThat(rig.ask("HEAD", "a", "/a")).endsWith("\r\n\r\n");
             trouble = response(503, "", "its own");
             assertEquals("its own", rig.get("/b").body());
         }
@@ -162,7 +162,7 @@ final class GateKeysTest {
             trouble = response(404, FRESH + "ETag: \"1\"\r\n", "its own");
             assertEquals("gone", rig.get("/c").body());
             HttpResponse<String> hit = rig.get("/c");
-            assertTrue(field(hit, "Cache-Status").contains("hit"));
+            assertThat(field(hit, "Cache-Status")).contains("hit");
             assertEquals(
                     "gone no-store",
                     hit.body() + field(hit, "ETag") + " " + field(hit, "Cache-Control"));
@@ -408,9 +408,7 @@ final class GateKeysTest {
             assertEquals("/open/a for null", rig.send("POST", "/open/a", "", claims).body());
             origin.requests()
                     .forEach(request ->
-                            assertFalse(
-                                    request.fields().toString().contains("root"),
-                                    request.fields()::toString));
+                            assertThat(request.fields().toString()).doesNotContain("root"));
         }
     }
 
@@ -481,7 +479,7 @@ final class GateKeysTest {
             long now = rig.now().getEpochSecond();
             String early = signed("/a.pdf?v=1", now + 10, OLD_KEY);
             String late = signed("/a.pdf?v=1", now + 50, KEY);
-            assertTrue(rig.ask("GET", "files.example", early).endsWith("\n/a.pdf?v=1 for null"));
+            assertThat(rig.ask("GET", "files.example", early)).endsWith("\n/a.pdf?v=1 for null");
             rig.pass(Duration.ofSeconds(10));
             assertEquals(403, status(rig.ask("GET", "files.example", early)));
             assertEquals(206, status(rig.ask("GET", "files.example", late, "Range: bytes=0-1")));
@@ -489,7 +487,9 @@ final class GateKeysTest {
 
             for (String purged : List.of(early, "/a.pdf?v=1")) {
                 rig.send("POST", "/purge", "{\"keys\":[\"http://files.example" + purged + "\"]}");
-                assertFalse(rig.ask("GET", "files.example", late).contains("; hit"), purged);
+                assertThat(rig.ask("GET", "files.example", late))
+                        .as(purged)
+                        .doesNotContain("; hit");
             }
         }
     }
@@ -575,7 +575,7 @@ final class GateKeysTest {
             rig.ask("GET", "a.example", "/p");
             rig.ask("GET", "other.test", "/p");
             assertEquals(200, status(rig.ask("BAN", "a.example:8080", "/", field + ": .*")));
-            assertFalse(rig.ask("GET", "a.example", "/p").contains("; hit"));
+            assertThat(rig.ask("GET", "a.example", "/p")).doesNotContain("; hit");
             assertEquals(stays, rig.ask("GET", "other.test", "/p").contains("; hit"));
         }
     }
@@ -590,7 +590,7 @@ final class GateKeysTest {
         Route route = listed.route();
 
         assertFalse(route.mayPrefetch());
-        assertFalse(listed.rule().describe(listed.rule().keys()).contains(KEY));
+        assertThat(listed.rule().describe(listed.rule().keys())).doesNotContain(KEY);
     }
 
     @Test
@@ -603,7 +603,7 @@ final class GateKeysTest {
         String error =
                 String.valueOf(assertThrows(ConfigException.class, () -> read(text)).getMessage());
 
-        assertTrue(error.contains("origins.yaml:2") && error.contains("make it a site"), error);
+        assertThat(error).contains("origins.yaml:2").contains("make it a site");
     }
 
     @Test
@@ -613,7 +613,7 @@ final class GateKeysTest {
                 start(
                         "intercept-errors: on, headers: { 3xx: { location: /b } }",
                         "{ pattern: /a, respond: 301, error-page: down.html }")) {
-            assertTrue(rig.ask("GET", "a", "/a").contains("location: /b\r\n"));
+            assertThat(rig.ask("GET", "a", "/a")).contains("location: /b\r\n");
         }
     }
 
@@ -636,11 +636,11 @@ final class GateKeysTest {
 
     @Test
     void aSiteNeedsNoOriginToRespondAndTlsIsPreparedForAService() throws Exception {
-        assertTrue(
-                read("sites: [{ hosts: a.example, respond: 204, forward-auth: 'https://sso.example'"
-                                + " }]")
-                        .tlsSettings()
-                        .contains(TlsSettings.DEFAULT));
+        assertThat(
+                        read("sites: [{ hosts: a.example, respond: 204, forward-auth:"
+                                        + " 'https://sso.example' }]")
+                                .tlsSettings())
+                .contains(TlsSettings.DEFAULT);
     }
 
     @ParameterizedTest
@@ -690,7 +690,7 @@ final class GateKeysTest {
                                                                 + " }]"))
                                 .getMessage());
 
-        assertTrue(errors.contains("origins.yaml:1") && errors.contains(expected), errors);
-        assertFalse(errors.contains("hunter2"), errors);
+        assertThat(errors).contains("origins.yaml:1").contains(expected);
+        assertThat(errors).doesNotContain("hunter2");
     }
 }

@@ -1,9 +1,8 @@
 package io.neurocache.neurod.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.testing.Conversation;
@@ -67,7 +66,7 @@ class KeysAndOverridesTest {
                 assertEquals("lang=en; lang=de null", get(rig, "Cookie: lang=en; lang=de"));
             }
             assertEquals(4, origin.requests().size());
-            assertTrue(rig.ask("HEAD", "a", "/p").contains("Vary: Cookie, X-Device, RSC\r\n"));
+            assertThat(rig.ask("HEAD", "a", "/p")).contains("Vary: Cookie, X-Device, RSC\r\n");
 
             rig.send("POST", "/purge", "{\"keys\":[\"https://a/p\"]}");
             get(rig);
@@ -82,7 +81,7 @@ class KeysAndOverridesTest {
         try (VirtualEdge rig = VirtualEdge.start(folder, site(KEYS + ", ttl: 10s"))) {
             get(rig, "Cookie: lang=de");
             rig.pass(Duration.ofSeconds(11));
-            assertTrue(rig.ask("GET", "a", "/p", "Cookie: lang=de").contains("Cookie, X-Device"));
+            assertThat(rig.ask("GET", "a", "/p", "Cookie: lang=de")).contains("Cookie, X-Device");
             assertEquals("lang=de null", get(rig, "Cookie: lang=de"));
             assertEquals(2, origin.requests().size());
             assertEquals("lang=en null", get(rig, "Cookie: lang=en"));
@@ -98,8 +97,8 @@ class KeysAndOverridesTest {
             get(rig, "Cookie: lang=de");
             assertEquals(1, origin.requests().size());
             get(rig, "Cookie: lang=en");
-            assertTrue(
-                    rig.ask("GET", "a", "/p", "Cookie: lang=en").contains("Set-Cookie: lang=de"));
+            assertThat(rig.ask("GET", "a", "/p", "Cookie: lang=en"))
+                    .contains("Set-Cookie: lang=de");
         }
     }
 
@@ -162,7 +161,7 @@ class KeysAndOverridesTest {
         fields = "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT\r\nCache-Control: " + directives;
         try (VirtualEdge rig = VirtualEdge.start(folder, site("ignore-cache-control: " + keys))) {
             get(rig);
-            assertTrue(rig.ask("GET", "a", "/p").contains("Cache-Control: " + directives));
+            assertThat(rig.ask("GET", "a", "/p")).contains("Cache-Control: " + directives);
             assertEquals(requests, origin.requests().size());
         }
     }
@@ -199,9 +198,9 @@ class KeysAndOverridesTest {
         String keys = "ttl: 1h, routes: [{ path: '*.css', ignore-cache-control: private }]";
         try (VirtualEdge rig = VirtualEdge.start(folder, site(keys))) {
             rig.ask("GET", "a", "/cart;.css");
-            assertFalse(rig.ask("GET", "a", "/cart;.css").contains("; hit"));
+            assertThat(rig.ask("GET", "a", "/cart;.css")).doesNotContain("; hit");
             rig.ask("GET", "a", "/a.css");
-            assertTrue(rig.ask("GET", "a", "/a.css").contains("; hit"));
+            assertThat(rig.ask("GET", "a", "/a.css")).contains("; hit");
         }
     }
 
@@ -217,6 +216,6 @@ class KeysAndOverridesTest {
     void aValueThatCannotWorkIsAnError(String key, String message) {
         List<String> errors = assertThrows(ConfigException.class, () -> site(key)).errors();
 
-        assertTrue(errors.getFirst().contains(message), errors::toString);
+        assertThat(errors.getFirst()).as(errors::toString).contains(message);
     }
 }

@@ -1,8 +1,8 @@
 package io.neurocache.neurod.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.address.HostPort;
@@ -75,8 +75,8 @@ final class ListenersReaderTest {
     void rejectsAnInvalidListener(String listen, String reason) throws Exception {
         List<String> errors = errors("sites: { a.example: 'http://b' }\nlisten: " + listen);
 
-        assertTrue(errors.getFirst().startsWith("origins.yaml:2:"), errors::toString);
-        assertTrue(errors.getFirst().contains(reason), errors::toString);
+        assertThat(errors.getFirst()).as(errors::toString).startsWith("origins.yaml:2:");
+        assertThat(errors.getFirst()).as(errors::toString).contains(reason);
         assertEquals(
                 List.of(
                         "origins.yaml:1:1: listen is for sites; without any, use the flag"

@@ -1,9 +1,9 @@
 package io.neurocache.neurod.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.neurod.MarkdownFiles;
 import io.neurocache.neurod.config.EchoSite.Response;
@@ -62,7 +62,7 @@ class MigratingGuideTest {
     void eachServiceGetsItsRequests(String host, String target, String received) throws Exception {
         try (EchoSite site = site(host)) {
             Response response = site.get(target);
-            assertTrue(response.body().contains(received + "\n"), response::text);
+            assertThat(response.body()).as(response::text).contains(received + "\n");
             assertEquals(host, response.received("Host"));
         }
     }
@@ -151,7 +151,7 @@ class MigratingGuideTest {
             site.responds(status);
             site.store(target);
             String cacheStatus = String.valueOf(site.get(target).field("Cache-Status"));
-            assertTrue(cacheStatus.contains("; ttl=" + lifetime.toSeconds()), cacheStatus);
+            assertThat(cacheStatus).contains("; ttl=" + lifetime.toSeconds());
         }
     }
 

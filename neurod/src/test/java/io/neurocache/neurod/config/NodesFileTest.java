@@ -1,9 +1,9 @@
 package io.neurocache.neurod.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limit;
@@ -93,11 +93,9 @@ final class NodesFileTest {
                 "eu-west-1a",
                 read("nodes: [{ id: 1, raft: 'h:1', zone: eu-west-1a }]").list().getFirst().zone());
         for (String name : List.of("auto", "off", "'a b'", "''", "a".repeat(64))) {
-            assertTrue(
-                    errors("nodes: [{ id: 1, raft: 'h:1', zone: " + name + " }]")
-                            .getFirst()
-                            .contains("a zone has 1 to 63"),
-                    name);
+            assertThat(errors("nodes: [{ id: 1, raft: 'h:1', zone: " + name + " }]").getFirst())
+                    .as(name)
+                    .contains("a zone has 1 to 63");
         }
     }
 
@@ -114,8 +112,8 @@ final class NodesFileTest {
     @Test
     void limitsTheNumberOfNodesAndOfVoters() throws Exception {
         assertEquals(256, read(list(64, 192)).list().size());
-        assertTrue(errors(list(3, 254)).getFirst().contains("at most 256 nodes"));
-        assertTrue(errors(list(65, 0)).getFirst().contains("at most 64 nodes can vote"));
+        assertThat(errors(list(3, 254)).getFirst()).contains("at most 256 nodes");
+        assertThat(errors(list(65, 0)).getFirst()).contains("at most 64 nodes can vote");
     }
 
     @Test
@@ -147,7 +145,7 @@ final class NodesFileTest {
                 read(nodes + "timing: { election-timeout: 2s, lease: 30s }").timing());
         List<String> errors = errors(nodes + "timing: { election-timeout: 50ms, lease: 1h }");
         assertEquals(2, errors.size(), errors::toString);
-        assertTrue(errors.getFirst().endsWith("must be between 200ms and 1m"), errors::toString);
+        assertThat(errors.getFirst()).as(errors::toString).endsWith("must be between 200ms and 1m");
     }
 
     @Test
@@ -206,7 +204,7 @@ final class NodesFileTest {
     void rejectsAnInvalidStructure(String text, String reason) throws Exception {
         List<String> errors = errors(text);
 
-        assertTrue(errors.getFirst().contains(reason), errors::toString);
+        assertThat(errors.getFirst()).as(errors::toString).contains(reason);
     }
 
     static Nodes read(Path file) throws ConfigException {

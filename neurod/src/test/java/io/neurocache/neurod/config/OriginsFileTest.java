@@ -1,6 +1,7 @@
 package io.neurocache.neurod.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -221,7 +222,7 @@ final class OriginsFileTest {
     void rejectsAnInvalidRoute(String route, String reason) throws Exception {
         List<String> errors = errors("origins:\n  - " + route + "\n");
 
-        assertTrue(errors.getFirst().contains(reason), errors::toString);
+        assertThat(errors.getFirst()).as(errors::toString).contains(reason);
         assertTrue(errors.getFirst().matches("origins.yaml:[23]:\\d+: .*"), errors::toString);
     }
 
@@ -240,7 +241,7 @@ final class OriginsFileTest {
     void rejectsAnInvalidStructure(String text, String reason) throws Exception {
         List<String> errors = errors(text);
 
-        assertTrue(errors.getFirst().contains(reason), errors::toString);
+        assertThat(errors.getFirst()).as(errors::toString).contains(reason);
     }
 
     @Test
@@ -252,18 +253,18 @@ final class OriginsFileTest {
                 c: &c [*b, *b, *b, *b, *b, *b, *b, *b, *b]
                 """;
 
-        assertTrue(errors(bomb).getFirst().contains("anchors (&name) are not supported"));
+        assertThat(errors(bomb).getFirst()).contains("anchors (&name) are not supported");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"---\norigins: []\n---\norigins: []\n", "origins: []\n---\nx\n"})
     void rejectsASecondDocument(String text) throws Exception {
-        assertTrue(errors(text).getFirst().contains("only one YAML document is allowed"));
+        assertThat(errors(text).getFirst()).contains("only one YAML document is allowed");
     }
 
     @Test
     void rejectsDeepNesting() throws Exception {
-        assertTrue(errors("[".repeat(1000)).getFirst().startsWith("origins.yaml"));
+        assertThat(errors("[".repeat(1000)).getFirst()).startsWith("origins.yaml");
     }
 
     @Test
@@ -281,7 +282,7 @@ final class OriginsFileTest {
         assertEquals(
                 List.of("origins.yaml:2:3: character U+0007 is not allowed"),
                 errors("origins:\n  \u0007"));
-        assertTrue(errors("origins:\n\t- a\n").getFirst().startsWith("origins.yaml:2:1: "));
+        assertThat(errors("origins:\n\t- a\n").getFirst()).startsWith("origins.yaml:2:1: ");
     }
 
     @Test
@@ -309,7 +310,7 @@ final class OriginsFileTest {
         String errors =
                 errors("origins: [{ pattern: '*', origin: 'http://a', " + key + " }]").toString();
 
-        assertTrue(errors.contains(":1:") && !errors.contains("hunter2"), errors);
+        assertThat(errors).contains(":1:").doesNotContain("hunter2");
     }
 
     @Test
@@ -318,7 +319,7 @@ final class OriginsFileTest {
         for (String url :
                 List.of("ftp://a/secret", "https://me:secret@a/", "https://a/ secret", "secret")) {
             String error = errors(routes + url).getFirst();
-            assertTrue(error.contains("must be a URL") && !error.contains("secret"), error);
+            assertThat(error).contains("must be a URL").doesNotContain("secret");
         }
     }
 
@@ -327,8 +328,8 @@ final class OriginsFileTest {
         String error =
                 errors("origins: [{ pattern: '*', origin: 'http://me:secret@a' }]").getFirst();
 
-        assertTrue(error.contains("http://***@a"), error);
-        assertTrue(!error.contains("secret"), error);
+        assertThat(error).contains("http://***@a");
+        assertThat(error).doesNotContain("secret");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -467,7 +468,7 @@ class PrivatePagesTest {
             assertTrue(rig.get("/p").headers().firstValue("Set-Cookie").isPresent());
             get("Cookie", "id=a");
             HttpResponse<String> shared = rig.get("/p", "Cookie", "id=b");
-            assertTrue(status(shared).contains("hit"), status(shared));
+            assertThat(status(shared)).contains("hit");
             assertEquals(List.of(), shared.headers().allValues("Set-Cookie"));
             assertTrue(rig.get("/p").headers().firstValue("Set-Cookie").isPresent());
             rig.pass(Duration.ofSeconds(61));
@@ -554,7 +555,7 @@ class PrivatePagesTest {
         rig.pass(Duration.ofSeconds(61));
         assertEquals("page", get("Cookie", "id=2"));
         HttpResponse<String> next = rig.get("/p", "Cookie", "id=3");
-        assertTrue(status(next).contains("hit; ttl=60"), status(next));
+        assertThat(status(next)).contains("hit; ttl=60");
         assertEquals(List.of(NOBODY), next.headers().allValues("X-User"));
         assertEquals(List.of("id=1", NOBODY, "id=2", NOBODY), cookiesAtOrigin());
     }

@@ -1,8 +1,8 @@
 package io.neurocache.neurod.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.testing.Conversation;
@@ -116,7 +116,7 @@ class RouteCopiesTest {
         try (VirtualEdge rig = VirtualEdge.start(folder, site("allow: 127.0.0.1"))) {
             assertEquals("live 1", get(rig, HOST, "/p"));
             rig.edge().activate(Routes.NONE);
-            assertTrue(rig.ask("GET", HOST, "/p").startsWith("HTTP/1.1 404"));
+            assertThat(rig.ask("GET", HOST, "/p")).startsWith("HTTP/1.1 404");
         }
     }
 

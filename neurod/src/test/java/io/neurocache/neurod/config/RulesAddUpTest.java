@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -181,7 +182,7 @@ final class RulesAddUpTest {
                 route(site("", "{ path: /a, " + key + " }"), "/a").applied().getFirst();
         String shown = applied.rule().describe(applied.keys());
 
-        assertTrue(shown.startsWith("/a: ") && !shown.contains("hunter2"), shown);
+        assertThat(shown).startsWith("/a: ").doesNotContain("hunter2");
     }
 
     @Test
@@ -315,7 +316,7 @@ final class RulesAddUpTest {
         List<String> errors =
                 assertThrows(ConfigException.class, () -> site(keys, routes)).errors();
 
-        assertTrue(errors.getFirst().contains(message), errors::toString);
+        assertThat(errors.getFirst()).as(errors::toString).contains(message);
     }
 
     @Test
@@ -325,7 +326,7 @@ final class RulesAddUpTest {
                         + " 'http://a' }]";
         List<String> errors = assertThrows(ConfigException.class, () -> read(text)).errors();
 
-        assertTrue(errors.getFirst().contains("\"a/**\" needs an origin"), errors::toString);
+        assertThat(errors.getFirst()).as(errors::toString).contains("\"a/**\" needs an origin");
     }
 
     @Test
@@ -420,7 +421,7 @@ final class RulesAddUpTest {
 
         Fields sent = route(routes, "/").responseFields(200).apply(Fields.of("Vary", "Cookie"));
 
-        assertTrue(sent.all("Vary").containsAll(List.of("Cookie", "x-b")), sent::toString);
+        assertThat(sent.all("Vary")).as(sent::toString).containsAll(List.of("Cookie", "x-b"));
         assertEquals(change.contains("Origin"), sent.all("Vary").contains("Origin"));
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -200,7 +201,7 @@ final class SettingsTest {
         flag(port, "0.0.0.0:1234");
 
         assertFalse(read().isLoopbackOnly());
-        assertTrue(read().describe().contains(" raft-security=mtls "));
+        assertThat(read().describe()).contains(" raft-security=mtls ");
     }
 
     @ParameterizedTest
@@ -208,20 +209,24 @@ final class SettingsTest {
     void severalNodesMustBeGivenCredentialsBeyondLoopback(String address) throws Exception {
         String reason = "is not a loopback address; set --raft-secret-file";
         flag("--raft-listen", address);
-        assertTrue(read().describe().contains(" raft-security=mtls "), "one node needs no option");
+        assertThat(read().describe())
+                .as("one node needs no option")
+                .contains(" raft-security=mtls ");
         assertEquals(read().dataDirectory().resolve("secret"), read().secretFile());
 
         flag("--id", "1");
         flag("--config", file("n.yaml", "1: 127.0.0.1:7000\n2: 127.0.0.1:7001").toString());
-        assertTrue(
-                errors().getFirst().startsWith("--raft-listen: \"" + address), errors()::toString);
-        assertTrue(errors().getFirst().contains(reason), errors()::toString);
+        assertThat(errors().getFirst())
+                .as(errors()::toString)
+                .startsWith("--raft-listen: \"" + address);
+        assertThat(errors().getFirst()).as(errors()::toString).contains(reason);
 
         flags.clear();
         flag("--id", "2");
         flag("--config", file("n.yaml", "1: 127.0.0.1:7000\n2: \"" + address + "\"").toString());
-        assertTrue(
-                errors().getFirst().contains("n.yaml, node 2: \"" + address), errors()::toString);
+        assertThat(errors().getFirst())
+                .as(errors()::toString)
+                .contains("n.yaml, node 2: \"" + address);
         flag("--id", "1");
         assertEquals(2, read().nodes().size(), "the addresses of other nodes do not matter");
     }
@@ -254,7 +259,7 @@ final class SettingsTest {
                         "different")
                 .forEach((text, reason) -> {
                     environment.put("NEURO_SLAB", text);
-                    assertTrue(errors().getFirst().contains(reason), errors()::toString);
+                    assertThat(errors().getFirst()).as(errors()::toString).contains(reason);
                 });
     }
 
@@ -267,7 +272,7 @@ final class SettingsTest {
         flag("--raft-tls-cert", member.certificate().toString());
         flag("--raft-tls-key", member.key().toString());
         flag("--raft-tls-ca", member.authority().toString());
-        assertTrue(errors().getFirst().contains("set --raft-secret-file"), errors()::toString);
+        assertThat(errors().getFirst()).as(errors()::toString).contains("set --raft-secret-file");
 
         flag("--raft-secret-file", file("secret", "s".repeat(32)).toString());
         assertEquals(2, read().nodes().size());
@@ -342,7 +347,7 @@ final class SettingsTest {
     @Test
     void requiresADataDirectoryWithoutHome() throws Exception {
         environment.remove("HOME");
-        assertTrue(errors().getFirst().startsWith("--data-dir: required"));
+        assertThat(errors().getFirst()).startsWith("--data-dir: required");
 
         flag("--data-dir", "/data/../srv");
         assertEquals(Path.of("/srv"), read().dataDirectory());
@@ -395,7 +400,7 @@ final class SettingsTest {
                 read().log());
 
         flag("--log-level", "..=debug");
-        assertTrue(errors().getFirst().contains("is not a component name"));
+        assertThat(errors().getFirst()).contains("is not a component name");
     }
 
     @Test
@@ -412,7 +417,7 @@ final class SettingsTest {
     void prefetchBudgetIsAPercentage() {
         for (String text : List.of("25", "0.25", "-1%", "1001%", "thrifty")) {
             flag("--prefetch-budget", text);
-            assertTrue(errors().getFirst().endsWith("must be between 0% and 1000%"), text);
+            assertThat(errors().getFirst()).as(text).endsWith("must be between 0% and 1000%");
         }
     }
 
@@ -420,16 +425,13 @@ final class SettingsTest {
     void describesTheActiveConfigurationInOneLine() throws Exception {
         String line = read().describe();
 
-        assertTrue(line.startsWith("id=1 data-dir=/home/me/"), line);
-        assertTrue(
-                line.contains(
+        assertThat(line).startsWith("id=1 data-dir=/home/me/");
+        assertThat(line)
+                .contains(
                         " slab-size=1GiB eviction=ppo objective=hits prefetch-budget=25%"
-                                + " nodes=1 "),
-                line);
-        assertTrue(
-                line.contains(" raft-listen=127.0.0.1:7000 raft-security=mtls-or-anonymous "),
-                line);
-        assertTrue(line.contains(" edge-listen=127.0.0.1:8080 "), line);
-        assertTrue(line.contains(" idle-timeout=1m "), line);
+                                + " nodes=1 ");
+        assertThat(line).contains(" raft-listen=127.0.0.1:7000 raft-security=mtls-or-anonymous ");
+        assertThat(line).contains(" edge-listen=127.0.0.1:8080 ");
+        assertThat(line).contains(" idle-timeout=1m ");
     }
 }

@@ -1,7 +1,7 @@
 package io.neurocache.neurod.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,7 +67,7 @@ final class SharedFilesTest {
                         Files.createSymbolicLink(
                                 root.resolve("in.html"), known.resolve("a.html")))) {
             String errors = errors(text, path);
-            assertTrue(errors.contains("must be in " + known), errors);
+            assertThat(errors).contains("must be in " + known);
         }
         Path directory = Files.createSymbolicLink(known.resolve("out"), secret.resolveSibling("."));
         for (Path path :
@@ -76,7 +76,7 @@ final class SharedFilesTest {
                         directory.resolve("secret.html"),
                         directory.resolve("missing.html"))) {
             String errors = errors(text, path);
-            assertTrue(errors.contains("is a link to a file outside " + known), errors);
+            assertThat(errors).contains("is a link to a file outside " + known);
         }
     }
 
@@ -95,6 +95,6 @@ final class SharedFilesTest {
 
         String errors = errors(ERROR_PAGE, Files.createSymbolicLink(known.resolve("a.html"), key));
 
-        assertTrue(errors.contains("must be a file named *.html"), errors);
+        assertThat(errors).contains("must be a file named *.html");
     }
 }

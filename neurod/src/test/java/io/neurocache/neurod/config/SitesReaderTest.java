@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -63,7 +64,7 @@ final class SitesReaderTest {
     void theHabitsOfOtherServersGetAHint(String site, String hint) {
         String text = "sites:\n  a.example: " + site;
         String error = String.valueOf(assertThrows(Exception.class, () -> read(text)).getMessage());
-        assertTrue(error.contains(hint), error);
+        assertThat(error).contains(hint);
     }
 
     private Path write(String text) throws IOException {
@@ -158,17 +159,16 @@ final class SitesReaderTest {
                     """
                             .replace("FIRST", first));
         }
-        assertTrue(
-                errors(
-                                """
-                                origins:
-                                  - { pattern: "img/**", origin: http://a }
-                                  - { pattern: "/img/a/*", host: a.example, origin: http://b }
-                                """)
-                        .getFirst()
-                        .startsWith(
-                                "origins.yaml:3: origin of the route for \"/img/a/*\" is never"
-                                        + " used"));
+        assertThat(
+                        errors(
+                                        """
+                                        origins:
+                                          - { pattern: "img/**", origin: http://a }
+                                          - { pattern: "/img/a/*", host: a.example, origin: http://b }
+                                        """)
+                                .getFirst())
+                .startsWith(
+                        "origins.yaml:3: origin of the route for \"/img/a/*\" is never" + " used");
     }
 
     @ParameterizedTest
@@ -188,20 +188,16 @@ final class SitesReaderTest {
                         + expression
                         + "' }] }]";
         String error = errors(file).getFirst();
-        assertTrue(error.endsWith("is a regular expression; patterns are like " + pattern), error);
+        assertThat(error).endsWith("is a regular expression; patterns are like " + pattern);
     }
 
     @Test
     void theErrorsOfPortsSayWhatIsAccepted() throws Exception {
         String site = "sites: { a.example: http://a }\n";
-        assertTrue(
-                errors(site + "listen: [{ http: 80a }]")
-                        .getFirst()
-                        .endsWith("must be a port such as 443, or ADDRESS:PORT"));
-        assertTrue(
-                errors("sites: { \"a.example:8080\": http://a }")
-                        .getFirst()
-                        .endsWith("must be a host name without a port"));
+        assertThat(errors(site + "listen: [{ http: 80a }]").getFirst())
+                .endsWith("must be a port such as 443, or ADDRESS:PORT");
+        assertThat(errors("sites: { \"a.example:8080\": http://a }").getFirst())
+                .endsWith("must be a host name without a port");
     }
 
     @Test
@@ -312,7 +308,7 @@ final class SitesReaderTest {
                 """;
         OriginSite site = match(read(text), "x.a.example", "").originGroup().site();
         assertEquals("a.example", site.healthHost());
-        assertTrue(site.tls().toString().endsWith("cert CN=edge.example"), site.tls()::toString);
+        assertThat(site.tls().toString()).endsWith("cert CN=edge.example");
         assertEquals(site, match(read(text), "a.example", "").originGroup().site());
 
         OriginSite other = match(read(text), "a.example", "b").originGroup().site();
@@ -341,7 +337,7 @@ final class SitesReaderTest {
                         + tls
                         + " } }]";
         String errors = errors(site).toString();
-        assertTrue(errors.contains("origins.yaml:1:") && errors.contains(error), errors);
+        assertThat(errors).contains("origins.yaml:1:").contains(error);
     }
 
     @ParameterizedTest
@@ -373,10 +369,8 @@ final class SitesReaderTest {
         assertTrue(
                 Objects.requireNonNull(read(site.formatted("ca.pem")).sites().find("a.example"))
                         .needsClientCertificate());
-        assertTrue(
-                errors(site.formatted("cert.pem"))
-                        .getFirst()
-                        .endsWith("is not a certificate authority"));
+        assertThat(errors(site.formatted("cert.pem")).getFirst())
+                .endsWith("is not a certificate authority");
         assertEquals(
                 List.of(
                         "origins.yaml:1:49: client-ca needs https, where clients have certificates;"
@@ -398,12 +392,10 @@ final class SitesReaderTest {
                 directory.resolve("hosts/_.a.example.pem"),
                 Objects.requireNonNull(origins.certificates().find("b.a.example")).certificate());
         String wrong = errors("sites: [{ hosts: a.example, origin: 'http://b'" + files).getFirst();
-        assertTrue(
-                wrong.endsWith("hosts/_.a.example.pem is for *.a.example, not for a.example"),
-                wrong);
+        assertThat(wrong).endsWith("hosts/_.a.example.pem is for *.a.example, not for a.example");
         String missing =
                 errors("sites: [{ hosts: a, origin: 'http://b', cert: no.pem }]").getFirst();
-        assertTrue(missing.endsWith("no.pem: no such file"), missing);
+        assertThat(missing).endsWith("no.pem: no such file");
         assertEquals(
                 List.of("origins.yaml:1:41: key requires cert"),
                 errors("sites: [{ hosts: a, origin: 'http://b', key: no.pem }]"));
@@ -524,7 +516,7 @@ final class SitesReaderTest {
     void rejectsInvalidRules(String rule, String message) throws Exception {
         List<String> errors = errors("sites: [{ hosts: a, origin: 'http://b', " + rule + " }]");
         assertEquals(1, errors.size(), errors::toString);
-        assertTrue(errors.getFirst().contains(message), errors.getFirst());
+        assertThat(errors.getFirst()).contains(message);
     }
 
     @ParameterizedTest
@@ -690,7 +682,7 @@ final class SitesReaderTest {
     void rejectsAnInvalidSite(String text, String reason) throws Exception {
         List<String> errors = errors(text);
 
-        assertTrue(errors.getFirst().contains(reason), errors::toString);
+        assertThat(errors.getFirst()).as(errors::toString).contains(reason);
     }
 
     @ParameterizedTest

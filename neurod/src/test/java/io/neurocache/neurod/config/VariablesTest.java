@@ -1,9 +1,8 @@
 package io.neurocache.neurod.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Template;
 import java.nio.file.Path;
@@ -69,8 +68,8 @@ final class VariablesTest {
     void anErrorShowsTheVariableAndNotItsValue() {
         String error = error(OWN, "sites: [{ hosts: a, origin: 'http://b', cache: '${PATH}' }]");
 
-        assertTrue(error.startsWith("origins.yaml:1:48: cache \"${PATH}\": must be"), error);
-        assertFalse(error.contains(System.getenv("PATH")), error);
+        assertThat(error).startsWith("origins.yaml:1:48: cache \"${PATH}\": must be");
+        assertThat(error).doesNotContain(System.getenv("PATH"));
     }
 
     @Test
@@ -81,6 +80,6 @@ final class VariablesTest {
         OriginsFile.parseShared(text, SharedFiles.DEFAULT, errors);
 
         String error = assertThrows(ConfigException.class, errors::throwIfAny).errors().getFirst();
-        assertTrue(error.endsWith("names start with NEURO_VAR_"), error);
+        assertThat(error).endsWith("names start with NEURO_VAR_");
     }
 }

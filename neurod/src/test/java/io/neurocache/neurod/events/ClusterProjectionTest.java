@@ -1,9 +1,9 @@
 package io.neurocache.neurod.events;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.edge.address.OriginAddress;
@@ -104,7 +104,7 @@ class ClusterProjectionTest {
         assertEquals("lru", two.get("action"));
         assertEquals(List.of(3L), two.get("misses"));
 
-        assertTrue(text(projection).contains("\"stats\":{\"a\":[1,{\"b\":null}]}"));
+        assertThat(text(projection)).contains("\"stats\":{\"a\":[1,{\"b\":null}]}");
 
         apply(2, "node-up", "\"id\":3,\"addr\":\"\",\"version\":\"\"");
         assertEquals(List.of(), view(2).get("misses"));
@@ -136,7 +136,7 @@ class ClusterProjectionTest {
         apply(2, "slab", "\"cells\":4,\"base\":0,\"occ\":[1,2,3,4],\"cls\":[64,64,0,-1]");
         apply(2, "slab", "\"cells\":4,\"base\":1,\"occ\":[9,8],\"cls\":[128,128]");
         String expected = "\"slab\":{\"cells\":4,\"occ\":[1,9,8,4],\"cls\":[64,128,128,-1]}";
-        assertTrue(text(projection).contains(expected), text(projection));
+        assertThat(text(projection)).contains(expected);
     }
 
     @ParameterizedTest

@@ -1,8 +1,7 @@
 package io.neurocache.neurod.events;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.netty.channel.DefaultEventLoop;
@@ -177,10 +176,10 @@ class NodeEventsTest {
         for (String line : lines) {
             assertEquals(List.of(), schema.lineErrors(line), line);
         }
-        assertTrue(lines.stream().anyMatch(line -> line.contains("\"node\":2,\"src\":41,")));
+        assertThat(lines).anyMatch(line -> line.contains("\"node\":2,\"src\":41,"));
         // The purge before the start was published by the previous process.
         assertEquals(1, lines.stream().filter(line -> line.contains("\"type\":\"purge\"")).count());
-        assertFalse(lines.stream().anyMatch(line -> line.contains("\"count\":3,\"index\"")));
+        assertThat(lines).noneMatch(line -> line.contains("\"count\":3,\"index\""));
         var next = new EventArchive(journal, 1, Clock.systemUTC());
         assertEquals(
                 Set.of(

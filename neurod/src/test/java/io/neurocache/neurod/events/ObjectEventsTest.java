@@ -1,7 +1,7 @@
 package io.neurocache.neurod.events;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -57,8 +57,8 @@ class ObjectEventsTest {
                             ? assertInstanceOf(List.class, event.get("names")).getFirst()
                             : event.get("key");
             assertEquals(key, found, event.type());
-            assertFalse(event.members().contains("\n"), event.members());
-            assertFalse(event.members().contains("\r"), event.members());
+            assertThat(event.members()).doesNotContain("\n");
+            assertThat(event.members()).doesNotContain("\r");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.events;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -392,9 +393,9 @@ class PeerEventSyncTest {
         single.node.publish(new EventBody.Annotation("next"));
         single.tick();
         String first = single.replyTo(999_999);
-        assertTrue(first.startsWith("{\"behind\":999999,\"reached\":1000000,"), first);
-        assertTrue(first.endsWith("\"lines\":[]}"), "the event is skipped");
-        assertTrue(single.replyTo(1_000_000).contains("next"), "later events are sent");
+        assertThat(first).startsWith("{\"behind\":999999,\"reached\":1000000,");
+        assertThat(first).as("the event is skipped").endsWith("\"lines\":[]}");
+        assertThat(single.replyTo(1_000_000)).as("later events are sent").contains("next");
     }
 
     @Test
@@ -409,7 +410,7 @@ class PeerEventSyncTest {
         for (int i = 0; i < 3; i++) {
             String reply = single.replyTo(after);
             assertTrue(reply.getBytes(UTF_8).length <= 256 << 10, "fits into a frame");
-            assertTrue(reply.contains("\\\"" + i + "\\\\\\\""), "of event " + i);
+            assertThat(reply).as("of event " + i).contains("\\\"" + i + "\\\\\\\"");
             after++;
         }
     }
@@ -518,7 +519,7 @@ class PeerEventSyncTest {
         assertEquals(
                 "{\"behind\":999999,\"reached\":999999,\"lines\":[]}", single.replyTo(999_999));
         // By now the journal has the node-up event of n2.
-        assertTrue(single.replyTo(999_999).contains("node-up"));
+        assertThat(single.replyTo(999_999)).contains("node-up");
         assertEquals("{\"behind\":-1,\"reached\":1000000,\"lines\":[]}", single.replyTo(-1));
     }
 }

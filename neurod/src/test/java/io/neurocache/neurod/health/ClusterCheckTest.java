@@ -1,7 +1,7 @@
 package io.neurocache.neurod.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.edge.testing.StandaloneCluster;
@@ -57,13 +57,13 @@ class ClusterCheckTest {
     @Test
     void damagedDataIsNotReplacedWithoutALeader() {
         String message = findings(NodeStatus.REPAIRING, 0, 9, List.of()).getFirst().message();
-        assertTrue(message.contains("needs a leader"), message);
+        assertThat(message).contains("needs a leader");
     }
 
     @Test
     void aNewClusterNeedsAllNodesAndLaterAMajority() {
-        assertTrue(findings("follower", 0, 0, List.of()).getFirst().hint().contains("all voters"));
-        assertTrue(findings("follower", 0, 9, List.of()).getFirst().hint().contains("a majority"));
+        assertThat(findings("follower", 0, 0, List.of()).getFirst().hint()).contains("all voters");
+        assertThat(findings("follower", 0, 9, List.of()).getFirst().hint()).contains("a majority");
     }
 
     @Test

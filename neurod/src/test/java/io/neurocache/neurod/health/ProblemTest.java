@@ -1,7 +1,7 @@
 package io.neurocache.neurod.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.admin.AdminJson;
 import java.io.IOException;
@@ -21,13 +21,13 @@ class ProblemTest {
     @EnumSource
     void everySeverityHasAnAlertRuleForAllKinds(Problem.Severity severity) throws IOException {
         String rule = "expr: neurocache_problems{severity=" + AdminJson.write(severity) + "} > 0\n";
-        assertTrue(document("monitoring/alerts.yaml").contains(rule), rule);
+        assertThat(document("monitoring/alerts.yaml")).as(rule).contains(rule);
     }
 
     @ParameterizedTest
     @EnumSource
     void everyKindIsDocumented(Finding.Kind kind) throws IOException {
-        assertTrue(document("reference/metrics.md").contains("`" + kind.text() + "`"));
+        assertThat(document("reference/metrics.md")).contains("`" + kind.text() + "`");
     }
 
     @Test

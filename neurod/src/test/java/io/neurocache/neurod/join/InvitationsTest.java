@@ -1,5 +1,6 @@
 package io.neurocache.neurod.join;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -144,7 +145,7 @@ final class InvitationsTest {
         invitations.add("the-secret", HOUR, 2);
         redeem("the-secret", "the-node");
 
-        assertFalse(((Content.Value) stored).bytes().text().contains("the-"));
+        assertThat(((Content.Value) stored).bytes().text()).doesNotContain("the-");
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.neurocache.neurod.models;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.Sha256;
 import io.neurocache.cluster.protocol.Content;
@@ -77,7 +77,7 @@ class ModelsTest {
                 models.activate(value(file));
                 assertEquals(before, chance(models));
                 assertEquals(name, models.name());
-                assertTrue(models.problem().startsWith("cannot "), models::problem);
+                assertThat(models.problem()).startsWith("cannot ");
             }
             models.activate(new Content.Absent());
             assertEquals("", models.problem());

@@ -1,9 +1,9 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.Sha256;
 import io.neurocache.cluster.admin.AdminJson;
@@ -283,8 +283,8 @@ class AccessIT {
         Map<String, String> other =
                 Map.of("NEURO_TIMEOUT", "1m", "XDG_STATE_HOME", folder.resolve("other").toString());
 
-        assertTrue(node.neuroctl(owner, 0, "get", "neurocache/tokens", raft).contains("purge"));
-        assertTrue(node.neuroctl(owner, 0, "ui", raft).contains("/ui/#code=nc_"));
+        assertThat(node.neuroctl(owner, 0, "get", "neurocache/tokens", raft)).contains("purge");
+        assertThat(node.neuroctl(owner, 0, "ui", raft)).contains("/ui/#code=nc_");
         node.neuroctl(other, 0, "put", "alpha", "123", raft);
         node.neuroctl(other, 5, "get", "neurocache/tokens", raft);
     }

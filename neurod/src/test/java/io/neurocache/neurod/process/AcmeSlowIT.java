@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -118,7 +119,7 @@ class AcmeSlowIT {
         }
         // The certificate is there from the start, without the authority.
         try (NeurodProcess node = NeurodProcess.start(data, "--origins", file)) {
-            assertFalse(node.log().contains("a development certificate for [" + HOST), node::log);
+            assertThat(node.log()).doesNotContain("a development certificate for [" + HOST);
             assertEquals(0, issued(node));
         }
     }
@@ -209,7 +210,7 @@ class AcmeSlowIT {
                                 "present _acme-challenge.example.com.",
                                 "cleanup _acme-challenge.example.com."),
                         Files.readAllLines(calls).subList(0, 2));
-                assertFalse(node.log().contains(hmac), node::log);
+                assertThat(node.log()).doesNotContain(hmac);
             }
         }
     }

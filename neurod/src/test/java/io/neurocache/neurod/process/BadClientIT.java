@@ -1,5 +1,6 @@
 package io.neurocache.neurod.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -78,7 +79,7 @@ class BadClientIT {
         try (RawConnection client = new RawConnection(node.address(), SMALL_BUFFER)) {
             client.send("GET " + path + " HTTP/1.1", "Host: 127.0.0.1:" + node.port(), "");
             String head = client.readHead();
-            assertTrue(head.startsWith("HTTP/1.1 200"), head);
+            assertThat(head).startsWith("HTTP/1.1 200");
             client.read(1000);
             assertArrayEquals(BIG, node.get(path).body(), "another client");
             long growth = node.metric("memory_anonymous_bytes") - before;
@@ -120,7 +121,7 @@ class BadClientIT {
             client.send("GET /big HTTP/1.1", "Host: 127.0.0.1");
             String response = client.readToEnd();
             System.out.println("incomplete request: " + response.lines().toList());
-            assertTrue(response.startsWith("HTTP/1.1 408"), response);
+            assertThat(response).startsWith("HTTP/1.1 408");
         }
     }
 

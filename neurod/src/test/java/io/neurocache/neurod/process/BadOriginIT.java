@@ -1,5 +1,6 @@
 package io.neurocache.neurod.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -60,9 +61,11 @@ class BadOriginIT {
             node.stop();
             node.complaints().forEach(System.out::println);
             String warning = "WARN  n1 FailureLog origin " + origin.address().hostAndPort();
-            assertTrue(node.log().contains(warning), "the log describes the failure of the origin");
-            assertTrue(node.complaints().stream().noneMatch(line -> line.contains(" ERROR ")));
-            assertTrue(node.complaints().stream().noneMatch(line -> line.contains("LEAK")));
+            assertThat(node.log())
+                    .as("the log describes the failure of the origin")
+                    .contains(warning);
+            assertThat(node.complaints()).noneMatch(line -> line.contains(" ERROR "));
+            assertThat(node.complaints()).noneMatch(line -> line.contains("LEAK"));
         }
     }
 

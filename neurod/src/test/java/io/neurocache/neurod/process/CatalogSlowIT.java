@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -61,9 +62,8 @@ class CatalogSlowIT {
                 "{\"objects\":4,\"edges\":[1,2,3],\"complete\":true,\"missing_nodes\":[]}",
                 get(cluster, "/admin/purge?prefix=g/").replaceFirst("\"bytes\":\\d+,", ""));
         assertEquals(2, cluster.node(1).catalog().getLast().edges().size());
-        assertTrue(
-                get(cluster, "/admin/explain?url=/cache/g/1")
-                        .contains("{\"id\":3,\"stored\":true}"));
+        assertThat(get(cluster, "/admin/explain?url=/cache/g/1"))
+                .contains("{\"id\":3,\"stored\":true}");
 
         countsRequests(cluster);
         addsUpTheTraffic(cluster);
@@ -146,7 +146,7 @@ class CatalogSlowIT {
         }
         awaitListing(cluster, "prefix=g/", "g/0[2, 3] [1]");
         assertEquals(List.of(1), traffic(cluster, "").missingNodes());
-        assertTrue(get(cluster, "/admin/object?key=none").endsWith("[1] did not reply."));
+        assertThat(get(cluster, "/admin/object?key=none")).endsWith("[1] did not reply.");
         awaitEdges(cluster, "{h0=[1], h1=[2]}");
         cluster.restart(0).awaitReady();
         awaitEdges(cluster, "{h0=[], h1=[2]}");

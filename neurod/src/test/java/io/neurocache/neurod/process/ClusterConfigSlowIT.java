@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -61,7 +62,7 @@ class ClusterConfigSlowIT {
             }
 
             String conflict = apply(cluster.node(0), file(blue), 1, 412);
-            assertTrue(conflict.startsWith("Another version"), conflict);
+            assertThat(conflict).startsWith("Another version");
             assertEquals(
                     "origins.yaml:1:1: unknown key \"site\" (did you mean \"sites\"?)",
                     apply(cluster.node(0), "site: x", 2, 400).lines().findFirst().orElse(""));
@@ -97,7 +98,7 @@ class ClusterConfigSlowIT {
                     text(
                             asked,
                             "/admin/config?site=*&path=/offers&set=set-cookie=strip+pass-cookies=none");
-            assertTrue(fixed.contains(" # the shop\n"), fixed);
+            assertThat(fixed).contains(" # the shop\n");
             apply(asked, fixed, 3, 200);
             cluster.await(
                     () ->

@@ -1,8 +1,8 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
@@ -98,7 +98,7 @@ class ClusterSlowIT {
             cluster.node(1).kill();
 
             last.await(() -> !NeurodCluster.isHealthy(last), "the node knows no leader");
-            assertTrue(health(last).contains("\"reason\":\"no leader is known\""));
+            assertThat(health(last)).contains("\"reason\":\"no leader is known\"");
             last.await(() -> health(last).contains("\"no-leader"), "the problem is listed");
             assertEquals(200, last.get("/health").statusCode());
             // Objects without an origin cannot be revalidated by a partitioned edge.

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -158,7 +159,7 @@ class CrashSlowIT {
             HttpResponse<byte[]> response = node.get(key);
             assertEquals(200, response.statusCode(), key);
             String status = response.headers().firstValue("Cache-Status").orElse("");
-            assertTrue(status.contains("hit"), () -> key + ": " + status);
+            assertThat(status).as(() -> key + ": " + status).contains("hit");
             String found = Bytes.hash(response.body());
             boolean isNew = found.equals(unanswered.get(key));
             assertTrue(isNew || found.equals(entry.getValue()), () -> key + " has another body");
@@ -242,9 +243,9 @@ class CrashSlowIT {
             HttpResponse<byte[]> response = node.get(key);
             assertEquals(200, response.statusCode(), key);
             Set<String> possible = sent.getOrDefault(key, Set.of());
-            assertTrue(
-                    possible.contains(Bytes.hash(response.body())),
-                    () -> key + " has another body");
+            assertThat(possible)
+                    .as(() -> key + " has another body")
+                    .contains(Bytes.hash(response.body()));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -147,11 +148,10 @@ class DashboardIT {
             String link =
                     address.replace("127.0.0.2", "https://neurocache-ui.ip-127-0-0-2.invalid");
             for (String text : List.of(node.log(), node.neuroctl(Path.of(data), 0, "ui"))) {
-                assertTrue(text.contains(link + "/ui/#code=nc_"), text);
-                assertTrue(
-                        text.replaceAll("\\s+", " ")
-                                .contains("\"127.0.0.2 neurocache-ui.ip-127-0-0-2.invalid\""),
-                        text);
+                assertThat(text).contains(link + "/ui/#code=nc_");
+                assertThat(text.replaceAll("\\s+", " "))
+                        .as(text)
+                        .contains("\"127.0.0.2 neurocache-ui.ip-127-0-0-2.invalid\"");
             }
         }
     }
@@ -184,7 +184,7 @@ class DashboardIT {
                                     .POST(BodyPublishers.noBody()));
             assertEquals(204, signedIn.statusCode());
             String cookie = field(signedIn, "set-cookie");
-            assertTrue(cookie.contains("; HttpOnly") && cookie.contains("; SameSite=Strict"));
+            assertThat(cookie).contains("; HttpOnly").contains("; SameSite=Strict");
             String[] session = {
                 "Cookie",
                 cookie.substring(0, cookie.indexOf(';')),
@@ -250,13 +250,13 @@ class DashboardIT {
                                     request(follower, "/admin/raft?to=leader"),
                                     "{\"id\":1,\"op\":\"dance\"}"));
             assertEquals(400, unknown.statusCode());
-            assertTrue(text(unknown).contains("unknown \"op\""), () -> text(unknown));
+            assertThat(text(unknown)).contains("unknown \"op\"");
             HttpResponse<byte[]> nobody =
                     send(
                             command(
                                     request(follower, "/admin/raft?to=leader"),
                                     "{\"id\":1,\"op\":\"removeMember\",\"member\":9}"));
-            assertTrue(text(nobody).contains("\"error\""), () -> text(nobody));
+            assertThat(text(nobody)).contains("\"error\"");
         }
     }
 
@@ -273,9 +273,9 @@ class DashboardIT {
                     "the object is among the most requested");
             HttpResponse<byte[]> object = send(request(node, "/admin/object?key=a" + PATIENT));
             assertEquals(200, object.statusCode());
-            assertTrue(text(object).contains("\"size\":5000"), () -> text(object));
-            assertTrue(text(object).contains("\"here\":{\"fresh\":true,"), () -> text(object));
-            assertTrue(text(object).endsWith(",\"bytes\":5000}}\n"), () -> text(object));
+            assertThat(text(object)).contains("\"size\":5000");
+            assertThat(text(object)).contains("\"here\":{\"fresh\":true,");
+            assertThat(text(object)).endsWith(",\"bytes\":5000}}\n");
             Matcher stored = STORED.matcher(text(object));
             assertTrue(stored.find(), () -> text(object));
             long at = Long.parseLong(stored.group(1));
@@ -292,7 +292,7 @@ class DashboardIT {
             assertEquals(400, send(request(node, "/admin/purge?tag=t")).statusCode());
             assertEquals(405, send(command(request(node, "/admin/purge"), "{}")).statusCode());
             String slab = text(send(request(node, "/admin/slab")));
-            assertTrue(slab.contains("\"used_slots\":"), slab);
+            assertThat(slab).contains("\"used_slots\":");
             assertRepliesMatchOpenApi(node);
         }
     }

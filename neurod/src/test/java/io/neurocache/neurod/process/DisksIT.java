@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,8 +42,7 @@ class DisksIT {
                 assertArrayEquals(BODY, node.get("/cache/" + i).body());
             }
             awaitFailures(node, 2);
-            assertTrue(
-                    node.log().contains(truncated.resolve("slab.dat") + " is not used"), node::log);
+            assertThat(node.log()).contains(truncated.resolve("slab.dat") + " is not used");
             assertEquals(8 << 20, node.metric("slab_bytes"));
             node.stop();
         }

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -91,16 +92,15 @@ class DocumentationIT {
 
     @Test
     void theNodePrintsItsDashboardAndThatTheHomePageIsCached() {
-        assertTrue(
-                node.log().contains("Dashboard    http://127.0.0.1:" + node.port() + "/ui/#code="),
-                node.log());
-        assertTrue(node.log().contains("Home page    Cached. It is fresh"), node.log());
+        assertThat(node.log())
+                .contains("Dashboard    http://127.0.0.1:" + node.port() + "/ui/#code=");
+        assertThat(node.log()).contains("Home page    Cached. It is fresh");
     }
 
     @Test
     void theDashboardLearnsTheUrlOfTheSite() throws Exception {
         String sites = new String(node.send("GET", "/admin/sites", new byte[0]).body(), UTF_8);
-        assertTrue(sites.contains("\"url\":\"http://" + site + "/\""), sites);
+        assertThat(sites).contains("\"url\":\"http://" + site + "/\"");
     }
 
     @Test
@@ -128,19 +128,19 @@ class DocumentationIT {
 
         String printed = node.neuroctl(folder.resolve("data"), 0, "explain", url);
 
-        assertTrue(printed.replaceAll("\\s+", " ").contains(shown), printed);
+        assertThat(printed.replaceAll("\\s+", " ")).as(printed).contains(shown);
     }
 
     @Test
     void thePurgeOfTheReadmeIsConfirmedAndRemovesThePage() throws Exception {
         String get = "curl -i http://" + site + "/product";
         run(get);
-        assertTrue(run(get).toString().contains("NeuroCache; hit"));
+        assertThat(run(get).toString()).contains("NeuroCache; hit");
 
         List<String> reply = run(readmeExample("curl -d").findFirst().orElseThrow() + " -i");
 
         assertEquals("HTTP/1.1 200 OK", reply.getFirst());
-        assertTrue(run(get).toString().contains("NeuroCache; fwd=uri-miss"));
+        assertThat(run(get).toString()).contains("NeuroCache; fwd=uri-miss");
     }
 
     /** Returns the README's lines from the one with this start to the end of its block. */
@@ -203,14 +203,14 @@ class DocumentationIT {
         }
         try (NeurodProcess other = startWith(data, "shop.example=" + server)) {
             other.await(() -> other.log().contains("neuroctl config rollback 0"), "the hint");
-            assertTrue(new String(other.get("/admin/config").body(), UTF_8).contains("ttl: 7h"));
-            assertTrue(other.neuroctl(data, 1, "config", "rollback", "0").contains("restart it"));
+            assertThat(new String(other.get("/admin/config").body(), UTF_8)).contains("ttl: 7h");
+            assertThat(other.neuroctl(data, 1, "config", "rollback", "0")).contains("restart it");
             other.stop();
         }
         try (NeurodProcess restarted = startWith(data, "shop.example=" + server)) {
-            assertTrue(restarted.log().contains("sites are served on https://"), restarted::log);
+            assertThat(restarted.log()).contains("sites are served on https://");
             restarted.stop();
-            assertFalse(restarted.log().contains("rollback"), restarted::log);
+            assertThat(restarted.log()).doesNotContain("rollback");
         }
     }
 
@@ -238,6 +238,6 @@ class DocumentationIT {
             assertNotEquals(200, node.get(path).statusCode(), path);
         }
         String url = "http://" + site + "/index.html";
-        assertTrue(node.neuroctl(folder.resolve("data"), 0, "cache", "get", url).contains(PAGE));
+        assertThat(node.neuroctl(folder.resolve("data"), 0, "cache", "get", url)).contains(PAGE);
     }
 }

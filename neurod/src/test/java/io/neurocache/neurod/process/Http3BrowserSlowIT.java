@@ -1,7 +1,7 @@
 package io.neurocache.neurod.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
@@ -39,7 +39,7 @@ final class Http3BrowserSlowIT {
 
             assertEquals(row(origin, "/transport.html"), shown(document, "/transport.html"));
             assertEquals(row(origin, "/video.bin"), shown(document, "/video.bin"));
-            assertTrue(document.contains(">done<"), document);
+            assertThat(document).contains(">done<");
         }
     }
 

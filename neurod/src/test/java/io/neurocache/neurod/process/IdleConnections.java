@@ -1,5 +1,6 @@
 package io.neurocache.neurod.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,7 +29,7 @@ final class IdleConnections {
                     RawConnection one = new RawConnection(node.address(), 4 << 10);
                     open.add(one);
                     one.send("HEAD /health HTTP/1.1", "Host: localhost", "");
-                    assertTrue(one.readHead().startsWith("HTTP/1.1 200"));
+                    assertThat(one.readHead()).startsWith("HTTP/1.1 200");
                 }
                 assertTrue(node.metric("connections") >= count);
                 assertEquals(201, node.put("/cache/k", new byte[100_000]).statusCode());

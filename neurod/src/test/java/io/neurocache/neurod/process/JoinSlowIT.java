@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -77,14 +78,14 @@ class JoinSlowIT {
         byte[] reply =
                 GuestClient.exchange(
                         port, authority, "no JSON".getBytes(UTF_8), Duration.ofSeconds(60));
-        assertTrue(new String(reply, UTF_8).startsWith("{\"secret\":\"\""));
+        assertThat(new String(reply, UTF_8)).startsWith("{\"secret\":\"\"");
         assertEquals(List.of(addresses(1, a)), members("a", "127.0.0.1", a.raftPort()));
 
-        assertTrue(neuroctl(b, 0, "join", invitation).contains("this node is n2"));
-        assertTrue(text(send(b, "GET", "/admin/origins", "")).contains("shop/**"));
+        assertThat(neuroctl(b, 0, "join", invitation)).contains("this node is n2");
+        assertThat(text(send(b, "GET", "/admin/origins", ""))).contains("shop/**");
         assertEquals(secret("a"), secret("b"));
         assertFalse(b.log().matches("(?s).* WARN [^\\n]*rejected a peer.*"), b::log);
-        assertTrue(neuroctl(a, 0, "status").contains("Healthy: 2 of 2 nodes"), "with one voter");
+        assertThat(neuroctl(a, 0, "status")).as("with one voter").contains("Healthy: 2 of 2 nodes");
         assertEquals("{\"node\":2}", text(join(b, invitation, "")), "a repeated command");
         assertRejected(a, invite(c, "1h"), "", "has other members");
 
@@ -106,14 +107,14 @@ class JoinSlowIT {
         assertEquals(
                 List.of(addresses(1, a), addresses(2, b)), members("a", "127.0.0.1", a.raftPort()));
         assertNotEquals(secret("a"), secret("c"));
-        assertFalse(text(send(c, "GET", "/admin/origins", "")).contains("shop/**"));
+        assertThat(text(send(c, "GET", "/admin/origins", ""))).doesNotContain("shop/**");
         assertEquals(
                 "error: This invitation is used up.\nhint: nothing was changed\n",
                 neuroctl(c, 1, "join", invitation));
 
         for (NeurodProcess node : nodes) {
-            assertFalse(node.log().contains(token) || node.log().contains(secret("a")), node::log);
-            assertFalse(node.log().contains(" ERROR "), node::log);
+            assertThat(node.log()).doesNotContain(token).doesNotContain(secret("a"));
+            assertThat(node.log()).doesNotContain(" ERROR ");
         }
     }
 
@@ -145,7 +146,7 @@ class JoinSlowIT {
                         GuestClient.exchange(
                                 port, authority, request.getBytes(UTF_8), Duration.ofSeconds(60)),
                         UTF_8);
-        assertTrue(reply.startsWith("{\"secret\":\"\"") && reply.contains("another node"), reply);
+        assertThat(reply).startsWith("{\"secret\":\"\"").contains("another node");
 
         neuroctl(a, 0, "invitation", "revoke", id);
         neuroctl(a, 1, "invitation", "revoke", id);
@@ -154,10 +155,10 @@ class JoinSlowIT {
         neuroctl(b, 0, "join", invite(a, "1h"));
         String address = "127.0.0.1:" + b.raftPort();
         String list = neuroctl(a, 0, "invitation", "list");
-        assertTrue(list.contains("1 of 1") && list.contains(address), list);
+        assertThat(list).contains("1 of 1").contains(address);
         String events = text(send(a, "GET", "/admin/events?kinds=cluster", ""));
         for (String entry : List.of(id + " was created", id + " was revoked", address + " got")) {
-            assertTrue(events.contains(entry), events);
+            assertThat(events).contains(entry);
         }
     }
 
@@ -171,7 +172,7 @@ class JoinSlowIT {
         String line = neuroctl(a, 0, "invite", "--quiet", "--address", "127.0.0.2").strip();
         String unreachable =
                 line.substring("sudo neuroctl join ".length()).replaceAll(":\\d+$", ":1");
-        assertTrue(neuroctl(b, 1, "join", unreachable).contains("Cannot reach"));
+        assertThat(neuroctl(b, 1, "join", unreachable)).contains("Cannot reach");
         b.await(() -> refuses("127.0.0.3", b.port()), "its ports are closed again");
         b.awaitReady();
 
@@ -183,7 +184,7 @@ class JoinSlowIT {
                 "--address",
                 "127.0.0.3");
 
-        assertTrue(text(send(b, "GET", "/admin/origins", "")).contains("shop/**"));
+        assertThat(text(send(b, "GET", "/admin/origins", ""))).contains("shop/**");
         assertEquals(
                 List.of(
                         "n1 127.0.0.2:%d 127.0.0.2:%d".formatted(a.raftPort(), a.port()),
@@ -193,7 +194,7 @@ class JoinSlowIT {
         neuroctl(b, 0, "leave", "--yes");
 
         assertThrows(ConnectException.class, () -> new Socket("127.0.0.3", b.port()).close());
-        assertTrue(neuroctl(b, 0, "status").contains("Single node"));
+        assertThat(neuroctl(b, 0, "status")).contains("Single node");
     }
 
     private static boolean refuses(String host, int port) {
@@ -314,7 +315,7 @@ class JoinSlowIT {
 
         for (NeurodProcess node : List.of(pod("127.0.0.1", port), pod("127.0.0.2", port))) {
             node.await(() -> node.log().contains("are in different clusters"), "it warns");
-            assertFalse(node.log().contains("deleting"), node::log);
+            assertThat(node.log()).doesNotContain("deleting");
         }
     }
 
@@ -388,7 +389,7 @@ class JoinSlowIT {
                                 .startsWith(member),
                 "it publishes the name");
         String status = neuroctl(node, 0, "status");
-        assertTrue(status.contains("Single node"), status);
+        assertThat(status).contains("Single node");
     }
 
     private NeurodProcess host(String name, String... options) throws IOException {
@@ -476,7 +477,7 @@ class JoinSlowIT {
             NeurodProcess node, String invitation, String address, String reason) throws Exception {
         HttpResponse<byte[]> response = join(node, invitation, address);
         assertEquals(409, response.statusCode(), text(response));
-        assertTrue(text(response).contains(reason), text(response));
+        assertThat(text(response)).contains(reason);
     }
 
     private HttpResponse<byte[]> send(

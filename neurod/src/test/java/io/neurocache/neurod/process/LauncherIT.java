@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -104,7 +105,7 @@ class LauncherIT {
         String classPath = "-cp " + root.toRealPath() + "/target/neurocache/lib/neurod-1.jar ";
         for (int start = 0; start < 2; start++) {
             String output = run(0, "neurod", Map.of("NEURO_AOT", "never"));
-            assertTrue(output.contains(classPath), output);
+            assertThat(output).contains(classPath);
         }
         assertEquals("called\n", Files.readString(root.resolve("calls")));
     }
@@ -113,13 +114,13 @@ class LauncherIT {
     void aFailedBuildShowsItsErrorsAndStartsNothing() throws Exception {
         cloneWithMaven("echo '[ERROR] Node.java: missing brace'; exit 1");
         String output = run(1, "neuroctl", Map.of());
-        assertTrue(output.contains("[ERROR] Node.java: missing brace"), output);
-        assertTrue(output.endsWith("/target/build.log for the full output\n"), output);
+        assertThat(output).contains("[ERROR] Node.java: missing brace");
+        assertThat(output).endsWith("/target/build.log for the full output\n");
     }
 
     @Test
     void anArchiveWithoutJarsBuildsNothing() throws Exception {
         String output = run(1, "neurod", Map.of());
-        assertTrue(output.contains("unpack the archive again"), output);
+        assertThat(output).contains("unpack the archive again");
     }
 }

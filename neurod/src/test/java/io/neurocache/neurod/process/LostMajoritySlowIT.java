@@ -1,8 +1,8 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
@@ -63,7 +63,7 @@ class LostMajoritySlowIT {
                                     .replace("/var/lib/neurocache", restored.toString())
                                     .replace("backup.snap", backup.toString()));
             for (String warning : List.of("one node only", "valid again", "origin are lost")) {
-                assertTrue(output.contains(warning), output);
+                assertThat(output).contains(warning);
             }
             assertServesTheKeys(restored);
         }

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -106,7 +107,7 @@ class MetricsIT {
     void theNumberOfSeriesIsLimitedWhateverClientsSend() throws Exception {
         List<String> series = prometheus().lines().filter(line -> !line.startsWith("#")).toList();
         assertTrue(series.size() > 1_000 && series.size() < MAX_SERIES, "" + series.size());
-        assertTrue(series.stream().noneMatch(line -> line.contains("example.com")));
+        assertThat(series).noneMatch(line -> line.contains("example.com"));
         assertEquals(
                 series.size(),
                 series.stream().map(line -> line.split(" ", -1)[0]).distinct().count());
@@ -123,7 +124,7 @@ class MetricsIT {
             assertEquals(line.endsWith(" counter"), name.endsWith("_total"), line);
             assertTrue(!name.matches(".*_(ms|us|s|mb|kib)(_.*)?"), line);
         }
-        assertTrue(types.contains("# TYPE neurocache_request_first_byte_seconds histogram"));
+        assertThat(types).contains("# TYPE neurocache_request_first_byte_seconds histogram");
         promtool(prometheus(), "check", "metrics");
     }
 
@@ -203,7 +204,7 @@ class MetricsIT {
             System.out.println("the problem appeared after " + took.toMillis() + " ms");
             other.await(() -> hasProblem(other, "visitor-errors"), "visitors get errors");
             String health = new String(other.get("/health").body(), UTF_8);
-            assertTrue(health.contains("does not respond"), health);
+            assertThat(health).contains("does not respond");
             assertEquals(502, other.get("/a").statusCode());
             assertEquals("origin-failed", explain(other));
 

@@ -1,7 +1,7 @@
 package io.neurocache.neurod.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
@@ -43,7 +43,7 @@ class OpenFilesIT {
                 long open = files.count();
                 assertTrue(open < 600, open + " files are open, and origins may need 294 more");
             }
-            assertFalse(node.log().contains("Too many open files"), node::log);
+            assertThat(node.log()).doesNotContain("Too many open files");
         } finally {
             for (SocketChannel channel : idle) {
                 channel.close();

@@ -1,8 +1,8 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.neurocache.cluster.client.RaftClient;
@@ -38,7 +38,7 @@ class PendingPurgeSlowIT {
     /** Returns the path under which a purge can be followed. */
     private static String assertPending(HttpResponse<byte[]> purge, int id) {
         assertEquals(202, purge.statusCode(), text(purge));
-        assertTrue(text(purge).contains("{\"node\":" + id + ",\"until\":"), text(purge));
+        assertThat(text(purge)).contains("{\"node\":" + id + ",\"until\":");
         return purge.headers().firstValue("Location").orElseThrow();
     }
 
@@ -73,7 +73,7 @@ class PendingPurgeSlowIT {
             back.awaitMetric("held", 1);
             back.stop();
             HttpResponse<byte[]> purge = purge(leader);
-            assertTrue(!text(purge).contains("\"node\":" + (away + 1)), text(purge));
+            assertThat(text(purge)).doesNotContain("\"node\":" + (away + 1));
         }
     }
 
@@ -99,7 +99,7 @@ class PendingPurgeSlowIT {
 
             String status =
                     again.get("/cache/g/kept").headers().firstValue("Cache-Status").orElseThrow();
-            assertTrue(status.contains("hit") && status.contains("lease-lost"), status);
+            assertThat(status).contains("hit").contains("lease-lost");
             assertEquals("2", text(again.get(PATH)));
             assertEquals(503, purge(again).statusCode());
         }

@@ -1,8 +1,8 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.client.RaftClient;
@@ -47,7 +47,7 @@ class ReadinessSlowIT {
                 assertEquals(503, get(added, path).statusCode(), path);
             }
             assertEquals(503, added.post("/purge", "{\"all\":true}").statusCode());
-            assertFalse(added.log().contains(SITES_ARE_SERVED));
+            assertThat(added.log()).doesNotContain(SITES_ARE_SERVED);
 
             client.addLearner(2, cluster.endpoints().get(1).toString(), "");
             added.await(
@@ -68,7 +68,7 @@ class ReadinessSlowIT {
             NeurodProcess alone = cluster.restart(1);
             alone.awaitReady();
             assertEquals(200, get(alone, "/health").statusCode());
-            assertTrue(text(get(alone, "/health")).contains("no leader is known"));
+            assertThat(text(get(alone, "/health"))).contains("no leader is known");
             assertEquals("shared", text(get(alone, "/page")));
 
             cluster.restart(0).awaitReady();
@@ -100,7 +100,7 @@ class ReadinessSlowIT {
             NeurodProcess alone = cluster.restart(1);
             alone.awaitReady();
             assertEquals(503, get(alone, "/health").statusCode());
-            assertTrue(text(get(alone, "/health")).contains("when-partitioned: fail"));
+            assertThat(text(get(alone, "/health"))).contains("when-partitioned: fail");
 
             cluster.restart(0);
             alone.await(() -> NeurodCluster.isHealthy(alone), "it has a lease again");

@@ -2,6 +2,7 @@ package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -111,8 +112,8 @@ class RequestViewsSlowIT {
             visit(nodes, "during");
 
             Set<String> outcomes = sums(seen, Seen::outcome, _ -> 1).keySet();
-            assertTrue(
-                    outcomes.containsAll(
+            assertThat(outcomes)
+                    .containsAll(
                             Set.of(
                                     "hit",
                                     "stale",
@@ -120,8 +121,7 @@ class RequestViewsSlowIT {
                                     "miss",
                                     "pass",
                                     "error",
-                                    "local")),
-                    outcomes::toString);
+                                    "local"));
             for (NeurodProcess node : nodes) {
                 List<Seen> own = seen.stream().filter(each -> each.node() == node).toList();
                 compareAccessLog(node, own);

@@ -1,9 +1,9 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
@@ -53,7 +53,7 @@ class SecurePortSlowIT {
         leader.await(
                 () -> metrics(leader).matches("(?s).*\"peer_rtt_seconds\":\\{\"[0-9]\":[0-9.]+.*"),
                 "round trips");
-        assertTrue(leader.log().contains(" raft-security=mtls "), leader::log);
+        assertThat(leader.log()).contains(" raft-security=mtls ");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -92,7 +93,7 @@ class SignalIT {
                 assertTrue(one.get());
             }
             assertEquals(0, node.exitCode());
-            assertTrue(node.log().endsWith("Daemon stopped"), node.log());
+            assertThat(node.log()).endsWith("Daemon stopped");
             System.out.printf(
                     "SIGTERM with %d slow responses and %d quick ones: %s%n",
                     SLOW, answered.get(), failures);
@@ -202,14 +203,16 @@ class SignalIT {
             HttpResponse<byte[]> rejected = node.send("POST", "/admin/reload", new byte[0]);
             assertEquals(400, rejected.statusCode());
             String error = new String(rejected.body(), StandardCharsets.UTF_8);
-            assertTrue(error.startsWith(file + ":2:30: "), error);
+            assertThat(error).startsWith(file + ":2:30: ");
             NeurodProcess.origins(folder, two.address());
             assertEquals(200, node.send("POST", "/admin/reload", new byte[0]).statusCode());
             assertEquals("two", text(node, "/e"));
             node.stop();
             List<String> states = systemd.messages();
             assertEquals("READY=1\nSTATUS=serving", states.getFirst());
-            assertTrue(states.get(1).startsWith("RELOADING=1\nMONOTONIC_USEC="), states::toString);
+            assertThat(states.get(1))
+                    .as(states::toString)
+                    .startsWith("RELOADING=1\nMONOTONIC_USEC=");
             assertEquals(states.getFirst(), states.get(2));
         }
     }

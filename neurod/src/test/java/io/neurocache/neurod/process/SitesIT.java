@@ -1,9 +1,9 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -56,21 +56,21 @@ class SitesIT {
             httpPort = URI.create(bound.group(2)).getPort();
             SSLContext trusting = trusting(data.resolve("tls/ca.pem"));
 
-            assertTrue(https(trusting, httpsPort, "shop.example", "/health").endsWith("shop"));
+            assertThat(https(trusting, httpsPort, "shop.example", "/health")).endsWith("shop");
             assertEquals(200, node.get("/health").statusCode());
             String redirect = http("shop.example");
-            assertTrue(redirect.startsWith("HTTP/1.1 308 "), redirect);
-            assertTrue(redirect.contains("https://shop.example:" + httpsPort + "/"), redirect);
+            assertThat(redirect).startsWith("HTTP/1.1 308 ");
+            assertThat(redirect).contains("https://shop.example:" + httpsPort + "/");
 
             write("blog.example", origin);
             node.signal("HUP");
             node.await(() -> node.log().contains("active configuration"), "the reload");
-            assertTrue(https(trusting, httpsPort, "blog.example", "/").endsWith("shop"));
+            assertThat(https(trusting, httpsPort, "blog.example", "/")).endsWith("shop");
             assertThrows(SSLException.class, () -> https(trusting, httpsPort, "shop.example", "/"));
             node.stop();
             String log = Files.readString(data.resolve("access.log"));
-            assertTrue(log.contains("\"host\":\"shop.example\",\"uri\":\"/health\""), log);
-            assertTrue(log.contains("\"status\":308"), log);
+            assertThat(log).contains("\"host\":\"shop.example\",\"uri\":\"/health\"");
+            assertThat(log).contains("\"status\":308");
         }
     }
 
@@ -103,7 +103,7 @@ class SitesIT {
                         new String(
                                 node.get("/admin/explain?url=" + start + "a.jpg").body(),
                                 ISO_8859_1);
-                assertTrue(explanation.contains("\"stored\":{"), explanation);
+                assertThat(explanation).contains("\"stored\":{");
 
                 String reply =
                         new String(
@@ -111,7 +111,7 @@ class SitesIT {
                                 ISO_8859_1);
                 assertTrue(reply.strip().matches("\\{\"index\":\\d+}"), reply);
                 String response = https(trusting, port, "example.com", "/img/a.jpg");
-                assertTrue(response.contains("fwd=uri-miss"), response);
+                assertThat(response).contains("fwd=uri-miss");
             }
 
             assertEquals(
@@ -140,9 +140,9 @@ class SitesIT {
             node.put("/cache/visited", new byte[2]);
             String keys = "{\"keys\":[\"" + node.uri("/purged") + "\"]}";
             String reply = new String(node.post("/purge", keys).body(), ISO_8859_1);
-            assertTrue(reply.contains("\"found\":true"), reply);
+            assertThat(reply).contains("\"found\":true");
             awaitText(node, "/admin/events?kinds=purge", "purged");
-            assertFalse(text(node, "/admin/events?kinds=purge").contains("visited"));
+            assertThat(text(node, "/admin/events?kinds=purge")).doesNotContain("visited");
         }
     }
 
@@ -174,7 +174,7 @@ class SitesIT {
                           - https: 127.0.0.1:0
                         """);
         try (NeurodProcess node = NeurodProcess.start(data, "--origins", origins.toString())) {
-            assertTrue(node.log().contains(" n1 Daemon ready "), node.log());
+            assertThat(node.log()).contains(" n1 Daemon ready ");
         }
     }
 

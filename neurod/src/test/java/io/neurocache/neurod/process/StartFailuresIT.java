@@ -1,5 +1,6 @@
 package io.neurocache.neurod.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,10 +33,10 @@ class StartFailuresIT {
                     node.log().lines().filter(line -> line.startsWith("error: ")).toList();
             assertEquals(errors.size(), found.size(), node.log());
             for (int i = 0; i < errors.size(); i++) {
-                assertTrue(found.get(i).contains(errors.get(i)), found.get(i));
+                assertThat(found.get(i)).contains(errors.get(i));
             }
             assertEquals(1, node.log().lines().filter(line -> line.startsWith("hint: ")).count());
-            assertFalse(node.log().contains("\tat "), node.log());
+            assertThat(node.log()).doesNotContain("\tat ");
         }
     }
 

@@ -1,7 +1,7 @@
 package io.neurocache.neurod.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.testing.FakeOrigin;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ class WarmingIT {
                 node.awaitMetric("purge_prefetches", 1);
                 node.awaitMetric("origin_requests", 12);
                 long waits = node.metric("waits_without");
-                assertTrue(visit(node, "/cache/popular", 3).contains("; hit"));
+                assertThat(visit(node, "/cache/popular", 3)).contains("; hit");
                 node.awaitMetric("waits_without", waits + 1);
                 assertEquals(waits, node.metric("waits"));
                 assertEquals(List.of(), node.complaints());

@@ -1,8 +1,8 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
@@ -61,8 +61,8 @@ class WireSlowIT {
                 long before = read.get(i - 1).id();
                 assertEquals(before + 1, read.get(i).id(), "after event " + before);
             }
-            assertTrue(read.stream().anyMatch(event -> event.data().contains("\"node\":2")));
-            assertTrue(read.stream().anyMatch(event -> event.data().contains("\"node\":3")));
+            assertThat(read).anyMatch(event -> event.data().contains("\"node\":2"));
+            assertThat(read).anyMatch(event -> event.data().contains("\"node\":3"));
         }
     }
 
@@ -281,7 +281,7 @@ class WireSlowIT {
                 reader.next();
 
                 node.stop();
-                assertFalse(node.log().contains("aborting requests"), node::log);
+                assertThat(node.log()).doesNotContain("aborting requests");
             }
         }
     }

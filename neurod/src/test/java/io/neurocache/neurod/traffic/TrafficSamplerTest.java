@@ -1,6 +1,7 @@
 package io.neurocache.neurod.traffic;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -148,7 +149,7 @@ class TrafficSamplerTest {
         assertEquals("q=tea&token=REDACTED", hit.query());
         assertEquals("%9B2J%09" + "x".repeat(SampledRequest.MAX_CHARS - 8) + "...", hit.agent());
         assertEquals("2001:db8:1:2::/64", hit.client());
-        assertFalse(AdminJson.write(read(Window.HOUR)).contains("s3cret"));
+        assertThat(AdminJson.write(read(Window.HOUR))).doesNotContain("s3cret");
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.neurocache.predict.model;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -61,9 +61,9 @@ class ModelFileTest {
         byte[] whole = model().toByteArray();
         for (int length = 0; length < whole.length; length++) {
             String message = rejection(Arrays.copyOf(whole, length));
-            assertTrue(message.startsWith("invalid model file: "), message);
+            assertThat(message).startsWith("invalid model file: ");
         }
-        assertTrue(rejection(Arrays.copyOf(whole, whole.length + 1)).contains("expected"));
+        assertThat(rejection(Arrays.copyOf(whole, whole.length + 1))).contains("expected");
     }
 
     @Test
@@ -73,7 +73,7 @@ class ModelFileTest {
             byte[] flipped = whole.clone();
             flipped[at] ^= 0x10;
             String message = rejection(flipped);
-            assertTrue(message.startsWith("invalid model file: "), message);
+            assertThat(message).startsWith("invalid model file: ");
         }
     }
 
@@ -84,11 +84,11 @@ class ModelFileTest {
                 byte[] file = model().toByteArray();
                 ByteBuffer.wrap(file).putInt(at, length);
                 String message = rejection(signed(file));
-                assertTrue(message.contains(length < 0 ? "negative" : "expected"), message);
+                assertThat(message).contains(length < 0 ? "negative" : "expected");
             }
             byte[] file = model().toByteArray();
             ByteBuffer.wrap(file).putInt(at, ByteBuffer.wrap(file).getInt(at) + 1);
-            assertTrue(rejection(signed(file)).contains("expected"), "one more at " + at);
+            assertThat(rejection(signed(file))).as("one more at " + at).contains("expected");
         }
     }
 
@@ -96,10 +96,10 @@ class ModelFileTest {
     void filesWithAValidChecksumAreCheckedToo() throws NoSuchAlgorithmException {
         byte[] version = model().toByteArray();
         ByteBuffer.wrap(version).putInt(8, 2);
-        assertTrue(rejection(signed(version)).contains("version 2"));
+        assertThat(rejection(signed(version))).contains("version 2");
         byte[] text = model().toByteArray();
         text[HEADER] = (byte) 0xFF;
-        assertTrue(rejection(signed(text)).contains("UTF-8"));
+        assertThat(rejection(signed(text))).contains("UTF-8");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.neurocache.predict.model;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -93,7 +94,6 @@ class ValueTablesFileTest {
                 String.valueOf(
                         assertThrows(ModelException.class, () -> ValueTablesFile.read(file))
                                 .getMessage());
-        assertTrue(
-                message.startsWith("invalid value tables: ") && message.contains(reason), message);
+        assertThat(message).startsWith("invalid value tables: ").contains(reason);
     }
 }

@@ -1,6 +1,7 @@
 package io.neurocache.trainer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -38,7 +39,7 @@ class TrainerMainTest {
 
     private void assertExit(int expected, String text, int actual) {
         assertEquals(expected, actual, output.toString(UTF_8));
-        assertTrue(output.toString(UTF_8).contains(text), output.toString(UTF_8));
+        assertThat(output.toString(UTF_8)).contains(text);
         output.reset();
     }
 
@@ -50,8 +51,8 @@ class TrainerMainTest {
         int exit = run(log.toString(), "--out", model.toString(), "--steps", "60");
 
         assertExit(Program.OK, "neuroctl predict activate " + model, exit);
-        assertTrue(progress.contains("training GPT-2 [###############               ]  50%"));
-        assertTrue(progress.contains("training PPO   [##############################] 100%"));
+        assertThat(progress).contains("training GPT-2 [###############               ]  50%");
+        assertThat(progress).contains("training PPO   [##############################] 100%");
         History history = new Histories(1).of(1);
         try (OnnxAgent agent = OnnxAgent.load(ModelFile.read(model))) {
             double afterFirst = 0;

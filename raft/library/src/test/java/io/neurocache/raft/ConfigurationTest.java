@@ -87,7 +87,7 @@ class ConfigurationTest {
         for (int id = 1; id <= 3; id++) {
             assertTrue(all.contains(id), "server " + id);
         }
-        assertFalse(all.contains(4));
+        assertFalse(all.contains(4), all::toString);
         assertFalse(all.isVoter(3));
         assertEquals(Set.of(1, 2, 3), all.all());
     }
@@ -126,6 +126,6 @@ class ConfigurationTest {
         Configuration settled = joint.withoutOutgoing();
         assertEquals(members(Set.of(1, 3), NONE, Set.of(4), 1, 3, 4), settled);
         assertFalse(settled.isJoint());
-        assertFalse(settled.contains(2));
+        assertFalse(settled.contains(2), settled::toString);
     }
 }

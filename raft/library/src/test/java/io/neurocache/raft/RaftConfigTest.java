@@ -1,8 +1,8 @@
 package io.neurocache.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +70,6 @@ class RaftConfigTest {
                                         maxWaitingReads,
                                         snapshotChunkBytes,
                                         keptEntries));
-        assertTrue(String.valueOf(refusal.getMessage()).startsWith(name), refusal::toString);
+        assertThat(String.valueOf(refusal.getMessage())).as(refusal::toString).startsWith(name);
     }
 }

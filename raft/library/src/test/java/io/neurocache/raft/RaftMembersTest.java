@@ -2,6 +2,7 @@ package io.neurocache.raft;
 
 import static io.neurocache.raft.Driver.only;
 import static io.neurocache.raft.Driver.sent;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -154,7 +155,7 @@ class RaftMembersTest {
         // The old leader announced a successor to campaign, so the cluster does not wait for a
         // timeout.
         Driver leader = cluster.leaders().get(0);
-        assertTrue(rest.contains(leader.id));
+        assertThat(rest).contains(leader.id);
         cluster.propose(1, "x");
         assertEquals(List.of("x"), leader.commands());
         old.tick(100);
@@ -196,7 +197,7 @@ class RaftMembersTest {
         cluster.add(4, voted, MemoryLog.of(List.of(first, later)));
         cluster.tick(20 * Driver.CONFIG.electionTimeoutTicks());
         Driver leader = cluster.leader();
-        assertTrue(before.voters().contains(leader.id));
+        assertThat(before.voters()).contains(leader.id);
         cluster.propose(1, "x");
         assertEquals(List.of("x"), leader.commands());
         assertEquals(before, cluster.get(2).node.configuration());

@@ -1,9 +1,8 @@
 package io.neurocache.edge.client.message;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.S3Access;
 import io.neurocache.edge.http.Fields;
@@ -68,7 +67,7 @@ class S3SignerTest {
                         "z");
         assertEquals(1, head.fields().count("Authorization"));
         String authorization = String.valueOf(head.fields().first("Authorization"));
-        assertTrue(authorization.startsWith("AWS4-HMAC-SHA256 "), authorization);
+        assertThat(authorization).startsWith("AWS4-HMAC-SHA256 ");
         assertNull(head.fields().first("X-Amz-Acl"));
         assertEquals("z", head.fields().first("Range"));
     }
@@ -101,13 +100,13 @@ class S3SignerTest {
                 "/other/a",
             })
     void doesNotSignAnythingButObjects(String target) {
-        assertFalse(signed("GET", target).fields().contains("Authorization"));
+        assertThat(signed("GET", target).fields().first("Authorization")).isNull();
     }
 
     @Test
     void doesNotSignWritesNorSubresources() {
-        assertFalse(signed("PUT", "/bucket/a").fields().contains("Authorization"));
-        assertFalse(signed("DELETE", "/bucket/a").fields().contains("Authorization"));
+        assertThat(signed("PUT", "/bucket/a").fields().first("Authorization")).isNull();
+        assertThat(signed("DELETE", "/bucket/a").fields().first("Authorization")).isNull();
         assertEquals("/bucket/a", signed("GET", "/bucket/a?acl").target());
     }
 

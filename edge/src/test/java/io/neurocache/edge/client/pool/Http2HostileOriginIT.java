@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -258,7 +259,7 @@ class Http2HostileOriginIT {
                 })) {
             RecordedCall call = get(origin);
             assertEquals(Kind.MALFORMED, call.kind());
-            assertTrue(call.failure().detail().contains("HTTP/2"), call.failure()::detail);
+            assertThat(call.failure().detail()).contains("HTTP/2");
         }
     }
 
@@ -292,7 +293,7 @@ class Http2HostileOriginIT {
                 })) {
             RecordedCall call = get(origin);
             assertEquals(Kind.CLOSED, call.kind());
-            assertTrue(call.failure().detail().contains("PING"), call.failure()::detail);
+            assertThat(call.failure().detail()).contains("PING");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -272,14 +273,14 @@ class Http2OriginIT {
         assertEquals("end", open.trailers().first("x-trailer"));
 
         RecordedCall sized = rig.send(group, OriginRig.request("POST", "/sum"), 5);
-        assertTrue(sized.sendAll("12345").await().text().endsWith(" 5"), sized::text);
+        assertThat(sized.sendAll("12345").await().text()).as(sized::text).endsWith(" 5");
 
         RecordedCall chunked = rig.send(group, OriginRig.request("POST", "/sum"), -1);
         chunked.with(to -> {
             to.sendBody(RecordedCall.buffer("123"));
             to.endBody(io.neurocache.edge.http.Fields.of("X-Trailer", "t"));
         });
-        assertTrue(chunked.await().text().endsWith(" 3 t"), chunked::text);
+        assertThat(chunked.await().text()).as(chunked::text).endsWith(" 3 t");
     }
 
     @Test
@@ -407,7 +408,7 @@ class Http2OriginIT {
                     call.with(to -> isWritable[0] = to.isWritable());
                     return isWritable[0];
                 });
-        assertTrue(call.sendAll("x").await().text().endsWith(" " + (sent[0] + 1)), call::text);
+        assertThat(call.sendAll("x").await().text()).as(call::text).endsWith(" " + (sent[0] + 1));
     }
 
     /** The origin closes connections on which more than 200 requests are cancelled. */

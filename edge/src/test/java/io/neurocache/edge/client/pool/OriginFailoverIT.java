@@ -1,6 +1,7 @@
 package io.neurocache.edge.client.pool;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -291,9 +292,8 @@ class OriginFailoverIT {
             assertEquals("/bucket/a%20b", request.target());
             assertEquals(bucket.authority(), request.field("Host"));
             assertEquals("token", request.field("x-amz-security-token"));
-            assertTrue(
-                    String.valueOf(request.field("Authorization"))
-                            .startsWith("AWS4-HMAC-SHA256 Credential=id/"));
+            assertThat(String.valueOf(request.field("Authorization")))
+                    .startsWith("AWS4-HMAC-SHA256 Credential=id/");
         }
     }
 

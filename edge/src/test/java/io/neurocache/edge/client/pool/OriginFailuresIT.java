@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -236,7 +237,7 @@ class OriginFailuresIT {
         assertEquals(Kind.TIMEOUT, call.kind());
         String detail = call.failure().detail();
         assertTrue(detail.matches("no response within \\d+ ms"), detail);
-        assertTrue(call.failure().origin().startsWith("127.0.0.1:"));
+        assertThat(call.failure().origin()).startsWith("127.0.0.1:");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -149,7 +150,7 @@ class OriginServersIT {
                 ServerSocketChannel server =
                         ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             String detail = own.get(address, "/").failure().detail();
-            assertTrue(detail.toLowerCase(Locale.ROOT).contains("no such file"), detail);
+            assertThat(detail.toLowerCase(Locale.ROOT)).as(detail).contains("no such file");
             server.bind(UnixDomainSocketAddress.of(file));
             RecordedCall call = own.send(OriginRig.group(address), OriginRig.get("/"));
             try (SocketChannel accepted = server.accept()) {

@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -107,7 +108,7 @@ class OriginTlsIT {
                 assertEquals("secret", get(rig, OriginRig.group(origin.address(host)), "").text());
             }
             assertEquals(1, names.size(), names::toString);
-            assertTrue(names.toString().contains("localhost"), names::toString);
+            assertThat(names.toString()).contains("localhost");
         }
     }
 
@@ -272,7 +273,7 @@ class OriginTlsIT {
                 FakeOrigin origin = presenting(certificate("a.example"), client.leaf(), ca)) {
             var tls = new TlsSettings("", List.of(), List.of(), client.key(), client.chain());
             String text = get(rig, group(origin, tls, "a.example"), "a.example").text();
-            assertTrue(text.contains("CN=edge.example"), text);
+            assertThat(text).contains("CN=edge.example");
             assertEquals(
                     -1,
                     get(rig, group(origin, TlsSettings.DEFAULT, "a.example"), "a.example")
@@ -286,7 +287,7 @@ class OriginTlsIT {
                 FakeOrigin origin = FakeOrigin.startTls(server, FakeOrigin.ok("secret"))) {
             RecordedCall call = rig.get(origin.address("localhost"), "/");
             assertEquals(Kind.UNREACHABLE, call.kind());
-            assertTrue(call.failure().detail().startsWith("TLS: "), call.failure()::detail);
+            assertThat(call.failure().detail()).startsWith("TLS: ");
             assertEquals(List.of(), origin.requests());
         }
     }
@@ -299,7 +300,7 @@ class OriginTlsIT {
             rig.pool().names().store("other.example", here);
             RecordedCall call = rig.get(origin.address("other.example"), "/");
             assertEquals(Kind.UNREACHABLE, call.kind());
-            assertTrue(call.failure().detail().contains("other.example"), call.failure()::detail);
+            assertThat(call.failure().detail()).contains("other.example");
             assertEquals(List.of(), origin.requests());
         }
     }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -44,8 +45,9 @@ class PeerFailuresSlowIT {
             assertEquals("connection refused", first.failure().detail());
             assertTrue(rig.pool().isBackingOff(refusing));
             PeerFetch second = rig.fetch(refusing).get("/bytes/1").await();
-            assertTrue(
-                    second.failure().detail().startsWith("it failed recently"), second::toString);
+            assertThat(second.failure().detail())
+                    .as(second::toString)
+                    .startsWith("it failed recently");
             assertEquals(1, rig.pool().counters().failedConnects.sum());
         }
     }
@@ -117,7 +119,7 @@ class PeerFailuresSlowIT {
                 TestPeer peer = new TestPeer()) {
             PeerFetch fetch = rig.fetch(peer.address()).get("/break/" + MIB).await();
             assertEquals(Kind.TRUNCATED, fetch.failure().kind());
-            assertTrue(fetch.failure().detail().contains("reset"), fetch::toString);
+            assertThat(fetch.failure().detail()).as(fetch::toString).contains("reset");
             assertEquals(200, rig.fetch(peer.address()).get("/bytes/1").await().status());
             assertEquals(1, rig.pool().counters().connects.sum());
         }

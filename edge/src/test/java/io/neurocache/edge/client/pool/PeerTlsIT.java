@@ -1,7 +1,7 @@
 package io.neurocache.edge.client.pool;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.PeerAddress;
@@ -66,14 +66,14 @@ class PeerTlsIT {
     void rejectsAnExpiredCertificate() {
         Instant later = Instant.now().plus(Duration.ofDays(30));
         String detail = refusal(InstantSource.fixed(later));
-        assertTrue(detail.startsWith("TLS: its certificate expired at "), detail);
+        assertThat(detail).startsWith("TLS: its certificate expired at ");
     }
 
     @Test
     void rejectsACertificateThatIsNotValidYet() {
         Instant earlier = Instant.now().minus(Duration.ofDays(2));
         String detail = refusal(InstantSource.fixed(earlier));
-        assertTrue(detail.startsWith("TLS: its certificate is not valid before "), detail);
+        assertThat(detail).startsWith("TLS: its certificate is not valid before ");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -52,7 +53,7 @@ final class DemoOriginIT {
         HttpResponse<byte[]> page = get(path);
         assertEquals(200, page.statusCode());
         assertEquals(type, header(page, "Content-Type"));
-        assertTrue(header(page, "Cache-Control").contains("max-age="), path);
+        assertThat(header(page, "Cache-Control")).as(path).contains("max-age=");
         assertEquals(Page.LAST_MODIFIED_TEXT, header(page, "Last-Modified"));
 
         HttpResponse<byte[]> same = get(path, "If-None-Match", header(page, "ETag"));
@@ -150,7 +151,7 @@ final class DemoOriginIT {
         String of = "/stats?of=/slow?ms=0%26for=statistics";
         assertEquals("{\"requests\":2,\"not_modified\":1}\n", text(get(of)));
         assertEquals("{\"requests\":2,\"not_modified\":1}\n", text(get(of)));
-        assertTrue(text(get("/stats")).contains("\"" + target + "\":{\"requests\":2,"));
+        assertThat(text(get("/stats"))).contains("\"" + target + "\":{\"requests\":2,");
     }
 
     @Test

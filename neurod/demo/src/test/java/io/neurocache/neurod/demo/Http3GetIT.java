@@ -1,9 +1,9 @@
 package io.neurocache.neurod.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
@@ -91,8 +91,8 @@ final class Http3GetIT {
     void fetchesHeaderAndBodyOverHttp3() throws Exception {
         Http3Get.Response response =
                 Http3Get.get(URI.create("https://127.0.0.1:" + port + "/a?b=c"));
-        assertTrue(response.head().startsWith("HTTP/3 200\n"), response.head());
-        assertTrue(response.head().contains("cache-status: test; hit\n"), response.head());
+        assertThat(response.head()).startsWith("HTTP/3 200\n");
+        assertThat(response.head()).contains("cache-status: test; hit\n");
         assertEquals("requested /a?b=c", new String(response.body(), UTF_8));
     }
 

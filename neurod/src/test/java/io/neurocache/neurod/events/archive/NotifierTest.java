@@ -2,8 +2,8 @@ package io.neurocache.neurod.events.archive;
 
 import static io.neurocache.neurod.events.archive.Nodes.ORIGIN;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -127,7 +127,7 @@ class NotifierTest {
         assertEquals(
                 "The notify URL failed: ConnectException",
                 nodes.find(2, "kinds=config").getFirst().text());
-        assertFalse(nodes.find(2, "").toString().contains("secret"));
+        assertThat(nodes.find(2, "").toString()).doesNotContain("secret");
     }
 
     @Test

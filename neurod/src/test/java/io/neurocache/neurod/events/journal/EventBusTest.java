@@ -1,7 +1,7 @@
 package io.neurocache.neurod.events.journal;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.DefaultEventLoop;
@@ -201,7 +201,7 @@ class EventBusTest {
         publish(5);
         FakeExchange reader = stream("?after=" + (FIRST + 2)).awaitText("\"text\":\"4\"");
         assertEquals(range(FIRST + 3, FIRST + 5), ids(reader));
-        assertFalse(reader.body().contains("event: snapshot"));
+        assertThat(reader.body()).doesNotContain("event: snapshot");
     }
 
     @Test
@@ -226,17 +226,15 @@ class EventBusTest {
     void resetsAReaderWhosePositionIsNotInTheJournal(long after, String reason) {
         publish(1);
         FakeExchange reader = stream("?after=" + after).awaitText("event: snapshot");
-        assertTrue(
-                reader.body()
-                        .startsWith(
-                                "retry: 1000\n\nevent: reset\ndata: {\"t\":"
-                                        + NOW
-                                        + ",\"node\":1,\"reason\":\""
-                                        + reason
-                                        + "\"}\n\nevent: snapshot\nid: "
-                                        + (FIRST + 1)
-                                        + "\n"),
-                reader.body());
+        assertThat(reader.body())
+                .startsWith(
+                        "retry: 1000\n\nevent: reset\ndata: {\"t\":"
+                                + NOW
+                                + ",\"node\":1,\"reason\":\""
+                                + reason
+                                + "\"}\n\nevent: snapshot\nid: "
+                                + (FIRST + 1)
+                                + "\n");
     }
 
     // ---- Filters.
@@ -271,7 +269,7 @@ class EventBusTest {
                 List<Long> inOne = numbers(SEQ, event);
                 largest = Math.max(largest, inOne.size());
                 assertEquals(List.of(inOne.getLast()), numbers(ID, event + "\n"));
-                assertTrue(event.contains("\ndata: [{") && event.endsWith("}]"), event);
+                assertThat(event).contains("\ndata: [{").endsWith("}]");
             }
         }
         assertEquals(500, largest);
@@ -340,7 +338,7 @@ class EventBusTest {
                         + ",\"dropped\":"
                         + (newest - last)
                         + "}";
-        assertTrue(slow.body().contains(gap), slow.body());
+        assertThat(slow.body()).contains(gap);
     }
 
     @Test
@@ -368,14 +366,14 @@ class EventBusTest {
         nanos.addAndGet(14_000_000_000L);
         eventBus.publish(LEADER);
         reader.awaitText("event: leader");
-        assertFalse(reader.body().contains("\n:\n"));
+        assertThat(reader.body()).doesNotContain("\n:\n");
         nanos.addAndGet(14_000_000_000L);
         eventBus.publish(VOTE);
         reader.awaitText("event: vote");
-        assertFalse(reader.body().contains("\n:\n"));
+        assertThat(reader.body()).doesNotContain("\n:\n");
         nanos.addAndGet(15_000_000_000L);
         reader.awaitText("\n:\n\n");
-        assertTrue(reader.body().endsWith("}\n\n:\n\n"), reader.body());
+        assertThat(reader.body()).endsWith("}\n\n:\n\n");
     }
 
     @Test
@@ -384,7 +382,7 @@ class EventBusTest {
         reader.awaitText("event: snapshot");
         isAllowed.set(false);
         eventBus.publish(VOTE);
-        assertFalse(reader.awaitEnd().body().contains("event: vote"), reader.body());
+        assertThat(reader.awaitEnd().body()).as(reader.body()).doesNotContain("event: vote");
     }
 
     // ---- Other requests.
@@ -430,8 +428,8 @@ class EventBusTest {
         String text = history("?bytes=" + bytes);
         int room = Math.min(bytes, 64 << 10);
         assertTrue(text.length() <= room && text.length() > room - (9 << 10), "" + text.length());
-        assertTrue(text.lines().findFirst().orElseThrow().contains("snapshot"));
-        assertTrue(text.endsWith("\"2000\"}\n"));
+        assertThat(text.lines().findFirst().orElseThrow()).contains("snapshot");
+        assertThat(text).endsWith("\"2000\"}\n");
         List<Long> ids = numbers(SEQ, text);
         assertEquals(range(ids.getFirst(), ids.getLast()), ids);
         assertEquals("", history("?bytes=10"));

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.events.journal;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -89,8 +90,9 @@ class EventQueryTest {
             })
     void rejectsAnInvalidParameterByName(String parameters, String reason) {
         RequestException exception = assertThrows(RequestException.class, () -> query(parameters));
-        assertTrue(
-                String.valueOf(exception.getMessage()).startsWith(reason), exception::getMessage);
+        assertThat(String.valueOf(exception.getMessage()))
+                .as(exception::getMessage)
+                .startsWith(reason);
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.neurocache.predict.accesslog;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.predict.accesslog.LogEntry.Kind;
 import java.util.List;
@@ -125,13 +125,13 @@ class LogFormatTest {
                 assertThrows(
                         IllegalArgumentException.class,
                         () -> w3c.readComment("#Fields: date time c-ip sc-status"));
-        assertTrue(e.toString().contains("add cs-uri-stem"), e.toString());
+        assertThat(e.toString()).contains("add cs-uri-stem");
         e =
                 assertThrows(
                         IllegalArgumentException.class, () -> LogFormat.of("$remote_addr $status"));
-        assertTrue(e.toString().contains("add $request (nginx)"), e.toString());
+        assertThat(e.toString()).contains("add $request (nginx)");
         e = assertThrows(IllegalArgumentException.class, () -> LogFormat.of("%h \"%r\" %b"));
-        assertTrue(e.toString().contains("or %s (Apache, Varnish)"), e.toString());
+        assertThat(e.toString()).contains("or %s (Apache, Varnish)");
     }
 
     @ParameterizedTest

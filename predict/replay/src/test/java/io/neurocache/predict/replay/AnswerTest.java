@@ -1,9 +1,9 @@
 package io.neurocache.predict.replay;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.predict.eviction.Objective;
 import java.io.ByteArrayOutputStream;
@@ -59,23 +59,18 @@ class AnswerTest {
     void theSmallestCacheForAllObjectsIsTheBest() throws IOException {
         Path plot = folder.resolve("sizes.svg");
         String answer = answer(loop(COMBINED), Objective.HITS, "", "", Optional.of(plot));
-        assertTrue(
-                answer.startsWith("access: 4,000 requests in 9 days for 40 objects of 40 MiB"),
-                answer);
-        assertTrue(
-                answer.contains(
+        assertThat(answer).startsWith("access: 4,000 requests in 9 days for 40 objects of 40 MiB");
+        assertThat(answer)
+                .contains(
                         "With a cache of 64 MiB, lru would have served 99.0 % of the requests, gdsf"
-                                + " 99.0 %."),
-                answer);
-        assertTrue(
-                answer.contains(
-                        "64 MiB   99.0    99.0              0.1        0.01  lru       <- best"),
-                answer);
-        assertTrue(answer.contains("1.0 % of the requests were the first"), answer);
-        assertTrue(answer.contains("All objects of the log fit"), answer);
+                                + " 99.0 %.");
+        assertThat(answer)
+                .contains("64 MiB   99.0    99.0              0.1        0.01  lru       <- best");
+        assertThat(answer).contains("1.0 % of the requests were the first");
+        assertThat(answer).contains("All objects of the log fit");
         String svg = Files.readString(plot);
         assertEquals(2, svg.split("<polyline", -1).length - 1);
-        assertTrue(svg.contains("prefers-color-scheme: dark") && svg.contains(">64 MiB<"), svg);
+        assertThat(svg).contains("prefers-color-scheme: dark").contains(">64 MiB<");
     }
 
     @Test
@@ -83,33 +78,28 @@ class AnswerTest {
         Path log = loop(COMBINED);
         String answer =
                 answer(log, Objective.MONEY, "", "gb=100,million-requests=0", Optional.empty());
-        assertTrue(answer.contains("lru would have saved 99.0 % of what origins charge"), answer);
-        assertTrue(
-                answer.contains(
+        assertThat(answer).contains("lru would have saved 99.0 % of what origins charge");
+        assertThat(answer)
+                .contains(
                         "best for your money: 12.59 a month for cache and origins with lru,"
-                                + " 12.59 with gdsf, 1258.55 without a cache."),
-                answer);
+                                + " 12.59 with gdsf, 1258.55 without a cache.");
     }
 
     @Test
     void oneSizeIsNotCalledTheBest() throws IOException {
         String answer = answer(loop(COMBINED), Objective.BYTES, "16MiB", "", Optional.empty());
-        assertTrue(
-                answer.contains(
-                        "With a cache of 16 MiB, lru would have served 0.0 % of the traffic"),
-                answer);
-        assertTrue(!answer.contains("best"), answer);
-        assertTrue(answer.contains("full after less than 1 % of the log."), answer);
+        assertThat(answer)
+                .contains("With a cache of 16 MiB, lru would have served 0.0 % of the traffic");
+        assertThat(answer).doesNotContain("best");
+        assertThat(answer).contains("full after less than 1 % of the log.");
     }
 
     @Test
     void aLogWithoutSizesSaysWhatToAdd() throws IOException {
         Path log = loop(COMBINED.replace("%d\n", "-\n"));
         String answer = answer(log, Objective.HITS, "", "", Optional.empty());
-        assertTrue(
-                answer.contains("With a cache of 64 objects, lru would have served 99.0 %"),
-                answer);
-        assertTrue(answer.contains("Add $body_bytes_sent (nginx)"), answer);
+        assertThat(answer).contains("With a cache of 64 objects, lru would have served 99.0 %");
+        assertThat(answer).contains("Add $body_bytes_sent (nginx)");
     }
 
     @ParameterizedTest

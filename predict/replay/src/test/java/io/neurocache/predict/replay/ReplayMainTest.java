@@ -1,6 +1,7 @@
 package io.neurocache.predict.replay;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -71,7 +72,7 @@ class ReplayMainTest {
                         "trace,lru,1,400,0.900000,0.900000,0.900000,",
                         "trace,belady,1,400,0.900000,0.900000,0.900000,"),
                 lines);
-        assertTrue(err.toString(UTF_8).contains("40 requests"), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("40 requests");
     }
 
     @Test
@@ -159,14 +160,13 @@ class ReplayMainTest {
     @Test
     void reportsAnInvalidModel() {
         assertEquals(1, run(trace.toString(), "--model", trace.toString()));
-        assertTrue(
-                err.toString(UTF_8).contains("replay: invalid model file: "), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("replay: invalid model file: ");
     }
 
     @Test
     void aLifetimeNeedsAClock() {
         assertEquals(1, run(trace.toString(), "--ttl", "10m"));
-        assertTrue(err.toString(UTF_8).contains("no times of day"), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("no times of day");
     }
 
     @Test
@@ -183,7 +183,7 @@ class ReplayMainTest {
                         "--plot",
                         plot.toString()));
         String svg = Files.readString(plot);
-        assertTrue(svg.startsWith("<svg") && !svg.contains("NaN"), svg);
+        assertThat(svg).startsWith("<svg").doesNotContain("NaN");
     }
 
     @ParameterizedTest
@@ -204,20 +204,20 @@ class ReplayMainTest {
     void invalidUsagePrintsAnErrorAndAHint(String option, String value, String message) {
         assertEquals(2, run(trace.toString(), option, value));
         String output = err.toString(UTF_8);
-        assertTrue(output.startsWith("error: ") && output.contains(message), output);
-        assertTrue(output.contains("\nhint: "), output);
+        assertThat(output).startsWith("error: ").contains(message);
+        assertThat(output).contains("\nhint: ");
     }
 
     @Test
     void requiresAnExistingTrace() {
         assertEquals(2, run());
         assertEquals(1, run(folder.resolve("none.csv").toString()));
-        assertTrue(err.toString(UTF_8).contains("none.csv"), err.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).contains("none.csv");
     }
 
     @Test
     void printsHelpToStdout() {
         assertEquals(0, run("--help"));
-        assertTrue(out.toString(UTF_8).contains("neurod replay FILE... [OPTION...]"));
+        assertThat(out.toString(UTF_8)).contains("neurod replay FILE... [OPTION...]");
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.predict.replay;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -46,18 +47,17 @@ class ReplayTest {
                     + "first,expired,evicted,not_admitted,too_large,origin_requests,ns_per_request",
                 lines.getFirst());
         assertEquals(5, lines.size());
-        assertTrue(lines.get(1).startsWith("\"a \"\"day\"\", short\",lru,0.05,"), lines.get(1));
+        assertThat(lines.get(1)).startsWith("\"a \"\"day\"\", short\",lru,0.05,");
     }
 
     @Test
     void jsonNamesTheSameColumns() {
         String json = run("lru", ReplayOutput.JSON);
-        assertTrue(
-                json.startsWith(
+        assertThat(json)
+                .startsWith(
                         "[\n  {\"trace\":\"a \\\"day\\\", short\",\"policy\":\"lru\","
-                                + "\"fraction\":0.05,\"capacity\":"),
-                json);
-        assertTrue(json.endsWith("}\n]\n"), json);
+                                + "\"fraction\":0.05,\"capacity\":");
+        assertThat(json).endsWith("}\n]\n");
     }
 
     @Test
@@ -108,7 +108,7 @@ class ReplayTest {
                         new PrintStream(err)));
         String svg = Files.readString(plot);
         assertEquals(3, svg.split("<polyline", -1).length - 1);
-        assertTrue(svg.endsWith("</svg>\n"));
+        assertThat(svg).endsWith("</svg>\n");
     }
 
     @Test
@@ -122,7 +122,7 @@ class ReplayTest {
                         new PrintStream(out),
                         new PrintStream(err)));
         assertEquals(0, out.size());
-        assertTrue(err.toString(StandardCharsets.UTF_8).contains(file.toString()));
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains(file.toString());
     }
 
     @ParameterizedTest
@@ -142,7 +142,7 @@ class ReplayTest {
     void theErrorForAnUnknownPolicyListsTheKnownOnes() {
         IllegalArgumentException e =
                 assertThrows(IllegalArgumentException.class, () -> ReplayPolicy.parse("lru,best"));
-        assertTrue(e.toString().contains("\"best\": expected all, or some of lru, "), e.toString());
+        assertThat(e.toString()).contains("\"best\": expected all, or some of lru, ");
     }
 
     private static double hits(List<String[]> cells, String policy, String fraction) {

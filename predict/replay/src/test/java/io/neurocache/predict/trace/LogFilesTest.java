@@ -1,6 +1,7 @@
 package io.neurocache.predict.trace;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -57,7 +58,7 @@ class LogFilesTest {
 
         IOException e = assertThrows(IOException.class, () -> read(packed));
 
-        assertTrue(e.toString().contains("is compressed with zstd"), e.toString());
+        assertThat(e.toString()).contains("is compressed with zstd");
     }
 
     @Test
@@ -66,7 +67,7 @@ class LogFilesTest {
         assertEquals(1L, read(log).getFirst().columns.skipped.get(LogEntry.Kind.OTHER_METHOD));
         Path posts = write("b.log", line(1, "/a").replace("GET", "POST"));
         IOException e = assertThrows(IOException.class, () -> read(posts));
-        assertTrue(e.toString().contains("no cacheable request, 1 not GET"), e.toString());
+        assertThat(e.toString()).contains("no cacheable request, 1 not GET");
     }
 
     /** Half of the requests are for one object, which is in the sample or not. */

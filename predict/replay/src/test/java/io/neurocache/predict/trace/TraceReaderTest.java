@@ -1,5 +1,6 @@
 package io.neurocache.predict.trace;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -149,8 +150,8 @@ class TraceReaderTest {
             })
     void theErrorNamesTheInvalidCsvLine(String text) {
         TraceException e = assertThrows(TraceException.class, () -> read(text));
-        assertTrue(e.toString().contains(":3: "), e.toString());
-        assertTrue(e.toString().contains(": some.csv:3: "), e.toString());
+        assertThat(e.toString()).contains(":3: ");
+        assertThat(e.toString()).contains(": some.csv:3: ");
     }
 
     @ParameterizedTest
@@ -171,7 +172,7 @@ class TraceReaderTest {
         String text = LOG + "bad\n".repeat(AccessLog.MAX_BAD_LINES + 1);
         TraceException e = assertThrows(TraceException.class, () -> read(text));
         int line = 4 + AccessLog.MAX_BAD_LINES + 1;
-        assertTrue(e.toString().contains(":" + line + ": "), e.toString());
+        assertThat(e.toString()).contains(":" + line + ": ");
     }
 
     private Trace read(String text) throws IOException {

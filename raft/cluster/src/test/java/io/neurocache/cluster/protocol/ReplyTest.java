@@ -1,5 +1,6 @@
 package io.neurocache.cluster.protocol;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -126,9 +127,8 @@ class ReplyTest {
                         + "\"last\":121,\"snapshot\":100,\"keys\":2,\"sessions\":1,"
                         + "\"peers\":[{\"id\":2,\"match\":120,\"rtt_us\":412},{\"id\":3,\"match\":0}]}}",
                 new Reply.Status(status("leader", 1)));
-        assertTrue(
-                ClusterText.text(7, new Reply.Status(status("candidate", HardState.NONE)))
-                        .contains("\"leader\":null"));
+        assertThat(ClusterText.text(7, new Reply.Status(status("candidate", HardState.NONE))))
+                .contains("\"leader\":null");
     }
 
     private static NodeStatus status(String role, int leader) {

@@ -1,5 +1,6 @@
 package io.neurocache.cluster.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -140,7 +141,7 @@ class AnonymousClientsIT {
             anonymous.sendFrame(
                     "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"test\",\"from\":3,\"to\":%d,\"directory\":3}"
                             .formatted(servers.leader()));
-            assertTrue(anonymous.receiveText().contains("a server must use TLS"));
+            assertThat(anonymous.receiveText()).contains("a server must use TLS");
             assertTrue(anonymous.isAtEnd());
         }
     }

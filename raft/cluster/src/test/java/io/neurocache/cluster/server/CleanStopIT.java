@@ -1,5 +1,6 @@
 package io.neurocache.cluster.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -172,7 +173,7 @@ class CleanStopIT {
             servers.stop(1);
             Path tree = kept(servers, "kept.tree");
             String bytes = Files.readString(tree, StandardCharsets.ISO_8859_1);
-            assertTrue(bytes.contains("v42"));
+            assertThat(bytes).contains("v42");
             Files.writeString(tree, bytes.replace("v42", "v43"), StandardCharsets.ISO_8859_1);
             servers.start(1);
             assertAllThere(servers);

@@ -1,5 +1,6 @@
 package io.neurocache.cluster.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -58,7 +59,7 @@ class ClusterRecoveryIT {
                 new GZIPInputStream(Files.newInputStream(target.resolve("raft-1.snap")))) {
             String text = new String(snapshot.readAllBytes(), StandardCharsets.UTF_8);
             // Else the member would not be rejected after it has lost its disk.
-            assertTrue(text.contains("\"directories\":{\"1\":"), text);
+            assertThat(text).contains("\"directories\":{\"1\":");
         }
         try (Servers servers = new Servers(directory.resolve("new"), 1)) {
             servers.start(1);
@@ -122,7 +123,7 @@ class ClusterRecoveryIT {
                     assertThrows(
                             IOException.class,
                             () -> ClusterRecovery.restore(servers.directory(1), target, 1));
-            assertTrue(empty.getMessage().contains("has no data"), empty.getMessage());
+            assertThat(empty.getMessage()).contains("has no data");
         }
         assertFalse(Files.exists(target));
         assertEquals(0, target.toAbsolutePath().getParent().toFile().list().length);

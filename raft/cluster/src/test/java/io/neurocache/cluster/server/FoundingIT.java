@@ -1,9 +1,9 @@
 package io.neurocache.cluster.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.KvRequest;
@@ -44,7 +44,7 @@ class FoundingIT {
 
     private static void assertRejected(Servers servers, String text) {
         StorageException exception = assertThrows(StorageException.class, () -> servers.start(1));
-        assertTrue(exception.getMessage().contains(text), exception.getMessage());
+        assertThat(exception.getMessage()).contains(text);
     }
 
     @Test
@@ -168,7 +168,7 @@ class FoundingIT {
                 put(second, "2");
                 Request add = new MemberRequest.AddMember(1, 2, "127.0.0.1:" + port, "", false);
                 Reply.Failed failed = assertInstanceOf(Reply.Failed.class, first.call(add));
-                assertTrue(failed.message().contains("different clusters"), failed.message());
+                assertThat(failed.message()).contains("different clusters");
                 Servers.await(() -> members(first).size() == 1, servers::states);
                 put(first, "3");
                 assertEquals(ByteString.utf8("3"), get(first));

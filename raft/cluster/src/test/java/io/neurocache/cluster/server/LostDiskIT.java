@@ -1,8 +1,8 @@
 package io.neurocache.cluster.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.MemberRequest;
@@ -78,7 +78,7 @@ class LostDiskIT {
             try (Client client = servers.client(last)) {
                 Reply transfer = client.call(new MemberRequest.TransferLeader(3, wiped));
                 String error = assertInstanceOf(Reply.Failed.class, transfer).message();
-                assertTrue(error.contains("lost its data"), error);
+                assertThat(error).contains("lost its data");
                 for (Request request :
                         List.of(
                                 new MemberRequest.RemoveMember(1, wiped),

@@ -1,6 +1,7 @@
 package io.neurocache.cluster.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -159,9 +160,9 @@ class PortSecretIT {
         }
         try (RaftClient plain = client(PortSecurity.NONE, 5_000);
                 RaftClient other = client(OTHER, 5_000)) {
-            assertTrue(
-                    assertUnauthorized(plain).contains("requires TLS with the cluster's secret"));
-            assertTrue(assertUnauthorized(other).contains(ClusterTrust.OTHER_AUTHORITY));
+            assertThat(assertUnauthorized(plain))
+                    .contains("requires TLS with the cluster's secret");
+            assertThat(assertUnauthorized(other)).contains(ClusterTrust.OTHER_AUTHORITY);
         }
         assertServes();
     }
@@ -171,7 +172,7 @@ class PortSecretIT {
         start(1);
         servers.leader();
         try (TestStream peer = TestStream.open(servers.port(1), OPERATOR)) {
-            assertTrue(peer.ask(HELLO).contains("its certificate is for clients only"));
+            assertThat(peer.ask(HELLO)).contains("its certificate is for clients only");
         }
         assertServes();
     }
@@ -182,7 +183,7 @@ class PortSecretIT {
         servers.leader();
         for (String frame : List.of(HELLO, VOTE, "{\"id\":7,\"op\":\"status\"}")) {
             try (TestStream guest = TestStream.open(servers.port(1), GUEST)) {
-                assertTrue(guest.ask(frame).contains("Unauthorized"));
+                assertThat(guest.ask(frame)).contains("Unauthorized");
                 assertTrue(guest.isAtEnd());
             }
         }
@@ -215,7 +216,7 @@ class PortSecretIT {
         String largest = "x".repeat(GuestHandler.MAX_REQUEST_BYTES);
 
         assertEquals("welcome", askAsGuest(HASH.substring(0, 32), largest));
-        assertTrue(askAsGuest(HASH, largest + "x").contains("Unauthorized"));
+        assertThat(askAsGuest(HASH, largest + "x")).contains("Unauthorized");
         try (TestStream guest = TestStream.open(servers.port(1), GUEST)) {
             assertEquals("welcome", guest.ask(VOTE));
             assertTrue(guest.isAtEnd());
@@ -267,7 +268,7 @@ class PortSecretIT {
         List<String> requests = startForGuests(new CompletableFuture<>());
         try (TestStream guest = TestStream.open(servers.port(1), GUEST)) {
             guest.send("first");
-            assertTrue(guest.ask("second").contains("Unauthorized"));
+            assertThat(guest.ask("second")).contains("Unauthorized");
             assertTrue(guest.isAtEnd());
         }
         assertEquals(List.of("first"), requests);
@@ -276,7 +277,7 @@ class PortSecretIT {
     @Test
     void aHandlerThatFailsEndsOnlyThatRequest() throws IOException {
         var _ = startForGuests(CompletableFuture.failedFuture(new IOException("injected")));
-        assertTrue(askAsGuest(HASH, "invitation").contains("Internal"));
+        assertThat(askAsGuest(HASH, "invitation")).contains("Internal");
         assertServes();
     }
 

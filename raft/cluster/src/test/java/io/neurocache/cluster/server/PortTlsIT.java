@@ -1,5 +1,6 @@
 package io.neurocache.cluster.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -141,7 +142,7 @@ class PortTlsIT {
         try (Client plain = servers.client(1)) {
             Reply.Failed rejected = (Reply.Failed) plain.put("a", "1");
             assertEquals(ErrorCode.UNAUTHORIZED, rejected.code());
-            assertTrue(rejected.message().contains("TLS"), rejected.message());
+            assertThat(rejected.message()).contains("TLS");
             assertTrue(plain.isAtEnd());
         }
         assertUnauthorized(PortSecurity.NONE);
@@ -196,11 +197,11 @@ class PortTlsIT {
     void operatorCertificateCannotBeUsedByAServer() throws Exception {
         start(1, member);
         try (TestStream peer = TestStream.open(servers.port(1), operator)) {
-            assertTrue(peer.ask(HELLO).contains("its certificate is for clients only"));
+            assertThat(peer.ask(HELLO)).contains("its certificate is for clients only");
         }
         try (TestStream peer = TestStream.open(servers.port(1), member)) {
             // A member's certificate is accepted, whatever the server replies to the hello.
-            assertFalse(peer.ask(HELLO).contains("certificate"));
+            assertThat(peer.ask(HELLO)).doesNotContain("certificate");
         }
         assertServes(operator);
     }

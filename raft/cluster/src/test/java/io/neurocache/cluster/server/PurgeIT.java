@@ -1,5 +1,6 @@
 package io.neurocache.cluster.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -185,7 +186,7 @@ class PurgeIT {
             ReplyFrame reply = client.receiveFrame();
             assertEquals(7, reply.id());
             Reply.Purged purged = assertInstanceOf(Reply.Purged.class, reply.reply());
-            caches.values().forEach(cache -> assertTrue(cache.purges.containsKey(purged.index())));
+            caches.values().forEach(cache -> assertThat(cache.purges).containsKey(purged.index()));
             client.sendFrame("{\"id\":8,\"op\":\"lease\",\"member\":1,\"holder\":1,\"applied\":1}");
             Reply.Failed rejected = assertInstanceOf(Reply.Failed.class, client.receive());
             assertEquals(ErrorCode.UNAUTHORIZED, rejected.code());
@@ -212,7 +213,7 @@ class PurgeIT {
         servers.stop(gone);
         Reply.Purged purged = done(purge(servers.leader(), EdgeRequest.Purge.Target.ALL, ""));
         long now = System.nanoTime();
-        assertFalse(cache.purges.containsKey(purged.index()));
+        assertThat(cache.purges).doesNotContainKey(purged.index());
         assertFalse(cache.isLeased(now), "its lease had not expired");
     }
 
@@ -224,7 +225,7 @@ class PurgeIT {
         int other = servers.follower();
         Reply.Purged purged = done(purge(other, EdgeRequest.Purge.Target.KEYS, "a"));
         assertFalse(cache.isLeased(System.nanoTime()));
-        assertTrue(caches.get(other).purges.containsKey(purged.index()));
+        assertThat(caches.get(other).purges).containsKey(purged.index());
     }
 
     @Test
@@ -242,7 +243,7 @@ class PurgeIT {
         servers.start(away);
         servers.settle();
         Cache cache = caches.get(away);
-        assertTrue(cache.purges.containsKey(first.index()));
+        assertThat(cache.purges).containsKey(first.index());
         assertEquals(0, cache.lastDropped);
         allAreLeased();
     }

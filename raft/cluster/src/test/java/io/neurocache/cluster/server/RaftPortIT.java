@@ -1,6 +1,7 @@
 package io.neurocache.cluster.server;
 
 import static io.neurocache.cluster.server.Client.frame;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -186,7 +187,7 @@ class RaftPortIT {
                 if (frame.contains("\"Hello\"")) {
                     frame = client.receiveText();
                 }
-                assertTrue(frame.contains("\"Refused\""), frame);
+                assertThat(frame).contains("\"Refused\"");
                 assertTrue(client.isAtEnd());
             }
         }
@@ -201,12 +202,12 @@ class RaftPortIT {
         try (Client old = servers.client(1);
                 Client replacement = servers.client(1)) {
             old.sendRaw(frame(hello.formatted(Servers.CLUSTER, 3)));
-            assertTrue(old.receiveText().contains("\"Hello\""));
+            assertThat(old.receiveText()).contains("\"Hello\"");
             replacement.sendRaw(frame(hello.formatted(Servers.CLUSTER, 4)));
-            assertTrue(replacement.receiveText().contains("\"Hello\""));
+            assertThat(replacement.receiveText()).contains("\"Hello\"");
             assertTrue(old.isAtEnd());
             replacement.sendRaw(frame(hello.formatted(Servers.CLUSTER, 4)));
-            assertTrue(replacement.receiveText().contains("\"Hello\""));
+            assertThat(replacement.receiveText()).contains("\"Hello\"");
         }
     }
 }

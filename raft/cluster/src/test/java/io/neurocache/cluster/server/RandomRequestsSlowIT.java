@@ -1,5 +1,6 @@
 package io.neurocache.cluster.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -49,7 +50,7 @@ class RandomRequestsSlowIT {
                     }
                     for (int i = 0; i < BATCH; i++) {
                         String reply = client.receiveText();
-                        assertTrue(reply.contains("\"ok\":"), reply);
+                        assertThat(reply).contains("\"ok\":");
                     }
                 }
             }

@@ -1,9 +1,9 @@
 package io.neurocache.cluster.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.JoiningNode;
 import io.neurocache.cluster.protocol.MemberRequest;
@@ -52,7 +52,7 @@ class JoinTest {
     private static void assertRejected(ErrorCode code, String text, Reply reply) {
         Reply.Failed failed = assertInstanceOf(Reply.Failed.class, reply);
         assertEquals(code, failed.code());
-        assertTrue(failed.message().contains(text), failed.message());
+        assertThat(failed.message()).contains(text);
     }
 
     @Test

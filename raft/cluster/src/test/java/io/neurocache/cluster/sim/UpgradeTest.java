@@ -3,7 +3,6 @@ package io.neurocache.cluster.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.Reply;
@@ -199,10 +198,8 @@ class UpgradeTest {
         start(leader, OLD);
         String message =
                 String.valueOf(assertThrows(Violation.class, () -> life.runFor(1)).getMessage());
-        assertTrue(
-                message.contains(
-                        "the log has cluster version 2, but this build supports version 1"),
-                message);
+        assertThat(message)
+                .contains("the log has cluster version 2, but this build supports version 1");
     }
 
     @Test

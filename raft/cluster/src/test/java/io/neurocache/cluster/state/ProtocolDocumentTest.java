@@ -1,6 +1,7 @@
 package io.neurocache.cluster.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -54,7 +55,7 @@ class ProtocolDocumentTest {
         rig.machine.skip(16);
         List<String> lines = blocks("kv");
         for (int i = 0; i < lines.size(); i += 2) {
-            assertTrue(lines.get(i).startsWith("> "), lines.get(i));
+            assertThat(lines.get(i)).startsWith("> ");
             assertEquals(lines.get(i + 1), "< " + rig.ask(lines.get(i).substring(2)));
         }
     }
@@ -116,7 +117,7 @@ class ProtocolDocumentTest {
                         "finalize",
                         "snapshot");
         for (String op : operations) {
-            assertTrue(document.contains("\"op\":\"" + op + "\""), op);
+            assertThat(document).as(op).contains("\"op\":\"" + op + "\"");
         }
         List<String> rpcs =
                 List.of(
@@ -134,11 +135,11 @@ class ProtocolDocumentTest {
                         "InstallSnapshotReply",
                         "TimeoutNow");
         for (String rpc : rpcs) {
-            assertTrue(document.contains("\"rpc\":\"" + rpc + "\""), rpc);
+            assertThat(document).as(rpc).contains("\"rpc\":\"" + rpc + "\"");
         }
         for (ErrorCode code : ErrorCode.values()) {
-            assertTrue(document.contains("`" + code.text() + "`"), code.text());
-            assertTrue(document.contains("\"code\":\"" + code.text() + "\""), code.text());
+            assertThat(document).as(code.text()).contains("`" + code.text() + "`");
+            assertThat(document).as(code.text()).contains("\"code\":\"" + code.text() + "\"");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.cluster.state;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -111,7 +112,7 @@ class SessionsTest {
         Reply.Failed rejected = assertInstanceOf(Reply.Failed.class, rig.apply(put("c", 1, "old")));
 
         assertEquals(ErrorCode.INVALID_REQUEST, rejected.code());
-        assertTrue(value().contains("new"), value());
+        assertThat(value()).contains("new");
         assertInstanceOf(Reply.Written.class, rig.apply(put("c", 2, "in the window")));
     }
 

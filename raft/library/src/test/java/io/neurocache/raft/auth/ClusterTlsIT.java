@@ -1,8 +1,8 @@
 package io.neurocache.raft.auth;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.x509.InvalidCertificateException;
 import java.nio.file.Files;
@@ -57,6 +57,6 @@ class ClusterTlsIT {
     private static void assertRejected(TlsFiles files, String why) {
         InvalidCertificateException e =
                 assertThrows(InvalidCertificateException.class, () -> ClusterTls.read(files));
-        assertTrue(e.getMessage().contains(why), e.getMessage());
+        assertThat(e.getMessage()).contains(why);
     }
 }

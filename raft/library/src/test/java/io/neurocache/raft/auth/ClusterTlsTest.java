@@ -1,5 +1,6 @@
 package io.neurocache.raft.auth;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -92,8 +93,8 @@ final class ClusterTlsTest {
 
         assertTrue(ClusterTls.isServer(ofNode.server.engine.getSession()));
         assertFalse(ClusterTls.isServer(ofOperator.server.engine.getSession()));
-        assertTrue(
-                Handshake.of(node(OLD), operator).client.failure.contains("NeuroCache operator"));
+        assertThat(Handshake.of(node(OLD), operator).client.failure)
+                .contains("NeuroCache operator");
     }
 
     @Test
@@ -143,7 +144,7 @@ final class ClusterTlsTest {
         SSLEngine stale = node(OLD).clientEngine("any.example", 7000);
         now = now.plus(Duration.ofDays(2));
 
-        assertTrue(Handshake.of(stale, node(OLD).serverEngine()).server.failure.contains("clocks"));
+        assertThat(Handshake.of(stale, node(OLD).serverEngine()).server.failure).contains("clocks");
     }
 
     @Test
@@ -154,6 +155,6 @@ final class ClusterTlsTest {
 
         Handshake.of(slow, ClusterTls.ofNode(SECRET, () -> ahead)).assertAuthenticated();
         ClusterTls tooFast = ClusterTls.ofNode(SECRET, () -> ahead.plusSeconds(1));
-        assertTrue(Handshake.of(slow, tooFast).client.failure.contains("check the clocks"));
+        assertThat(Handshake.of(slow, tooFast).client.failure).contains("check the clocks");
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.raft.auth;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -99,7 +100,7 @@ class SharedSecretTest {
         Path file = Files.writeString(folder.resolve("secret"), OLD + "\r\n\n" + NEW + "\n");
         SharedSecret read = SharedSecret.read(file);
         assertEquals(OLD + "\n" + NEW + "\n", read.text());
-        assertFalse(read.toString().contains("secret-of"), read::toString);
+        assertThat(read.toString()).doesNotContain("secret-of");
     }
 
     @ParameterizedTest
@@ -107,7 +108,7 @@ class SharedSecretTest {
     void invalidSecretIsNotShownInTheError(String text) throws IOException {
         Path file = Files.writeString(folder.resolve("secret"), text);
         AuthException e = assertThrows(AuthException.class, () -> SharedSecret.read(file));
-        assertTrue(e.getMessage().startsWith(file.toString()), e.getMessage());
+        assertThat(e.getMessage()).startsWith(file.toString());
         assertTrue(text.isBlank() || !e.getMessage().contains(text), e.getMessage());
     }
 

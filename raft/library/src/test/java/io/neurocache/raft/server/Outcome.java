@@ -1,8 +1,8 @@
 package io.neurocache.raft.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
@@ -36,6 +36,6 @@ record Outcome(long id, long index, @Nullable ErrorReply error) {
     void assertFailed(ErrorCode code, String text) {
         assertNotNull(error, "it succeeded");
         assertEquals(code, error.code(), error.message());
-        assertTrue(error.message().contains(text), error.message());
+        assertThat(error.message()).contains(text);
     }
 }

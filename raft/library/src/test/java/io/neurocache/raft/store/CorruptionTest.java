@@ -1,6 +1,7 @@
 package io.neurocache.raft.store;
 
 import static io.neurocache.raft.store.TestStorage.entries;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -129,9 +130,9 @@ class CorruptionTest {
     void corruptionNamesFileAndOffset() {
         disk.flip("log-0000000001.seg", SegmentHeader.BYTES + 340, 1);
         StorageException e = refused(StorageException.Kind.CORRUPT, "log-0000000001.seg");
-        assertTrue(
-                String.valueOf(e.getMessage()).contains("at byte " + (SegmentHeader.BYTES + 336)),
-                e.getMessage());
+        assertThat(String.valueOf(e.getMessage()))
+                .as(e.getMessage())
+                .contains("at byte " + (SegmentHeader.BYTES + 336));
     }
 
     @Test
@@ -368,7 +369,7 @@ class CorruptionTest {
                 assertThrows(
                         StorageException.class, () -> TestStorage.open(disk, directory).close());
         assertEquals(kind, e.kind());
-        assertTrue(String.valueOf(e.getMessage()).contains(file), e.getMessage());
+        assertThat(String.valueOf(e.getMessage())).as(e.getMessage()).contains(file);
         return e;
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.raft.wire;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -42,7 +43,7 @@ class FramesTest {
 
         assertEquals(ErrorCode.TOO_LARGE, e.code());
         assertTrue(e.isFramingLost());
-        assertTrue(e.getMessage().contains(Integer.toUnsignedString(length)), e.getMessage());
+        assertThat(e.getMessage()).contains(Integer.toUnsignedString(length));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.neurocache.raft.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -116,7 +117,7 @@ class PeerReaderTest {
     void entriesMustBeTheLastField() {
         WireException e =
                 assertThrows(WireException.class, () -> WireText.peer(APPEND + "],\"x\":1}"));
-        assertTrue(e.getMessage().contains("last"), e.getMessage());
+        assertThat(e.getMessage()).contains("last");
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.neurocache.base.x509;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.x509.CertificateIssuer.Validity;
 import java.security.GeneralSecurityException;
@@ -112,7 +112,7 @@ final class ClusterTrustTest {
         X509Certificate[] node = array(OWN.node(key, VALID));
         for (Instant now : List.of(VALID.from().minusSeconds(1), VALID.to().plusSeconds(1))) {
             ClusterTrust trust = ClusterTrust.ofRaftPort(OWN.hashes(), () -> now);
-            assertTrue(rejection(() -> trust.checkServerTrusted(node, "EC")).contains("clocks"));
+            assertThat(rejection(() -> trust.checkServerTrusted(node, "EC"))).contains("clocks");
         }
     }
 
