@@ -158,7 +158,7 @@ exec_maven() {
   if [ -z "${MVNW_VERBOSE-}" ]; then
     report=$("$scriptDir/.mvn/report/compile" "$MAVEN_HOME")
     set -- "-Dmaven.ext.class.path=$report" --no-transfer-progress "$@"
-    for logger in org.apache.maven.plugin org.codehaus.plexus; do
+    for logger in org.apache.maven.plugin org.apache.maven.surefire org.codehaus.mojo org.codehaus.plexus; do
       MAVEN_OPTS="-Dorg.slf4j.simpleLogger.log.$logger=warn $MAVEN_OPTS"
     done
   fi

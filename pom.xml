@@ -118,15 +118,12 @@
     <!-- -DskipWeb builds without the dashboard. -->
     <skipWeb>false</skipWeb>
     <skipWebTests>false</skipWebTests>
-    <skipBrowserTests>true</skipBrowserTests>
     <!-- Set by the coverage profile; what every test JVM is started with besides it. -->
     <coverage.argLine />
     <!-- Most test JVMs run for less than a minute: code compiled only by C1 takes a quarter less CPU time, C2 included.
          -Pfull has longer tests, and compiles them as in production unless a module keeps integration.jit. -->
     <quick.jit>-XX:TieredStopAtLevel=1</quick.jit>
     <integration.jit>${quick.jit}</integration.jit>
-    <!-- The profile "linux" sets this option, which other systems do not have. -->
-    <huge.pages />
     <!-- JVMs that run unit tests at once. -->
     <test.jvms>1</test.jvms>
     <!-- -Dlint.strictness=-Xdiags:compact shows all warnings of a compilation at once. -->
@@ -140,7 +137,7 @@
          -Dleak.records=4 adds where the buffer was last used. -->
     <leak.detection>simple</leak.detection>
     <leak.records>0</leak.records>
-    <test.argLine>${jazzer.argLine} --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xms512m -Xmx512m -XX:-UsePerfData ${huge.pages} -Dtests.full=${tests.full} -Dio.netty.leakDetection.level=${leak.detection} -Dio.netty.leakDetection.targetRecords=${leak.records}</test.argLine>
+    <test.argLine>${jazzer.argLine} --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xms256m -Xmx512m -XX:-UsePerfData -Dtests.full=${tests.full} -Dio.netty.leakDetection.level=${leak.detection} -Dio.netty.leakDetection.targetRecords=${leak.records}</test.argLine>
     <!-- What a test prints is in target/*-reports/CLASS-output.txt. The console shows only failures. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Classes of integration tests that run at once. -->
@@ -653,17 +650,6 @@
         </plugins>
       </build>
     </profile>
-    <profile>
-      <id>linux</id>
-      <activation>
-        <os>
-          <name>Linux</name>
-        </os>
-      </activation>
-      <properties>
-        <huge.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</huge.pages>
-      </properties>
-    </profile>
     <!-- -Dquick skips the dashboard's tests, for a first start and for one test after a change. -->
     <profile>
       <id>quick</id>
@@ -703,7 +689,6 @@
         <leak.detection>paranoid</leak.detection>
         <integration.jit />
         <integration.classes>3</integration.classes>
-        <skipBrowserTests>false</skipBrowserTests>
       </properties>
     </profile>
     <!-- What people download, in target/packages: ./mvnw -Ppackages -Dquick -Dmaven.test.skip package -->

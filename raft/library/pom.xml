@@ -105,7 +105,7 @@
                 <param>io.neurocache.raft.sim.SimulationTest</param>
                 <param>io.neurocache.raft.sim.SnapshotRaceTest</param>
               </targetTests>
-              <!-- A hundred lives are long beside a unit test, and are no hanging mutant. -->
+              <!-- The simulations take much longer than a unit test, which must not count as a hanging mutant. -->
               <timeoutConstant>8000</timeoutConstant>
             </configuration>
           </plugin>

@@ -50,10 +50,8 @@ public final class PropertySeeds implements AroundPropertyHook {
         return result;
     }
 
-    /** Runs outside the other hooks, so that each seed gets its own set-up and clean-up. */
-    @Override
-    public int aroundPropertyProximity() {
-        return -50;
+    /** Runs outside {@code @BeforeProperty}, but inside jqwik's statistics, which cannot start twice. */
+@Override public int aroundPropertyProximity() { return -40;
     }
 
     @Override

@@ -132,9 +132,10 @@ final class Http3GetIT {
                                 new String(PASSWORD),
                                 "-keystore",
                                 store.toString())
-                        .inheritIO()
+                        .redirectErrorStream(true)
                         .start();
-        assertEquals(0, keytool.waitFor());
+        String output = new String(keytool.getInputStream().readAllBytes(), UTF_8);
+assertEquals(0, keytool.waitFor(), output);
         KeyStore keys = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(store)) {
             keys.load(in, PASSWORD);

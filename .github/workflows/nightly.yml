@@ -1,0 +1,79 @@
+# Searches for unknown bugs with new seeds and with a fuzzer. See docs/internals/testing.md.
+name: nightly
+
+on:
+  schedule:
+    - cron: "30 0 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  search:
+    name: ${{ matrix.command }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { command: explore, time: 2h }
+          - { command: fuzz, time: 10m }
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - name: Continue with the inputs that the fuzzer found in earlier nights
+        if: matrix.command == 'fuzz'
+        uses: actions/cache@v4
+        with:
+          path: target/fuzz/corpus
+          key: fuzz-corpus-${{ github.run_id }}
+          restore-keys: fuzz-corpus-
+      - run: .ci/${{ matrix.command }} ${{ matrix.time }}
+      - name: Collect the seeds and inputs that failed
+        if: failure()
+        run: |
+          mkdir -p target
+          git add --all -- '*/src/test/*'
+          git diff --cached --binary >target/failures.patch
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.command }}
+          path: |
+            target/failures.patch
+            target/explore.log
+            target/fuzz/*.log
+
+  # This is a job of its own, so that the build and its dependencies never hold a token that can write.
+  propose-seeds:
+    needs: search
+    if: failure()
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+      pull-requests: write
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: explore
+          merge-multiple: true
+          path: target
+      - name: Open a pull request that adds the seeds to the fixed list
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          [ -s target/failures.patch ] || exit 0
+          git switch -c "seeds/$GITHUB_RUN_ID-$GITHUB_RUN_ATTEMPT"
+          git apply --index --include='*/regression-seeds.txt' target/failures.patch
+          git -c user.name=nightly -c user.email=nightly@example.com commit \
+            -m "Add the seeds that failed in the nightly run" \
+            -m "The failures are in $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID."
+          git push -u origin HEAD
+          gh pr create --draft --fill
