@@ -83,10 +83,17 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     /** The pauses between attempts to get an upload double from 1 ms up to this. */
     private static final Duration MAX_PAUSE = Duration.ofMillis(250);
 
-    /** They take 14 s, which outlasts the lease of a node that has died. */
+    /** How often a request tries to reach a holder of an upload. These attempts take 14 s. */
     private static final int MAX_UPLOAD_ATTEMPTS = 64;
 
-    /** They take less than a second. */
+    /**
+     * How often a request checks whether a write is confirmed. These checks take 65 s, because they
+     * have to outlast the lease of a node that has died. A lease may be set to a minute, and even
+     * the default of 10 s starts again whenever a leader is elected before it has ended.
+     */
+    private static final int MAX_CONFIRMATION_CHECKS = 268;
+
+    /** Replaces both limits while this node has no lease. These attempts take less than 1 s. */
     private static final int MAX_UNLEASED_ATTEMPTS = 10;
 
     // Every hit allocates these fields.
@@ -533,10 +540,10 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     }
 
     /** Schedules another attempt after a pause. Returns false if there have been too many. */
-    private boolean pause(int earlier, Runnable attempt) {
+    private boolean pause(int earlier, int maxAttempts, Runnable attempt) {
         Cluster cluster = cache.cluster;
         boolean hasLease = cluster.isLeased(cluster.appliedIndex());
-        if (earlier >= (hasLease ? MAX_UPLOAD_ATTEMPTS : MAX_UNLEASED_ATTEMPTS)) {
+        if (earlier >= (hasLease ? maxAttempts : MAX_UNLEASED_ATTEMPTS)) {
             return false;
         }
         long millis = Math.min(MAX_PAUSE.toMillis(), 1L << Math.min(earlier, Integer.SIZE));
@@ -578,7 +585,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             } else if (cache.cluster.isLeased(seenIndex)) {
                 // A 404 must not precede a 200 of a node that has yet to apply a deletion.
                 await(cache.cluster.lastPurgeIndex(), 0, () -> askUpstream(false));
-            } else if (!pause(attempts, next(attempts + 1)::start)) {
+            } else if (!pause(attempts, MAX_UPLOAD_ATTEMPTS, next(attempts + 1)::start)) {
                 cache.responses.partitioned(exchange);
             }
         }
@@ -593,7 +600,8 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             }
             if (cache.resolver.isConfirmed(index)) {
                 confirmed.run();
-            } else if (!pause(checks, () -> await(index, checks + 1, confirmed))) {
+            } else if (!pause(
+                    checks, MAX_CONFIRMATION_CHECKS, () -> await(index, checks + 1, confirmed))) {
                 releaseStaged();
                 cache.responses.unconfirmed(exchange);
             }
@@ -815,7 +823,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     private void retryUpload() {
         long waitedNanos = cache.clock.nanoTime() - waitingSinceNanos;
         int count = attempts + 1 + (int) (waitedNanos / MAX_PAUSE.toNanos());
-        if (!pause(count, next(count)::start)) {
+        if (!pause(count, MAX_UPLOAD_ATTEMPTS, next(count)::start)) {
             cache.responses.absent(exchange);
         }
     }

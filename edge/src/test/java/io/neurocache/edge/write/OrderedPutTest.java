@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When an object that was PUT becomes visible. */
 class OrderedPutTest {
@@ -82,6 +83,26 @@ class OrderedPutTest {
 
         assertEquals("one", get.get().body());
         assertEquals("two", rig.get(PATH).body());
+    }
+
+    /**
+     * The default lease lasts 21 s if a leader is elected just before its end. The longest lease
+     * that can be set lasts 62 s, with the allowance for clocks that drift.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {21, 62})
+    void requestsOutlastTheLeaseOfADeadNode(int leaseSeconds) throws Exception {
+        Duration lease = Duration.ofSeconds(leaseSeconds);
+        rig.cluster().cutOff(new PendingNode(7, lease.toMillis(), 0));
+        assertThat(status(put("new"))).isEqualTo(202);
+        Call uploaded = rig.begin(PATH);
+        Call absent = rig.begin("/cache/absent");
+
+        rig.pass(lease);
+        rig.cluster().cutOff();
+
+        assertThat(uploaded.get().body()).isEqualTo("new");
+        assertThat(status(absent)).isEqualTo(404);
     }
 
     @Test
