@@ -198,8 +198,15 @@ final class Servers implements AutoCloseable {
 
     /** Waits until all running servers follow the same leader and are up to date; returns it. */
     int leader() {
-        await(() -> agreed() != 0, () -> "no leader: " + states());
-        return agreed();
+        // An election can begin at any time, so a second look might find no leader.
+        int[] leader = {0};
+        await(
+                () -> {
+                    leader[0] = agreed();
+                    return leader[0] != 0;
+                },
+                () -> "no leader: " + states());
+        return leader[0];
     }
 
     private int agreed() {
