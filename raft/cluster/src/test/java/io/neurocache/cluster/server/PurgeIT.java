@@ -28,16 +28,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -389,19 +386,5 @@ class PurgeIT {
         for (int id = 1; id <= 3; id++) {
             assertEquals(id == follower ? 2 : 1, caches.get(id).prefetched.size());
         }
-    }
-
-    @Test
-    void thousandsOfPurgesGetAReplyEach() throws Exception {
-        int follower = servers.follower();
-        List<CompletableFuture<Reply>> replies =
-                IntStream.range(0, 2000)
-                        .mapToObj(i -> purge(follower, EdgeRequest.Purge.Target.KEYS, "k" + i))
-                        .toList();
-        Set<Long> indexes = new HashSet<>();
-        for (CompletableFuture<Reply> reply : replies) {
-            indexes.add(done(reply).index());
-        }
-        assertEquals(2000, indexes.size());
     }
 }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
@@ -171,9 +172,14 @@ final class LeasedCluster implements AutoCloseable {
         return server(id).access().status().role().equals(NodeStatus.REMOVED);
     }
 
+    /** Sends a request to the leader through a server, and does not wait for the reply. */
+    void send(int through, LongFunction<Request> request, Consumer<Reply> callback) {
+        life.host(through).run(() -> server(through).sendToLeader(request, callback));
+    }
+
     Reply ask(int through, LongFunction<Request> request) {
         List<Reply> replies = new ArrayList<>();
-        life.host(through).run(() -> server(through).sendToLeader(request, replies::add));
+        send(through, request, replies::add);
         until(() -> !replies.isEmpty());
         return replies.getFirst();
     }
