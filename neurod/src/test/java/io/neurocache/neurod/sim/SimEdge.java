@@ -143,7 +143,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         listener =
                 cluster.listener(
                         membership,
-                        core,
+                        new DiscardWatcher(core, life),
                         (index, purge, found) -> {
                             if (world.isTraced()) {
                                 world.trace(
@@ -223,6 +223,10 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
 
     EdgeCore core() {
         return core;
+    }
+
+    boolean isDrained() {
+        return membership.isDrained();
     }
 
     boolean isLeased() {

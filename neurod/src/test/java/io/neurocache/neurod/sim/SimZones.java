@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -203,19 +204,40 @@ final class SimZones {
 
     private String once(String what, List<Integer> members, Key key, IntConsumer request) {
         round(members, key, request);
-        boolean hasShield = members.stream().anyMatch(id -> place(id).zone().equals(shield));
-        List<String> expected =
-                members.stream()
-                        .map(id -> place(id).zone())
-                        .filter(zone -> !hasShield || zone.equals(shield))
-                        .distinct()
-                        .sorted()
-                        .toList();
         List<String> asking = askers.stream().map(id -> place(id).zone()).sorted().toList();
-        return unserved == 0 && asking.equals(expected)
+        return unserved == 0 && asking.equals(expectedZones(members))
                 ? ""
                 : "for %s, %s ask the origin, and %d do not serve; "
                         .formatted(what, askers, unserved);
+    }
+
+    /**
+     * Returns the zone of each request that the origin should get, in alphabetical order.
+     *
+     * <p>The client that sends random requests sometimes drains an edge, and no peer asks a drained
+     * edge for a page. A zone whose edges are all drained therefore cannot be the shield, and has
+     * no owner that could combine the requests of its edges.
+     */
+    private List<String> expectedZones(List<Integer> members) {
+        List<String> inService =
+                members.stream()
+                        .filter(id -> !isDrained(id))
+                        .map(id -> place(id).zone())
+                        .distinct()
+                        .toList();
+        if (shield != null && inService.contains(shield)) {
+            return List.of(shield);
+        }
+        Stream<String> withoutOwner =
+                members.stream()
+                        .map(id -> place(id).zone())
+                        .filter(zone -> !inService.contains(zone));
+        return Stream.concat(inService.stream(), withoutOwner).sorted().toList();
+    }
+
+    private boolean isDrained(int id) {
+        SimEdge edge = life.edge(id);
+        return edge != null && edge.isDrained();
     }
 
     private void round(List<Integer> members, Key key, IntConsumer request) {
