@@ -1,4 +1,4 @@
-import { useEffect } from "react";
+import { useEffect, useRef } from "react";
 import { SCREENS } from "../screens/screens";
 import type { Dashboard } from "./dashboard";
 import { linkTo, navigate } from "./location";
@@ -45,16 +45,17 @@ function focusFilter(): void {
 }
 
 export function useKeyboard(dashboard: Dashboard, onHelp: () => void): void {
+    // An event of the node may render the page between the two keys, which runs the effect again.
+    const chordAt = useRef(Number.NEGATIVE_INFINITY);
     useEffect(() => {
         const keys = keysOf(dashboard, onHelp);
-        let chordAt = Number.NEGATIVE_INFINITY;
         const onKey = (event: KeyboardEvent) => {
             const hasModifier = event.ctrlKey || event.metaKey || event.altKey;
             if (hasModifier || event.defaultPrevented || isTyping(event.target)) return;
             if (document.querySelector("dialog[open]") !== null) return;
             if (event.key === " " && isPressable(event.target)) return;
-            const isChord = event.timeStamp - chordAt < CHORD_MS;
-            chordAt = event.key === "g" ? event.timeStamp : Number.NEGATIVE_INFINITY;
+            const isChord = event.timeStamp - chordAt.current < CHORD_MS;
+            chordAt.current = event.key === "g" ? event.timeStamp : Number.NEGATIVE_INFINITY;
             const screen = SCREENS.find((each) => each.key === event.key);
             const act =
                 isChord && screen !== undefined
