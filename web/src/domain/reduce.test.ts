@@ -83,6 +83,15 @@ test("members are added, promoted and removed", () => {
     expect(removed.nodes).toHaveLength(3);
 });
 
+test("a late event does not bring a removed member back, but adding it again does", () => {
+    const removal = event("member", { op: "remove", id: 3, addr: "a:1" });
+    const late = event("commit", { node: 3, index: 9, applied: 9, term: 1, role: "follower" });
+    const removed = foldAll([...SHORT.slice(0, 5), removal, late]);
+    expect(removed.nodes.map(({ id }) => id)).toEqual([1, 2]);
+    const added = foldAll([event("member", { op: "add", id: 3, addr: "a:1" })], removed);
+    expect(added.nodes.map(({ id }) => id)).toEqual([1, 2, 3]);
+});
+
 test("slab events update only the changed cells", () => {
     const slab = { cells: 4, base: 0, occ: [1, 2, 3, 4], cls: [0, 0, 64, 64] };
     const first = foldAll([event("slab", slab)]);

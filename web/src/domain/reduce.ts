@@ -118,6 +118,7 @@ function fromView(view: NodeView, known: NodeState | undefined, t: number): Node
 
 function withNode(state: ClusterState, id: number, change: Partial<NodeState>): ClusterState {
     const known = nodeOf(state, id);
+    if (known === undefined && state.removed.includes(id)) return state;
     const changed = { ...(known ?? unknownNode(id)), ...change };
     const nodes =
         known === undefined
@@ -184,7 +185,8 @@ function updateLink(state: ClusterState, event: EventOf<"append">): ClusterState
     return { ...next, links: { ...next.links, [key]: link } };
 }
 
-function changeMember(state: ClusterState, event: EventOf<"member">): ClusterState {
+function changeMember(before: ClusterState, event: EventOf<"member">): ClusterState {
+    const state = { ...before, removed: before.removed.filter((id) => id !== event.id) };
     switch (event.op) {
         case "add":
         case "demote":
@@ -198,7 +200,11 @@ function changeMember(state: ClusterState, event: EventOf<"member">): ClusterSta
         case "promote":
             return withNode(state, event.id, { raft: event.addr, kind: "voter" });
         case "remove":
-            return { ...state, nodes: state.nodes.filter((node) => node.id !== event.id) };
+            return {
+                ...state,
+                nodes: state.nodes.filter((node) => node.id !== event.id),
+                removed: [...state.removed, event.id],
+            };
     }
 }
 

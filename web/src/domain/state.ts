@@ -73,6 +73,8 @@ export interface ClusterState {
     /** When the node's archive begins. */
     since: number;
     nodes: readonly NodeState[];
+    /** The ids of former members. Their last events can arrive after their removal. */
+    removed: readonly number[];
     /** 0 if there is no known leader. */
     leader: number;
     term: number;
@@ -91,6 +93,7 @@ export const EMPTY_STATE: ClusterState = {
     oldest: 0,
     since: 0,
     nodes: [],
+    removed: [],
     leader: 0,
     term: 0,
     noLeaderSince: null,
