@@ -1,10 +1,12 @@
 import { type FormEvent, type ReactNode, useState } from "react";
 import type { Change } from "../api/config";
+import { call } from "../api/http";
 import { addSite, LIFETIMES, type LifetimeKey, rollBack, setLifetime } from "../domain/changes";
 import { useCanModify, useResource } from "../store/hooks";
 import { ChangeDialog } from "./ChangeDialog";
 import { Modal } from "./Modal";
 
+const HISTORY = "/admin/config/history";
 const HISTORY_MS = 5_000;
 const ADD = "Add a site";
 
@@ -13,8 +15,14 @@ export function SiteChanges({ site }: { site: string }) {
     const canModify = useCanModify();
     const [form, setForm] = useState<string | null>(null);
     const [change, setChange] = useState<Change | null>(null);
-    const { data } = useResource(canModify ? "/admin/config/history" : null, HISTORY_MS);
-    const last = (data as { versions: { version: number }[] } | null)?.versions[0]?.version;
+    const { data } = useResource(canModify ? HISTORY : null, HISTORY_MS);
+    const last = lastVersion(data);
+    // The polled version may be from before a change that was just made, so ask again. If that
+    // fails, the node still refuses to undo a version that is not its last one.
+    const undo = async (polled: number) => {
+        const history = await call(HISTORY);
+        setChange(rollBack(lastVersion(history.ok ? history.value : null) ?? polled));
+    };
     const choose = (event: FormEvent<HTMLFormElement>) => {
         event.preventDefault();
         const data = new FormData(event.currentTarget);
@@ -39,11 +47,7 @@ export function SiteChanges({ site }: { site: string }) {
                 </button>
             ))}
             {last === undefined ? null : (
-                <button
-                    type="button"
-                    disabled={!canModify}
-                    onClick={() => setChange(rollBack(last))}
-                >
+                <button type="button" disabled={!canModify} onClick={() => void undo(last)}>
                     Undo the last change
                 </button>
             )}
@@ -63,6 +67,10 @@ export function SiteChanges({ site }: { site: string }) {
             <ChangeDialog change={change} onClose={() => setChange(null)} />
         </div>
     );
+}
+
+function lastVersion(history: unknown): number | undefined {
+    return (history as { versions: { version: number }[] } | null)?.versions[0]?.version;
 }
 
 function field(name: string, label: string, example: string, required = true): ReactNode {
