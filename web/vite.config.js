@@ -17,10 +17,21 @@ export default defineConfig({
         // The CSP allows neither data: URLs nor inline scripts.
         assetsInlineLimit: 0,
         modulePreload: { polyfill: false },
+        // scripts/budget.mjs reports these sizes.
+        reportCompressedSize: false,
     },
     server: { proxy: Object.fromEntries(proxied.map((path) => [path, proxy])) },
     test: {
         environment: "node",
+        // Starting a worker for each file would take longer than all the tests together. So the
+        // files share one, and a test must undo what it changes globally.
+        pool: "threads",
+        isolate: false,
+        maxWorkers: 1,
+        // With its cache, Vitest would order the files by the results of the last run.
+        cache: false,
+        restoreMocks: true,
+        outputFile: { junit: "target/surefire-reports/TEST-vitest.xml" },
         // Tests must also pass on a busy machine.
         testTimeout: 30_000,
         include: ["src/**/*.test.{ts,tsx}", "scripts/*.test.mjs"],

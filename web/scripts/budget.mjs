@@ -11,10 +11,13 @@ for (const name of readdirSync(ASSETS)) {
     const end = Object.keys(LIMITS).find((each) => name.endsWith(each));
     if (end !== undefined) sizes[end] += gzipSync(readFileSync(new URL(name, ASSETS))).length;
 }
-let isOver = false;
 for (const [end, limit] of Object.entries(LIMITS)) {
-    const over = sizes[end] > limit;
-    isOver ||= over;
-    console.log(`${over ? "OVER" : "ok"} ${end} ${sizes[end]} of ${limit} bytes, gzip`);
+    if (sizes[end] <= limit) continue;
+    console.error(
+        `The ${end} files have ${sizes[end]} bytes with gzip, but the limit is ${limit}.`,
+    );
+    console.error("Repeat this check with: bin/build-web && npm --prefix web run budget");
+    process.exitCode = 1;
 }
-process.exit(isOver ? 1 : 0);
+const shares = Object.entries(LIMITS).map(([end, limit]) => `${end} ${sizes[end]} of ${limit}`);
+console.log(`Dashboard bytes with gzip: ${shares.join(", ")}`);

@@ -1,11 +1,12 @@
 import { expect, test } from "vitest";
 import { fixtures } from "../../scripts/fixtures.mjs";
+import { eventsOf } from "../testing/events";
 import { EventStreamParser, type ServerSent } from "./sse";
 import { parseLine } from "./wire";
 
 test("every fixture line is a valid event", () => {
-    for (const make of Object.values(fixtures)) {
-        for (const line of make()) expect(parseLine(line), JSON.stringify(line)).not.toBeNull();
+    for (const name of Object.keys(fixtures) as (keyof typeof fixtures)[]) {
+        expect(() => eventsOf(name), name).not.toThrow();
     }
 });
 

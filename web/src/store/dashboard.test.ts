@@ -35,6 +35,8 @@ function toStreamText(each: WireEvent): string {
 
 beforeEach(() => {
     vi.useFakeTimers();
+    // The stream draws a random delay before it reconnects.
+    vi.spyOn(Math, "random").mockReturnValue(0.5);
 });
 
 afterEach(() => {

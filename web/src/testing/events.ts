@@ -3,9 +3,13 @@ import { parseLine, type WireEvent } from "../api/wire";
 import { reduce } from "../domain/reduce";
 import { type ClusterState, EMPTY_STATE } from "../domain/state";
 
-/** Returns the parsed events of a fixture. */
+const parsed = new Map<string, readonly WireEvent[]>();
+
+/** Returns the parsed events of a fixture. All tests share them, so none may change an event. */
 export function eventsOf(name: keyof typeof fixtures): WireEvent[] {
-    return fixtures[name]().map(parseOrFail);
+    const events = parsed.get(name) ?? fixtures[name]().map(parseOrFail);
+    parsed.set(name, events);
+    return [...events];
 }
 
 function parseOrFail(line: unknown): WireEvent {
