@@ -30,29 +30,16 @@
             </goals>
           </execution>
           <execution>
-            <id>check</id>
+            <id>test</id>
             <phase>test</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
               <arguments>
-                <argument>check</argument>
+                <argument>test</argument>
               </arguments>
               <skip>${skipWebTests}</skip>
-            </configuration>
-          </execution>
-          <execution>
-            <id>e2e</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <arguments>
-                <argument>e2e</argument>
-              </arguments>
-              <skip>${skipBrowserTests}</skip>
             </configuration>
           </execution>
         </executions>
@@ -61,6 +48,37 @@
   </build>
 
   <profiles>
+    <!-- Biome and the type checker are linters, so they run when those of the Java modules do. -->
+    <profile>
+      <id>lint</id>
+      <activation>
+        <property>
+          <name>lint</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lint</id>
+                <phase>compile</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <arguments>
+                    <argument>lint</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>without-web</id>
       <activation>
@@ -71,7 +89,6 @@
       <properties>
         <skipWeb>true</skipWeb>
         <skipWebTests>true</skipWebTests>
-        <skipBrowserTests>true</skipBrowserTests>
       </properties>
     </profile>
     <profile>
@@ -83,7 +100,6 @@
       </activation>
       <properties>
         <skipWebTests>true</skipWebTests>
-        <skipBrowserTests>true</skipBrowserTests>
       </properties>
     </profile>
   </profiles>

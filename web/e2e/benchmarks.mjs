@@ -1,17 +1,14 @@
-// Time limits for a quiet machine: `npm run bench`.
+// These time limits hold only on a quiet machine, so no build checks them. Run `npm run bench`.
 
-import { assert, eventually, open, openFull, repeated, test } from "./harness.mjs";
-import { SCREENS } from "./screens.mjs";
+import { fixtures } from "../scripts/fixtures.mjs";
+import { test, relayedTest, expect } from "./support/fixtures.mjs";
+import { openWithJournal, openFull } from "./support/page.mjs";
+import { SCREENS } from "./support/screens.mjs";
 
-const ALONE = { fixture: "normal", isAlone: true };
 const SEEKS = 60;
-const SEEK_P95_MS = 100;
-const FRAMES_PER_SECOND = 50;
-const FRAME_MS = 4;
-const FIRST_PAINT_MS = 1_500;
 
-test("with 10,000 events a seek takes at most 100 ms", ALONE, async ({ page, server }) => {
-    await openFull(page, server);
+relayedTest("with 10,000 events a seek takes at most 100 ms", async ({ page, relay }) => {
+    await openFull(page, relay);
     const times = await page.evaluate(async (count) => {
         const slider = document.querySelector('[data-testid="slider"]');
         const set = Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, "value").set;
@@ -27,13 +24,16 @@ test("with 10,000 events a seek takes at most 100 ms", ALONE, async ({ page, ser
     }, SEEKS);
     const [p50, p95] = [times[SEEKS / 2], times[Math.floor(SEEKS * 0.95)]];
     console.log(`     seek p50 ${p50.toFixed(0)} ms, p95 ${p95.toFixed(0)} ms`);
-    assert(p95 <= SEEK_P95_MS, `p95 is ${p95} ms`);
+    expect(p95).toBeLessThanOrEqual(100);
 });
 
-test("at least 50 frames/s at 40 events/s", ALONE, async ({ page, server }) => {
-    await openFull(page, server);
-    const more = repeated(server, 200);
-    const timer = setInterval(() => server.play(more.splice(0, 10)), 250);
+relayedTest("the page draws at least 50 frames/s at 40 events/s", async ({ page, relay }) => {
+    await openFull(page, relay);
+    const more = fixtures.normal().slice(1);
+    const offset =
+        Date.parse(await page.locator("time.clock").getAttribute("datetime")) - more[0].t;
+    const later = (event) => ({ ...event, t: event.t + offset });
+    const timer = setInterval(() => relay.play(more.splice(0, 10).map(later)), 250);
     const frames = await page.evaluate(
         () =>
             new Promise((done) => {
@@ -49,11 +49,10 @@ test("at least 50 frames/s at 40 events/s", ALONE, async ({ page, server }) => {
     );
     clearInterval(timer);
     console.log(`     ${frames.toFixed(0)} frames/s`);
-    assert(frames >= FRAMES_PER_SECOND, `${frames} frames/s`);
+    expect(frames).toBeGreaterThanOrEqual(50);
 });
 
-test("first meaningful paint within 1.5 s", ALONE, async ({ page, server }) => {
-    server.fold();
+test("the first meaningful paint comes within 1.5 s", async ({ page }) => {
     await page.addInitScript(() => {
         new MutationObserver((_, observer) => {
             if (!document.body?.textContent.includes("% from cache")) return;
@@ -63,46 +62,43 @@ test("first meaningful paint within 1.5 s", ALONE, async ({ page, server }) => {
             observer.disconnect();
         }).observe(document, { subtree: true, childList: true });
     });
-    await page.goto(`${server.url}/ui/`);
-    const ms = await eventually("painted", () => page.evaluate(() => globalThis.paintedAt));
+    await page.goto("/ui/");
+    const paintedAt = () => page.evaluate(() => globalThis.paintedAt);
+    await expect.poll(paintedAt).toBeDefined();
+    const ms = await paintedAt();
     console.log(`     first meaningful paint ${ms.toFixed(0)} ms`);
-    assert(ms <= FIRST_PAINT_MS, `${ms} ms`);
+    expect(ms).toBeLessThanOrEqual(1_500);
 });
 
-for (const { name, path, first } of SCREENS) {
-    test(`a link to ${name} loads within 5 s`, { ...ALONE, fixture: "short" }, async ({
-        page,
-        server,
-    }) => {
+for (const { name, path, content } of SCREENS) {
+    test(`a link to "${name}" loads within 5 s`, async ({ page }) => {
         const begin = performance.now();
-        await open(page, server, path);
-        await page.waitForSelector(first);
-        const ms = performance.now() - begin;
-        assert(ms < 5_000, `${ms} ms`);
+        await page.goto(path);
+        await expect(page.locator(content).first()).toBeVisible();
+        expect(performance.now() - begin).toBeLessThan(5_000);
     });
 }
 
-test("a frame of the traffic takes at most 4 ms", {
-    fixture: "outage",
-    isAlone: true,
-}, async ({ page, server }) => {
-    await page.addInitScript(() => {
-        globalThis.frames = [];
-        const request = globalThis.requestAnimationFrame.bind(globalThis);
-        globalThis.requestAnimationFrame = (draw) =>
-            request((now) => {
-                const begin = performance.now();
-                draw(now);
-                globalThis.frames.push(performance.now() - begin);
-            });
-    });
-    await open(page, server);
-    await page.waitForSelector(".hot li");
-    const frames = await eventually("frames", async () => {
-        const all = await page.evaluate(() => globalThis.frames);
-        return all.length > 120 && all.slice(20);
-    });
-    const median = frames.sort((a, b) => a - b)[frames.length >> 1];
+relayedTest("a frame of the traffic in an outage takes at most 4 ms", async ({ page, relay }) => {
+    await openWithJournal(page, "/ui/");
+    const outage = fixtures.outage();
+    const offset = Date.now() - outage[0].t;
+    relay.play(outage.map((event) => ({ ...event, t: event.t + offset })));
+    await expect(page.locator("h1")).toContainText("failing since");
+    const times = await page.evaluate(
+        () =>
+            new Promise((done) => {
+                const taken = [];
+                const request = requestAnimationFrame;
+                globalThis.requestAnimationFrame = (draw) =>
+                    request((now) => {
+                        const begin = performance.now();
+                        draw(now);
+                        if (taken.push(performance.now() - begin) === 120) done(taken.slice(20));
+                    });
+            }),
+    );
+    const median = times.sort((a, b) => a - b)[times.length / 2];
     console.log(`     median ${median.toFixed(1)} ms`);
-    assert(median <= FRAME_MS, `median is ${median} ms`);
+    expect(median).toBeLessThanOrEqual(4);
 });

@@ -12,9 +12,10 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { browserOrExit, launch } from "../e2e/browser.mjs";
-import { eventually, loadedCount } from "../e2e/harness.mjs";
-import { FixtureServer } from "../e2e/server.mjs";
+import { chromium, expect } from "@playwright/test";
+import { findChromium } from "../e2e/support/chromium.mjs";
+import { loadedCount } from "../e2e/support/page.mjs";
+import { Playback } from "./gif/playback.mjs";
 
 const FRAMES_PER_SECOND = 10;
 const FRAME_MS = 1000 / FRAMES_PER_SECOND;
@@ -121,10 +122,10 @@ class Film {
 
     /** Waits until the page shows everything that was sent. */
     async settle() {
-        await eventually("the page has the events", async () => {
+        await expect(async () => {
             await this.page.clock.runFor(FRAME_MS);
-            return (await loadedCount(this.page)) >= this.#played;
-        });
+            expect(await loadedCount(this.page)).toBeGreaterThanOrEqual(this.#played);
+        }).toPass({ timeout: LOADING_MS });
     }
 
     async frame() {
@@ -182,11 +183,9 @@ function encode(folder) {
 
 const { begin, outage, recovery, past } = scenes();
 const folder = mkdtempSync(join(tmpdir(), "neurocache-gif-"));
-const browser = await launch(browserOrExit());
-const server = new FixtureServer(events.slice(0, countUntil(begin)));
+const browser = await chromium.launch({ executablePath: findChromium() });
+const server = new Playback(events.slice(0, countUntil(begin)), header.lists);
 try {
-    server.traffic = (query, now) =>
-        header.lists.findLast(({ t, by }) => t <= now && by === query.get("by")).body;
     await server.listen();
     const page = await browser.newPage({
         viewport: SIZE,

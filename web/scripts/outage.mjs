@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
-import { assertEqual, eventually } from "../e2e/harness.mjs";
+import { expect } from "@playwright/test";
 import { HOST, Visitors } from "./outage/visitors.mjs";
 
 const NEUROD = fileURLToPath(new URL("../../bin/neurod", import.meta.url));
@@ -94,8 +94,10 @@ function startNode(id) {
     );
 }
 
-async function isHealthy(id) {
-    return (await fetch(`${edgeOf(id)}/health`)).ok;
+function awaitHealthy(id) {
+    return expect(async () => {
+        expect((await fetch(`${edgeOf(id)}/health`)).status, `the health of node ${id}`).toBe(200);
+    }).toPass({ timeout: START_MS });
 }
 
 async function leader(id) {
@@ -177,14 +179,14 @@ async function purge(id) {
         method: "POST",
         body: JSON.stringify({ tags: ["images"] }),
     });
-    assertEqual(response.status, 202, "the purge is pending for the killed node");
+    expect(response.status, "the purge is pending for the killed node").toBe(202);
     return Math.round(performance.now() - before);
 }
 
 async function play() {
     await Promise.all(Object.keys(ORIGINS).map(startOrigin));
     for (const id of IDS) startNode(id);
-    for (const id of IDS) await eventually(`node ${id} is healthy`, () => isHealthy(id), START_MS);
+    for (const id of IDS) await awaitHealthy(id);
     visitors.begin(REQUESTS_PER_SECOND);
     await sleep(WARM_UP_MS);
 
@@ -205,7 +207,7 @@ async function play() {
     await startOrigin("app");
     await second(86, `n${killed} is started again`);
     startNode(killed);
-    await eventually(`node ${killed} is back`, () => isHealthy(killed), START_MS);
+    await awaitHealthy(killed);
     await second(Math.max(114, Math.round((Date.now() - begin) / 1000) + 15), "the end");
     return recorder.end();
 }

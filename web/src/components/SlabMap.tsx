@@ -34,7 +34,7 @@ export function SlabMap({ slab, columns, rowPixels, label }: SlabMapProps) {
         event.preventDefault();
         setCell((before) => Math.min(slab.cells - 1, Math.max(0, (before ?? 0) + by)));
     };
-    const description = cell === null ? `${slab.cells} page groups` : describe(slab, cell);
+    const description = cell === null ? `${slab.cells} page groups` : describeCell(slab, cell);
     return (
         <div className="slab">
             <canvas
@@ -68,7 +68,7 @@ function paint(context: CanvasRenderingContext2D, slab: SlabCells, columns: numb
     context.putImageData(image, 0, 0);
 }
 
-function describe(slab: SlabCells, cell: number): string {
+function describeCell(slab: SlabCells, cell: number): string {
     const size = slab.cls[cell] ?? 0;
     const used = percent((slab.occ[cell] ?? 0) / 255, 0);
     const name =

@@ -1,0 +1,108 @@
+import { expectAccessible } from "./support/axe.mjs";
+import { test, expect } from "./support/fixtures.mjs";
+import { SITE } from "./support/origin.mjs";
+import { button, stopClock } from "./support/page.mjs";
+
+const SCRAPER = { client: "203.0.113.7", agent: "<img src=x onerror=alert(1)>" };
+const FINDING = `% of origin requests for ${SITE} come from ${SCRAPER.client}`;
+
+test.use({ ownNodes: 1 });
+
+/** Lets a scraper send requests until the node reports it. */
+async function scrape(node) {
+    await node.visit("/", { times: 5 });
+    await node.visit("/search", { ...SCRAPER, times: 250 });
+    await expect.poll(async () => (await node.json("/admin/findings")).findings).toHaveLength(1);
+    await node.awaitReportedHit();
+}
+
+test("the overview names a scraper, blocks it and undoes that", async ({ page, node }) => {
+    const dialog = page.getByRole("dialog");
+    const original = await node.config();
+    await scrape(node);
+    await page.goto("/ui/");
+    await expect(page.locator(".findings h3")).toContainText(FINDING);
+    await expect(page.locator(".findings p"), "markup is text").toContainText(SCRAPER.agent);
+    await expect(page.getByRole("main")).not.toContainText("Nothing needs you");
+
+    await button(page, "Block").click();
+    await expect(dialog.locator("ins")).toContainText([SCRAPER.client]);
+    await expect(dialog).toContainText("gets 403");
+    expect(await node.config(), "a preview changes nothing").toBe(original);
+    await button(page, "Apply").click();
+    await expect(dialog).toContainText("Applied. All nodes use version 1.");
+    expect((await node.visit("/", SCRAPER)).statusCode).toBe(403);
+    await expectAccessible(page, "dialog[open]");
+
+    await button(page, "Undo").click();
+    await expect(dialog).toContainText("Undone. All nodes use version 2.");
+    expect(await node.config()).toBe(original);
+    await button(page, "Close").click();
+    await expect(page.locator(".findings h3")).toContainText(FINDING);
+    await expectAccessible(page, ".findings");
+    await button(page, "Hide").click();
+    await expect(button(page, "Show 1 hidden finding")).toBeVisible();
+    await expect(page.getByRole("main")).not.toContainText("Nothing needs you");
+});
+
+test("a fix does not overwrite a change made since its preview", async ({
+    page,
+    node,
+    allowErrors,
+}) => {
+    allowErrors(/status of 412/);
+    await scrape(node);
+    await page.goto(`/ui/sites?site=${SITE}`);
+    await expect(page.locator(".findings h3")).toContainText(FINDING);
+    await button(page, "Block").click();
+    await expect(button(page, "Apply")).toBeEnabled();
+    const ofColleague = `${await node.config()}    ttl: 5m\n`;
+    await node.applyFirstConfig(ofColleague);
+    await button(page, "Apply").click();
+    await expect(page.getByRole("dialog")).toContainText("Another version has been applied since");
+    expect(await node.config()).toBe(ofColleague);
+});
+
+test("a lifetime and a new site are previewed, applied and undone", async ({ page, node }) => {
+    const apply = async (version) => {
+        await button(page, "Apply").click();
+        await expect(page.getByRole("dialog")).toContainText(`All nodes use version ${version}.`);
+        await button(page, "Close").click();
+        return node.config();
+    };
+    await page.clock.install();
+    await page.goto(`/ui/sites?site=${SITE}`);
+    await button(page, "Change a lifetime").click();
+    await page.getByLabel("Paths, or nothing").fill("/img/**");
+    await page.getByLabel("Lifetime", { exact: true }).fill("1 h");
+    await expectAccessible(page, "dialog[open]");
+    await button(page, "Show the change").click();
+    const first = await apply(1);
+    expect(first).toMatch(/\/img\/\*\*.*min-ttl: "?1h/s);
+
+    // From here on the page does not poll, as if the operator were faster than its next request.
+    await expect(button(page, "Undo the last change")).toBeVisible();
+    await stopClock(page);
+    await button(page, "Add a site").click();
+    await page.getByLabel("Host name").fill("blog.example.com");
+    await page.getByLabel("Its server").fill("3000");
+    await button(page, "Show the change").click();
+    expect(await apply(2)).toMatch(/blog\.example\.com.*3000/s);
+
+    await button(page, "Undo the last change").click();
+    await expect(page.getByRole("dialog")).toContainText("Undo version 2");
+    expect(await apply(3)).toBe(first);
+});
+
+test.describe("on a node that started without sites", () => {
+    test.use({ sites: "" });
+
+    test("the first change cannot be undone", async ({ page, cluster, node, allowErrors }) => {
+        allowErrors(/status of 404/);
+        await node.applyFirstConfig(cluster.origin.configFor([SITE]));
+        await page.goto("/ui/sites");
+        await button(page, "Undo the last change").click();
+        await expect(page.getByRole("dialog")).toContainText("This node has no sites of its own");
+        await expect(button(page, "Apply")).toBeDisabled();
+    });
+});

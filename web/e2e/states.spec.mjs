@@ -1,0 +1,139 @@
+import { expectAccessible } from "./support/axe.mjs";
+import { ALTERED, ANIMATED, test, relayedTest, expect } from "./support/fixtures.mjs";
+import { SITE } from "./support/origin.mjs";
+import { button, keyPath, follow, openByLink, openWithJournal, holdEvents, stopClock } from "./support/page.mjs";
+
+test.use(ANIMATED);
+
+relayedTest("loading shows dashes first, then what is awaited", async ({ page, relay }) => {
+    relay.hold();
+    await stopClock(page);
+    await page.goto("/ui/");
+    await expect(page.locator("h1")).toContainText("— req/s, — % from cache.");
+    await expect(page.getByText("Waiting")).toHaveCount(0);
+    await page.clock.runFor(2_000);
+    await expect(page.locator("h1")).toContainText("Waiting for an answer of the node.");
+    await page.clock.resume();
+    await follow(page, "/ui/cluster");
+    await expect(page.getByText("Connecting to the node")).toBeVisible();
+    await expect(page.locator(".skeleton")).toHaveCount(0);
+    await expectAccessible(page);
+});
+
+test("a healthy cluster is shown live", async ({ page }) => {
+    await page.goto("/ui/");
+    await expect(page.locator("h1")).toContainText("All origins answer.");
+    await expect(page.getByTestId("connection")).toHaveText("Live");
+    await expectAccessible(page);
+});
+
+test.describe("a new node", () => {
+    test.use({ ownNodes: 1 });
+
+    test("shows the first steps, dashes instead of NaN, and that it is alone", async ({ page }) => {
+        await page.goto("/ui/");
+        await expect(page.getByText("Three steps to the first hit.")).toBeVisible();
+        await expect(page.getByRole("link", { name: "Open it" })).toHaveAttribute(
+            "href",
+            new RegExp(`^https?://${SITE}`),
+        );
+        await expectAccessible(page);
+        await button(page, /Skip/).click();
+        await expect(page.locator("h1")).toHaveText(/No requests in the last.*reaches this node/);
+        await expect(page.getByRole("main")).not.toContainText(/NaN|0\s%/);
+        await expectAccessible(page);
+        await page.getByRole("link", { name: "Cache", exact: true }).click();
+        await expect(page.getByText("Objects appear here after their first hits.")).toBeVisible();
+        await expectAccessible(page);
+        await page.getByRole("link", { name: "Cluster", exact: true }).click();
+        await expect(page.getByTestId("health")).toHaveText("Single node");
+        await expectAccessible(page);
+    });
+});
+
+test.describe("a node that serves every host", () => {
+    // Its dashboard has a host of its own, to which the link leads.
+    test.use({ ownNodes: 1, sites: "*", storageState: { cookies: [], origins: [] } });
+
+    test("names an origin that fails, with what visitors get", async ({
+        page,
+        cluster,
+        node,
+        allowErrors,
+    }) => {
+        allowErrors(/status of 401/);
+        const { address } = cluster.origin;
+        await node.visit("/", { times: 5 });
+        await node.awaitReportedHit();
+        await openByLink(page, node, "/ui/");
+        await node.visit("/");
+        await expect(page.locator("h1")).toContainText("All origins answer.");
+
+        cluster.origin.stop();
+        await node.visit("/cart", { times: 5 });
+        await expect(page.locator("h1")).toContainText(`Origin ${address} failing since`);
+        await expect(page.locator("h1")).toContainText(/\d+ failed fetch/);
+        await expect(page.getByLabel("Problems")).toContainText(
+            `${address} does not respond: connection refused`,
+        );
+        await expect(page.getByLabel("Failing paths")).toContainText("/cart");
+        await expect(page.getByText("Explain a failing URL")).toHaveAttribute("href", /cart$/);
+        await expectAccessible(page);
+        await page.getByRole("link", { name: `Origin ${address}` }).press("Enter");
+        await expect(page.locator("[data-origin]")).toContainText("connection refused since");
+        await expectAccessible(page);
+        await page.getByRole("navigation").getByRole("link", { name: "Events" }).click();
+        await expect(page.locator(".archive")).toContainText(`Origin ${address}`);
+    });
+});
+
+relayedTest("after an upgrade, the page asks for a reload", ALTERED, async ({ page, relay }) => {
+    await openWithJournal(page, "/ui/");
+    relay.send("snapshot", relay.lastId, { ...relay.snapshot, version: "99.0.0" });
+    await expect(page.getByText("The node was upgraded. Reload the page.")).toBeVisible();
+    await expectAccessible(page);
+});
+
+relayedTest("outdated data shows its age", ALTERED, async ({ page, relay }) => {
+    await page.clock.install();
+    await openWithJournal(page, "/ui/");
+    await holdEvents(page, relay);
+    await page.clock.setFixedTime(Date.now() + 30_000);
+    await expect(page.locator("h1")).toContainText(/Last heard at \d\d:\d\d:\d\d/);
+    await follow(page, "/ui/cluster");
+    await expect(page.getByRole("main")).toContainText(/outdated: last data \d+\ss ago/);
+    await expectAccessible(page);
+});
+
+relayedTest(
+    "an error in one panel does not affect the others",
+    ALTERED,
+    async ({ page, relay, allowErrors }) => {
+        allowErrors(/Cannot read properties of null/);
+        await openWithJournal(page, "/ui/cache");
+        // A slab map without arrays passes validation and fails during rendering.
+        const slab = { cells: 4, occ: null, cls: null };
+        const nodes = relay.snapshot.nodes.map((node) => ({ ...node, slab }));
+        relay.send("snapshot", relay.lastId, { ...relay.snapshot, nodes });
+        await expect(page.getByText("Cannot display this panel.")).toBeVisible();
+        await expect(page.getByText("Most requested objects")).toBeVisible();
+        await expectAccessible(page);
+    },
+);
+
+test(
+    "an error of the node is shown with details to copy",
+    ALTERED,
+    async ({ page, allowErrors }) => {
+        allowErrors(/status of 500/);
+        const json = { error: { code: "Internal", message: "The disk is full." } };
+        await page.route(/\/admin\/object/, (route) => route.fulfill({ status: 500, json }));
+        await page.goto(keyPath("a"));
+        await expect(page.getByText("Cannot load the object.")).toBeVisible();
+        await expect(
+            page.getByText("The disk is full. The page retries automatically."),
+        ).toBeVisible();
+        await expect(button(page, /Copy details/)).toBeVisible();
+        await expectAccessible(page);
+    },
+);

@@ -1,0 +1,45 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+
+export const SITE = "shop.example.com";
+
+const SHARED = { "cache-control": "public, max-age=3600" };
+const PRIVATE = { "cache-control": "no-store" };
+const PAGES = {
+    "/cart": [200, { "cache-control": "max-age=60", "set-cookie": "session=1" }],
+    "/search": [200, PRIVATE],
+    "/wp-login.php": [404, PRIVATE],
+};
+
+/** The web server of a small shop. Every page has 1 KiB, and all but those above are cacheable. */
+export class Origin {
+    #server = createServer((request, response) => {
+        const [status, headers] = PAGES[request.url] ?? [200, SHARED];
+        response.writeHead(this.isFailing ? 500 : status, {
+            "content-type": "text/plain",
+            "content-length": 1024,
+            ...headers,
+        });
+        response.end("x".repeat(1024));
+    });
+
+    isFailing = false;
+
+    async start() {
+        // An idle connection stays open, so that no request of a node can race with its closing.
+        this.#server.keepAliveTimeout = 0;
+        await once(this.#server.listen(0, "127.0.0.1"), "listening");
+        this.address = `127.0.0.1:${this.#server.address().port}`;
+    }
+
+    stop() {
+        this.#server.close();
+        this.#server.closeAllConnections();
+    }
+
+    /** Returns an origins.yaml with these sites. The tests act as a proxy in front of the nodes. */
+    configFor(hosts) {
+        const sites = hosts.map((host) => `  "${host}":\n    origin: http://${this.address}\n`);
+        return `trusted-proxies: ["127.0.0.1"]\nlisten: []\nsites:\n${sites.join("")}`;
+    }
+}
