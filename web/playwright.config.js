@@ -24,7 +24,11 @@ export default defineConfig({
     },
     projects: [
         // Without a GPU, animations take much of the CPU time. Files that test them turn them on.
-{ name: "tests", testMatch: "*.spec.mjs", use: { contextOptions: { reducedMotion: "reduce" } } },
+        {
+            name: "tests",
+            testMatch: "*.spec.mjs",
+            use: { contextOptions: { reducedMotion: "reduce" } },
+        },
         { name: "benchmarks", testMatch: "benchmarks.mjs", workers: 1 },
         { name: "screenshots", testMatch: "screenshots.mjs" },
     ],

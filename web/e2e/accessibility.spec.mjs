@@ -1,7 +1,16 @@
 import { expectAccessible } from "./support/axe.mjs";
-import { ALTERED, test, relayedTest, expect } from "./support/fixtures.mjs";
+import { ALTERED, expect, relayedTest, test } from "./support/fixtures.mjs";
 import { SITE } from "./support/origin.mjs";
-import { button, keyPath, follow, openWithJournal, holdEvents, loadedCount, drawn, pageWidth } from "./support/page.mjs";
+import {
+    button,
+    drawn,
+    follow,
+    holdEvents,
+    keyPath,
+    loadedCount,
+    openWithJournal,
+    pageWidth,
+} from "./support/page.mjs";
 import { SCREENS } from "./support/screens.mjs";
 
 test("axe reports no violations on any screen", async ({ page }) => {

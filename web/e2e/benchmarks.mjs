@@ -1,8 +1,8 @@
 // These time limits hold only on a quiet machine, so no build checks them. Run `npm run bench`.
 
 import { fixtures } from "../scripts/fixtures.mjs";
-import { test, relayedTest, expect } from "./support/fixtures.mjs";
-import { openWithJournal, openFull } from "./support/page.mjs";
+import { expect, relayedTest, test } from "./support/fixtures.mjs";
+import { openFull, openWithJournal } from "./support/page.mjs";
 import { SCREENS } from "./support/screens.mjs";
 
 const SEEKS = 60;

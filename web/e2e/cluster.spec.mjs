@@ -1,6 +1,6 @@
 import { expectAccessible } from "./support/axe.mjs";
-import { test, expect } from "./support/fixtures.mjs";
-import { button, leaderInGraph, follow, openByLink, openWithJournal } from "./support/page.mjs";
+import { expect, test } from "./support/fixtures.mjs";
+import { button, follow, leaderInGraph, openByLink, openWithJournal } from "./support/page.mjs";
 
 test.use({ ownNodes: 3 });
 

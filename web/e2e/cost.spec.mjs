@@ -1,4 +1,4 @@
-import { ALTERED, test, relayedTest, expect } from "./support/fixtures.mjs";
+import { ALTERED, expect, relayedTest, test } from "./support/fixtures.mjs";
 import { openFull } from "./support/page.mjs";
 
 const PAST = ["/wire/history", "/metrics/history", "/admin/events"];

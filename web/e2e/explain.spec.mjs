@@ -1,4 +1,4 @@
-import { test, expect } from "./support/fixtures.mjs";
+import { expect, test } from "./support/fixtures.mjs";
 import { SITE } from "./support/origin.mjs";
 
 test.describe("on a node of its own", () => {

@@ -1,5 +1,5 @@
 import { expectAccessible } from "./support/axe.mjs";
-import { test, expect } from "./support/fixtures.mjs";
+import { expect, test } from "./support/fixtures.mjs";
 import { SITE } from "./support/origin.mjs";
 import { button, stopClock } from "./support/page.mjs";
 

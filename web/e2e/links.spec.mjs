@@ -1,4 +1,4 @@
-import { ANIMATED, test, expect } from "./support/fixtures.mjs";
+import { ANIMATED, expect, test } from "./support/fixtures.mjs";
 import { button } from "./support/page.mjs";
 import { SCREENS } from "./support/screens.mjs";
 

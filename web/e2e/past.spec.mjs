@@ -2,7 +2,7 @@
 // the past themselves. The present comes from real nodes.
 
 import { expectAccessible } from "./support/axe.mjs";
-import { ALTERED, test, expect } from "./support/fixtures.mjs";
+import { ALTERED, expect, test } from "./support/fixtures.mjs";
 import { button } from "./support/page.mjs";
 
 const ORIGIN = "http://app.example.com:9000";

@@ -1,8 +1,8 @@
 // These tests use no reference images, because fonts differ between machines. Instead, boxes must
 // not overlap, and the same moment must always render the same pixels.
 
-import { ALTERED, RECORDED, ANIMATED, test, relayedTest, expect } from "./support/fixtures.mjs";
-import { holdEvents, serveRecording, drawn, background } from "./support/page.mjs";
+import { ALTERED, ANIMATED, expect, RECORDED, relayedTest, test } from "./support/fixtures.mjs";
+import { background, drawn, holdEvents, serveRecording } from "./support/page.mjs";
 import { appends } from "./support/relay.mjs";
 import { SCREENS } from "./support/screens.mjs";
 

@@ -1,8 +1,18 @@
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { expectAccessible } from "./support/axe.mjs";
-import { RECORDED, ANIMATED, test, expect } from "./support/fixtures.mjs";
-import { button, follow, openByLink, openWithJournal, serveRecording, saveWith, openFile, drawn, pageWidth } from "./support/page.mjs";
+import { ANIMATED, expect, RECORDED, test } from "./support/fixtures.mjs";
+import {
+    button,
+    drawn,
+    follow,
+    openByLink,
+    openFile,
+    openWithJournal,
+    pageWidth,
+    saveWith,
+    serveRecording,
+} from "./support/page.mjs";
 
 test.use(ANIMATED);
 

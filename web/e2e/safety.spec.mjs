@@ -1,7 +1,7 @@
 import { expectAccessible } from "./support/axe.mjs";
-import { test, expect } from "./support/fixtures.mjs";
+import { expect, test } from "./support/fixtures.mjs";
 import { SITE } from "./support/origin.mjs";
-import { button, keyPath, follow, openByLink, pageWidth } from "./support/page.mjs";
+import { button, follow, keyPath, openByLink, pageWidth } from "./support/page.mjs";
 
 const HOSTILE = "<img/src=x/onerror=1>";
 

@@ -1,7 +1,7 @@
 // `npm run screenshots` writes a picture of every screen to target/screenshots, for a review by eye.
 
-import { test, expect } from "./support/fixtures.mjs";
-import { openWithJournal, drawn } from "./support/page.mjs";
+import { expect, test } from "./support/fixtures.mjs";
+import { drawn, openWithJournal } from "./support/page.mjs";
 import { SCREENS } from "./support/screens.mjs";
 
 const SIZES = {

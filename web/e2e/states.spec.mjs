@@ -1,7 +1,15 @@
 import { expectAccessible } from "./support/axe.mjs";
-import { ALTERED, ANIMATED, test, relayedTest, expect } from "./support/fixtures.mjs";
+import { ALTERED, ANIMATED, expect, relayedTest, test } from "./support/fixtures.mjs";
 import { SITE } from "./support/origin.mjs";
-import { button, keyPath, follow, openByLink, openWithJournal, holdEvents, stopClock } from "./support/page.mjs";
+import {
+    button,
+    follow,
+    holdEvents,
+    keyPath,
+    openByLink,
+    openWithJournal,
+    stopClock,
+} from "./support/page.mjs";
 
 test.use(ANIMATED);
 
@@ -15,7 +23,7 @@ relayedTest("loading shows dashes first, then what is awaited", async ({ page, r
     await expect(page.locator("h1")).toContainText("Waiting for an answer of the node.");
     await page.clock.resume();
     await follow(page, "/ui/cluster");
-    await expect(page.getByText("Connecting to the node")).toBeVisible();
+    await expect(page.getByText("Connecting to the node").first()).toBeVisible();
     await expect(page.locator(".skeleton")).toHaveCount(0);
     await expectAccessible(page);
 });

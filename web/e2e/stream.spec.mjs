@@ -1,6 +1,6 @@
 import { expectAccessible } from "./support/axe.mjs";
-import { ALTERED, relayedTest, expect } from "./support/fixtures.mjs";
-import { button, openWithJournal, loadedCount, saveWith } from "./support/page.mjs";
+import { ALTERED, expect, relayedTest } from "./support/fixtures.mjs";
+import { button, loadedCount, openWithJournal, saveWith } from "./support/page.mjs";
 
 const BROKEN = /net::ERR_/;
 const STREAM = /\/wire\?/;

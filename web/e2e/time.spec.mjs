@@ -1,7 +1,7 @@
 import { fixtures } from "../scripts/fixtures.mjs";
 import { expectAccessible } from "./support/axe.mjs";
-import { ALTERED, RECORDED, test, relayedTest, expect } from "./support/fixtures.mjs";
-import { button, openWithJournal, holdEvents, serveRecording } from "./support/page.mjs";
+import { ALTERED, expect, RECORDED, relayedTest, test } from "./support/fixtures.mjs";
+import { button, holdEvents, openWithJournal, serveRecording } from "./support/page.mjs";
 import { appends } from "./support/relay.mjs";
 
 test.describe("in a recording", RECORDED, () => {

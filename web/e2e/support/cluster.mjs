@@ -65,6 +65,11 @@ export class Cluster {
             },
         });
         closeSync(log);
+        // An interrupted run skips the teardown of a cluster that is still starting. A node that
+        // survived would keep its ports, and answer the tests of the next run.
+        const kill = () => child.kill("SIGKILL");
+        process.once("exit", kill);
+        child.once("exit", () => process.off("exit", kill));
         this.#processes.set(id, { child, exited: once(child, "exit") });
         return node;
     }
