@@ -54,7 +54,14 @@ public final class Certificates {
 
     static X509Certificate parse(byte[] der) throws CertificateException {
         CertificateFactory factory = CertificateFactory.getInstance("X.509");
-        return (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der));
+        ByteArrayInputStream in = new ByteArrayInputStream(der);
+        X509Certificate certificate = (X509Certificate) factory.generateCertificate(in);
+        if (in.available() > 0) {
+            // The rest may be an issuer, without which clients would reject the chain.
+            throw new CertificateException(
+                    "its block has more data after it; each certificate needs its own block");
+        }
+        return certificate;
     }
 
     /** Returns whether the name and the key of the issuer match the certificate's signature. */
