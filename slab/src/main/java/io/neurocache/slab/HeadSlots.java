@@ -38,10 +38,15 @@ record HeadSlots(MappedMemory mappedMemory, Descriptors descriptors, SizeClasses
     }
 
     int headClass(long descriptor) {
+        return classes.classFor(Math.toIntExact(headBytes(descriptor)));
+    }
+
+    /** Returns how many bytes of the head slot an object uses after the slot's header. */
+    long headBytes(long descriptor) {
         long bytes = inlineBodyOffset(descriptor) - descriptors.head(descriptor) - HEADER;
         long inlineBody =
                 descriptors.extents(descriptor) == 0 ? descriptors.bodyLength(descriptor) : 0;
-        return classes.classFor(Math.toIntExact(bytes + inlineBody));
+        return bytes + inlineBody;
     }
 
     /** Returns the total size of an object's slots in bytes, including its descriptor. */

@@ -69,7 +69,7 @@ final class Recovery {
         if (!descriptors.isCommitted(descriptor)) {
             return;
         }
-        if (!descriptors.isIntact(descriptor)) {
+        if (!descriptors.isIntact(descriptor) || !fitsASlot(headSlots.headBytes(descriptor))) {
             torn++;
             descriptors.bury(descriptor);
             return;
@@ -121,6 +121,10 @@ final class Recovery {
             return false;
         }
         Extent[] table = headSlots.table(descriptor);
+        if (!isTableOf(descriptor, table)) {
+            torn++;
+            return false;
+        }
         for (int i = 0; i < table.length; i++) {
             if (!pages.tryClaim(table[i].slot(), classes.classFor(table[i].length()))) {
                 overlapping++;
@@ -131,6 +135,22 @@ final class Recovery {
             }
         }
         return true;
+    }
+
+    /** Returns whether each extent fits a slot, and all together have the length of the body. */
+    private boolean isTableOf(long descriptor, Extent[] table) {
+        long bodyBytes = 0;
+        for (Extent extent : table) {
+            if (!fitsASlot(extent.length())) {
+                return false;
+            }
+            bodyBytes += extent.length();
+        }
+        return bodyBytes == descriptors.bodyLength(descriptor);
+    }
+
+    private boolean fitsASlot(long bytes) {
+        return bytes <= classes.capacity(classes.wholePage());
     }
 
     private void drop(long descriptor) {
