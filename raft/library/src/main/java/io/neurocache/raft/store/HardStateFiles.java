@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -237,8 +238,18 @@ final class HardStateFiles implements Closeable {
                         || bytes.getLong(0) != MAGIC
                         || bytes.getInt(8) != FORMAT_VERSION
                         || bytes.getInt(CRC_OFFSET) != crc(bytes)
+                        || !isInRange(bytes)
                 ? null
                 : bytes;
+    }
+
+    /**
+     * Returns whether the terms, indexes, vote and number of voters are ones that we could write.
+     */
+    private static boolean isInRange(ByteBuffer bytes) {
+        return IntStream.of(32, 48, 56, 64, 72).allMatch(offset -> bytes.getLong(offset) >= 0)
+                && bytes.getInt(40) >= HardState.NONE
+                && bytes.getInt(96) <= Checkpoint.MAX_VOTERS;
     }
 
     private static StorageException unreadable(Disk disk, Path path) throws IOException {

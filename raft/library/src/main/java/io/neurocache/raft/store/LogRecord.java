@@ -97,6 +97,9 @@ record LogRecord(long index, long term, byte type, int length, int batchStart, i
         if (type < NOOP || type > END || source.getInt(at) != (headCrc(source, at) ^ salt)) {
             return null;
         }
+        if (source.getLong(at + INDEX) < 0 || source.getLong(at + TERM) < 0) {
+            return null;
+        }
         return new LogRecord(
                 source.getLong(at + INDEX),
                 source.getLong(at + TERM),

@@ -91,6 +91,9 @@ record SegmentHeader(
                         bytes.getLong(32),
                         bytes.getInt(40),
                         bytes.getInt(44) == 1);
+        if (header.firstIndex < 1 || header.termBefore < 0 || header.segmentBytes < BYTES) {
+            throw StorageException.corrupt(path, 0, "the header has a number that is out of range");
+        }
         if (file.size() != header.segmentBytes) {
             throw StorageException.corrupt(
                     path, file.size(), "the file must have " + header.segmentBytes + " bytes");
