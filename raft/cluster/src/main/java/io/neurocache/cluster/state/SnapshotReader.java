@@ -117,6 +117,7 @@ final class SnapshotReader {
     }
 
     SnapshotMeta document(JsonParser in) throws IOException {
+        boolean isTableKept = machine.table.size() > 0;
         SnapshotMeta meta = head(in);
         lastIncludedIndex = meta.lastIncludedIndex();
         machine.sessions.setDropped(field(in, "droppedSessions", Long.class));
@@ -130,7 +131,7 @@ final class SnapshotReader {
         long entries = lines(in, "entries", CacheEntry.class, this::entry);
         // After a clean stop, the entries are in the kept table instead.
         Check.argument(
-                entries == 0 || entries == position.count(), "wrong number of catalog entries");
+                isTableKept || entries == position.count(), "wrong number of catalog entries");
         machine.catalog.resume(position);
         long keys = lines(in, "keys", this::key, this::put);
         SnapshotWriter.End end = field(in, "end", SnapshotWriter.End.class);
