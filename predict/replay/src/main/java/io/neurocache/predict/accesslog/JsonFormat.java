@@ -13,6 +13,12 @@ final class JsonFormat implements LogFormat {
     private static final JsonFactory JSON = new JsonFactory();
     private static final int MAX_DEPTH = 3;
 
+    /**
+     * No known field is in an object with a longer name. Such an object is skipped, because its
+     * name would be copied for each of its values.
+     */
+    private static final int MAX_NAME_CHARS = 64;
+
     private final Map<String, String> found = new HashMap<>();
 
     @Override
@@ -38,7 +44,7 @@ final class JsonFormat implements LogFormat {
         JsonToken start = parser.currentToken();
         if (start.isScalarValue() && start != JsonToken.VALUE_NULL) {
             found.putIfAbsent(name, parser.getText());
-        } else if (start.isStructStart() && depth <= MAX_DEPTH) {
+        } else if (start.isStructStart() && depth <= MAX_DEPTH && name.length() <= MAX_NAME_CHARS) {
             String prefix = depth == 0 ? "" : name + '.';
             while (!parser.nextValue().isStructEnd()) {
                 read(

@@ -34,6 +34,11 @@ public record LogEntry(
     /** A time, size or duration that the log does not have. */
     public static final long UNKNOWN = -1;
 
+    /**
+     * A size above one tebibyte is invalid. The limit keeps the sum of all sizes from overflowing.
+     */
+    public static final long MAX_BYTES = 1L << 40;
+
     /** What caches write if they do not store a response: NeuroCache and Varnish, nginx. */
     private static final Set<String> NOT_CACHED = Set.of("pass", "pipe", "bypass");
 
@@ -70,7 +75,8 @@ public record LogEntry(
         try {
             int status = Integer.parseInt(LogField.STATUS.in(values));
             long bytes = number(LogField.BYTES.in(values));
-            if (status < 0 || (status > 0 && status < 100) || status > 999 || bytes < UNKNOWN) {
+            boolean isStatus = status == 0 || (status >= 100 && status <= 999);
+            if (!isStatus || bytes < UNKNOWN || bytes > MAX_BYTES) {
                 return null;
             }
             String[] request = LogField.REQUEST.in(values).split(" ", 3);

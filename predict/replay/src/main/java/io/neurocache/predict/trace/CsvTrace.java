@@ -64,7 +64,6 @@ final class CsvTrace {
                 throw error("the key is empty");
             }
             String time = field(header, "time");
-            String size = field(header, "size");
             int decimals = time.indexOf('.') > 0 ? time.indexOf('.') : time.length();
             trace.add(
                     new LogEntry(
@@ -72,7 +71,7 @@ final class CsvTrace {
                             time.isEmpty() ? LogEntry.UNKNOWN : number(time, decimals, "time"),
                             field(header, "client"),
                             field(header, "key"),
-                            size.isEmpty() ? LogEntry.UNKNOWN : number(size, size.length(), "size"),
+                            size(field(header, "size")),
                             LogEntry.UNKNOWN,
                             field(header, "crawler").equals("1"),
                             field(header, "referrer")));
@@ -82,6 +81,14 @@ final class CsvTrace {
     private String field(List<String> header, String column) {
         int index = header.lastIndexOf(column);
         return index < 0 ? "" : fields.get(index);
+    }
+
+    private long size(String text) throws TraceException {
+        long bytes = text.isEmpty() ? LogEntry.UNKNOWN : number(text, text.length(), "size");
+        if (bytes > LogEntry.MAX_BYTES) {
+            throw error("the size is larger than 1 TiB: " + bytes);
+        }
+        return bytes;
     }
 
     private long number(String text, int end, String column) throws TraceException {

@@ -31,12 +31,21 @@ public final class Trace {
 
     final TraceBuilder columns;
     private final long footprint;
+    private final long seconds;
 
     /** Takes over the builder's arrays, which must not change afterwards. */
     Trace(TraceBuilder columns) {
 
         this.columns = columns;
         this.footprint = Arrays.stream(columns.sizes).sum() << columns.halvings;
+        int last = columns.requests - 1;
+        while (last >= 0 && columns.time[last] == NO_TIME) {
+            last--;
+        }
+        this.seconds =
+                last < 0 || columns.time[0] < EARLIEST_CLOCK
+                        ? 0
+                        : columns.time[last] - columns.time[0];
     }
 
     /** Returns the name used in reports: the file name without extensions. */
@@ -125,16 +134,19 @@ public final class Trace {
 
     /** Returns the seconds from the first to the last request; 0 if the source has no clock. */
     public long seconds() {
-        int last = columns.requests - 1;
-        return last < 0 || columns.time[0] < EARLIEST_CLOCK ? 0 : time(last) - time(0);
+        return seconds;
     }
 
     /**
      * Returns the seconds from the first request to another; they may go back a little. A source
-     * without a clock has one request per second.
+     * without a clock has one request per second. In a source with a clock, a request without a
+     * time gets 0.
      */
     public long second(int request) {
-        return seconds() > 0 ? time(request) - time(0) : request;
+        if (seconds <= 0) {
+            return request;
+        }
+        return time(request) == NO_TIME ? 0 : time(request) - time(0);
     }
 
     /** Returns the total size of all objects, or the number of keys if there are no sizes. */

@@ -2,6 +2,7 @@ package io.neurocache.predict.trace;
 
 import io.neurocache.predict.accesslog.LogFormat;
 import java.io.BufferedInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -102,6 +103,8 @@ public final class TraceReader {
             }
         } catch (ZipException e) {
             throw new IOException(file + " is damaged: " + e.getMessage(), e);
+        } catch (EOFException e) {
+            throw new IOException(file + " is damaged: the compressed data ends too early", e);
         }
     }
 

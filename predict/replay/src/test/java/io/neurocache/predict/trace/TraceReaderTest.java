@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.predict.accesslog.LogEntry;
+import io.neurocache.testing.ParserLimits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -165,6 +166,29 @@ class TraceReaderTest {
         Trace trace = read(LOG + "torn li\n" + LOG);
         assertEquals(4, trace.requests());
         assertEquals(1, trace.columns.badLines);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NaN", "Infinity", "17601045361760104536"})
+    void aLineWithAnImpossibleTimeIsInvalid(String time) throws IOException {
+        Trace trace = read(LOG + "192.0.2.1 - - [" + time + "] \"GET /b HTTP/1.0\" 200 1\n");
+        assertThat(trace.leftOut()).endsWith("1 invalid");
+    }
+
+    @Test
+    void aRequestWithoutATimeDoesNotAdvanceTheClock() throws IOException {
+        Trace trace = read("time,key\n1760104536,a\n,b\n1760104546,c\n,d\n");
+        assertThat(trace.seconds()).isEqualTo(10);
+        assertThat(IntStream.range(0, 4).mapToLong(trace::second)).containsExactly(0L, 0L, 10L, 0L);
+    }
+
+    @Test
+    void aLongJsonNameIsNotCopiedForEachValueBelowIt() throws Exception {
+        String log =
+                "{\"status\":200,\"request\":\"GET /a\",\"%s\":{%s\"z\":0}}\n"
+                        .formatted("n".repeat(15_000), "\"a\":0,".repeat(2_500));
+        new ParserLimits(4 << 20, 0)
+                .check(log.length(), () -> assertThat(read(log).requests()).isOne());
     }
 
     @Test
