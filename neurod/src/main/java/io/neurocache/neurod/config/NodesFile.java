@@ -41,6 +41,7 @@ public final class NodesFile {
         NodesFile reader = new NodesFile();
         if (isShort) {
             reader.readShortForm(mapping);
+            reader.checkSize(mapping);
             return new Nodes(reader.members, Map.of(), Timing.DEFAULT);
         }
         mapping.require("nodes");
@@ -66,14 +67,21 @@ public final class NodesFile {
         if (members.isEmpty() && mapping.isValid()) {
             mapping.addAtValue("nodes", "nodes must contain at least one node");
         }
-        long voters = members.stream().filter(each -> each.role() == Nodes.Role.VOTER).count();
         boolean hasLearner = members.stream().anyMatch(each -> each.role() == Nodes.Role.LEARNER);
-        if (hasLearner && voters == 0 && mapping.isValid()) {
+        if (hasLearner && voters() == 0 && mapping.isValid()) {
             mapping.addAtValue("nodes", "at least one node must be a voter");
         }
+        checkSize(mapping);
+    }
+
+    private long voters() {
+        return members.stream().filter(each -> each.role() == Nodes.Role.VOTER).count();
+    }
+
+    private void checkSize(YamlMapping mapping) {
         if (members.size() > MAX_NODES) {
             mapping.addAtValue("nodes", "nodes must contain at most " + MAX_NODES + " nodes");
-        } else if (voters > Configuration.MAX_VOTERS) {
+        } else if (voters() > Configuration.MAX_VOTERS) {
             mapping.addAtValue(
                     "nodes",
                     "at most %s nodes can vote; give the others \"role: learner\""
