@@ -106,7 +106,7 @@ final class OriginConnection extends OriginExchange {
         super(owner);
         this.channel = channel;
         this.tls = tls;
-        this.decoder = new ResponseDecoder(this);
+        this.decoder = new ResponseDecoder(this::bytesArrived);
         this.madeNanos = owner.nanoTime();
         channel.pipeline().addLast(decoder, this);
     }
@@ -266,7 +266,7 @@ final class OriginConnection extends OriginExchange {
      *
      * @return whether to decode them; otherwise the connection is closed
      */
-    boolean bytesArrived(ByteBuf bytes) {
+    private boolean bytesArrived(ByteBuf bytes) {
         if (!bytes.isReadable()) {
             return true;
         }

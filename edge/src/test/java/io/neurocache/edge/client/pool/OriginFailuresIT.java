@@ -110,6 +110,18 @@ class OriginFailuresIT {
         assertEquals(-1, call.status());
     }
 
+    @Test
+    void twoLengthsAreMalformedInHttp10Too() {
+        malformed("HTTP/1.0 200 OK\r\nContent-Length: 2\r\nContent-Length: 5\r\n\r\nhello");
+    }
+
+    @Test
+    void foldedLinesAreLimitedInHeadsAndTrailers() {
+        String folded = "X: y\r\n" + " z\r\n".repeat(1000) + "\r\n";
+        malformed("HTTP/1.1 204 No Content\r\n" + folded);
+        malformedChunks("0\r\n" + folded);
+    }
+
     static List<String> malformedChunks() {
         return List.of(
                 "\r\n",
