@@ -53,10 +53,12 @@ public final class PurgeMethod {
 
     private static final String METHOD = "X-Purge-Method";
 
-    /** The names of fields that say what to purge. Those of credentials do not. */
+    /** A word in the name of a field that says what to purge. */
     private static final Pattern SELECTING =
-            Pattern.compile(
-                    "(?i)(.*-)?(purge|softpurge|ban|tags?|invalidate|regex|pattern)(-.*)?(?<!key|token|secret)");
+            Pattern.compile("(?i)(^|-)(purge|softpurge|ban|tags?|invalidate|regex|pattern)(-|$)");
+
+    /** The names of credentials, such as X-Purge-Key, which select nothing despite such a word. */
+    private static final Pattern CREDENTIAL = Pattern.compile("(?i)(key|token|secret)$");
 
     /** A parenthesis within a tag. With alternatives, as in cat_(1|2), it is not a list of tags. */
     private static final Pattern GROUP_IN_TAG = Pattern.compile("[^(|,\\s]\\(|\\)[^)|,\\s]");
@@ -112,8 +114,7 @@ public final class PurgeMethod {
     }
 
     /** Returns the purge that a request describes; null if it describes no valid one. */
-    private static @Nullable PurgeBody purge(
-            RequestHead request, NameParser names, boolean mayPurgeAll) {
+    static @Nullable PurgeBody purge(RequestHead request, NameParser names, boolean mayPurgeAll) {
         Fields fields = request.fields();
         if (!isUnderstood(fields)) {
             return null;
@@ -146,7 +147,7 @@ public final class PurgeMethod {
         boolean isValid =
                 switch (method) {
                     case "default", "exact" -> !name.contains(".+");
-                    case "regex" -> !name.matches(".*[()+?].*");
+                    case "regex" -> !containsAny(name, "()+?");
                     default -> false;
                 };
         boolean isPrefix = method.equals("regex") || !name.equals(request.target());
@@ -164,7 +165,7 @@ public final class PurgeMethod {
             boolean isPattern = OTHER_TARGETS.stream().anyMatch(name::equalsIgnoreCase);
             if (isKnown
                     ? isPattern && !fields.value(i).equals(ANYTHING)
-                    : SELECTING.matcher(name).matches()) {
+                    : SELECTING.matcher(name).find() && !CREDENTIAL.matcher(name).find()) {
                 return false;
             }
         }
@@ -194,7 +195,7 @@ public final class PurgeMethod {
                         && !(plain.contains("|") && GROUP_IN_TAG.matcher(plain).find())
                         && tags.stream().allMatch(CacheTag::isValid)
                         && tags.stream().noneMatch(PurgeMethod::isPattern)
-                        && tags.stream().noneMatch(tag -> tag.matches(".*[+?].*"));
+                        && tags.stream().noneMatch(tag -> containsAny(tag, "+?"));
         List<String> all = Stream.concat(tags.stream(), literal.stream()).distinct().toList();
         return isList && all.size() <= Purge.MAX_NAMES
                 ? new PurgeBody(Purge.Target.TAGS, all, isSoft)
@@ -202,6 +203,10 @@ public final class PurgeMethod {
     }
 
     private static boolean isPattern(String text) {
-        return text.chars().anyMatch(c -> PATTERN_MARKS.indexOf(c) >= 0);
+        return containsAny(text, PATTERN_MARKS);
+    }
+
+    private static boolean containsAny(String text, String marks) {
+        return text.chars().anyMatch(c -> marks.indexOf(c) >= 0);
     }
 }
