@@ -2,6 +2,7 @@ package io.neurocache.edge.exchange;
 
 import io.neurocache.base.x509.Pem;
 import io.neurocache.edge.config.RequestValues;
+import io.neurocache.edge.http.Authority;
 import io.neurocache.edge.http.UrlPath;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -18,6 +19,12 @@ import javax.security.auth.x500.X500Principal;
  */
 public record ClientCertificate(String host, Map<String, String> values) {
     public static final ClientCertificate NONE = new ClientCertificate("", Map.of());
+
+    public ClientCertificate {
+        // The client chooses this name in its handshake, and it is sent to peers between quotes.
+        // No request can be for a host that is not valid, so such a name certifies nothing.
+        host = Authority.isValid(host) ? host : "";
+    }
 
     /** Describes a verified certificate in printable ASCII, in the formats of nginx. */
     public static ClientCertificate of(String host, X509Certificate leaf)

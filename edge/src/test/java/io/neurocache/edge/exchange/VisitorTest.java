@@ -1,5 +1,6 @@
 package io.neurocache.edge.exchange;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -76,5 +77,21 @@ class VisitorTest {
         assertTrue(visitor.isCertifiedFor("example.com:8443"));
         assertFalse(visitor.isCertifiedFor("www.example.com"));
         assertFalse(Visitor.none("https").isCertifiedFor(""));
+    }
+
+    @Test
+    void aServerNameCannotChangeWhatAPeerLearnsAboutTheVisitor() {
+        var certificate =
+                new ClientCertificate("a\", for=\"10.0.0.1\", b=\".example.com", Map.of());
+        var visitor =
+                new Visitor(
+                        InetAddress.ofLiteral("192.0.2.1"),
+                        List.of(),
+                        "https",
+                        HttpVersion.HTTP_2,
+                        certificate,
+                        1);
+        assertThat(Visitor.fromPeer(Fields.of(PeerRequestInfo.NAME, visitor.toPeer())))
+                .isEqualTo(visitor);
     }
 }
