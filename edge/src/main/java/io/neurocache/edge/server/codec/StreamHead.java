@@ -79,7 +79,8 @@ public final class StreamHead {
             fields.add(recent(name, value));
         } else if (cookies == null) {
             cookies = new StringBuilder(value);
-        } else {
+        } else if (!value.isEmpty()) {
+            // An empty one would leave a space at the end, for which the request is rejected.
             cookies.append("; ").append(value);
         }
     }
