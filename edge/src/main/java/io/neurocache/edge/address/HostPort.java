@@ -129,7 +129,10 @@ public record HostPort(String host, int port) {
         boolean looksV4 =
                 host.chars().allMatch(c -> c == '.' || Tokens.isDigit(c))
                         && host.chars().filter(c -> c == '.').count() == 3;
-        boolean looksV6 = host.indexOf(':') < host.lastIndexOf(':') && host.indexOf('%') < 0;
+        boolean looksV6 =
+                host.indexOf(':') < host.lastIndexOf(':')
+                        && host.indexOf('%') < 0
+                        && !host.startsWith("[");
         if (!looksV4 && !looksV6) {
             return false;
         }

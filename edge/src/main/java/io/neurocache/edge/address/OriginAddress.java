@@ -25,8 +25,11 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
 
-    /** Segments of unreserved characters, but none of dots only. */
-    private static final Pattern PATH = Pattern.compile("(/(?!\\.+(/|$))[A-Za-z0-9._~-]+)+");
+    /**
+     * Segments of unreserved characters, but none of dots only. The repetition is possessive,
+     * because a greedy one needs stack for each segment.
+     */
+    private static final Pattern PATH = Pattern.compile("(/(?!\\.+(/|$))[A-Za-z0-9._~-]++)++");
 
     public OriginAddress {
         host = new HostPort(host, port).host();

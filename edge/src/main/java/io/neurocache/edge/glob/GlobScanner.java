@@ -38,7 +38,7 @@ final class GlobScanner {
 
     /** Reads up to the end of the pattern, or inside braces up to the end of the alternative. */
     private List<List<GlobElement>> sequence(int depth) {
-        List<List<GlobElement>> expanded = List.of(List.of());
+        List<List<GlobElement>> expanded = List.of(new ArrayList<>());
         while (at < pattern.length() && peek() != '}' && (peek() != ',' || depth == 0)) {
             List<List<GlobElement>> choices =
                     peek() == '{' ? group(depth + 1) : List.of(List.of(element()));
@@ -46,7 +46,8 @@ final class GlobScanner {
             List<List<GlobElement>> longer = new ArrayList<>();
             for (List<GlobElement> head : expanded) {
                 for (List<GlobElement> tail : choices) {
-                    longer.add(new ArrayList<>(head));
+                    // A copy for every character would take quadratic time.
+                    longer.add(choices.size() == 1 ? head : new ArrayList<>(head));
                     longer.getLast().addAll(tail);
                 }
             }

@@ -93,4 +93,10 @@ final class OriginAddressTest {
         assertEquals("https://[::1]", new OriginAddress(true, "::1", 443, "").toString());
         assertEquals("[::1]:443", new OriginAddress(true, "::1", 443, "").hostAndPort());
     }
+
+    @Test
+    void aPathWithManySegmentsDoesNotOverflowTheStack() {
+        String path = "/a".repeat(50_000);
+        assertThat(OriginAddress.parse("http://localhost" + path).path()).isEqualTo(path);
+    }
 }
