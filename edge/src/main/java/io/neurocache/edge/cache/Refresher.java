@@ -231,8 +231,7 @@ public final class Refresher implements CacheRefresher {
     }
 
     /** Returns the URIs after a segment in an HLS media playlist (RFC 8216). */
-    private static Stream<String> listedAfter(
-            String text, String key, Predicate<String> isCurrent) {
+    static Stream<String> listedAfter(String text, String key, Predicate<String> isCurrent) {
         String name = key.replaceAll("^[^?]*/|\\?.*", "");
         return text.lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
