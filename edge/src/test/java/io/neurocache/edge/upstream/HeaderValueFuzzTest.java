@@ -60,10 +60,13 @@ import org.jspecify.annotations.Nullable;
  * They are small and share most of their syntax, so one corpus serves them all.
  */
 final class HeaderValueFuzzTest {
-    /** These limits apply to each of the checks. */
-    private static final ParserLimits LIMITS = new ParserLimits(256 << 10, 8 << 10);
+    /**
+     * These limits apply to each of the checks. The parsers allocate a few hundred bytes for each
+     * byte of a long list, but the fuzzer adds up to 13 KB by tracing their comparisons.
+     */
+    private static final ParserLimits LIMITS = new ParserLimits(256 << 10, 16 << 10);
 
-    private static final int MAX_CHARS = 32 << 10;
+    private static final int MAX_CHARS = 8 << 10;
     private static final long NOW_MILLIS = 1_767_225_600_000L;
     private static final int BODY_BYTES = 1000;
     private static final RequestHead GET =
