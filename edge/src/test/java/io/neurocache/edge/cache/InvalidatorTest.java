@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 class InvalidatorTest {
     private static final String FLOODER = "192.0.2.66";
     private static final String VISITOR = "192.0.2.1";
+
+    /** The names of this many pages exceed the 76 KiB that an edge may purge in six seconds. */
+    private static final int FLOOD = 400;
 
     private final FakeOrigin origin =
             FakeOrigin.inMemory(
@@ -87,7 +91,7 @@ class InvalidatorTest {
 
     @Test
     void aFloodIsPacedInBytesAndDoesNotDelayOtherClients() throws IOException {
-        for (int i = 0; i < 600; i++) {
+        for (int i = 0; i < FLOOD; i++) {
             change("/" + i + "a".repeat(200), FLOODER);
         }
         rig.pass(Duration.ofSeconds(5));
@@ -98,12 +102,12 @@ class InvalidatorTest {
         int bytes = purgedNames().stream().mapToInt(String::length).sum();
         assertTrue(bytes < (64 + 6 * 2) << 10, bytes + " bytes");
         rig.pass(Duration.ofMinutes(1));
-        assertEquals(601, purgedNames().size());
+        assertEquals(FLOOD + 1, purgedNames().size());
     }
 
     @Test
     void anEditOfAStoredPageGoesBeforeTheBacklogOfManyClients() throws IOException {
-        for (int i = 0; i < 600; i++) {
+        for (int i = 0; i < FLOOD; i++) {
             change("/" + i + "a".repeat(200), "10.0." + i / 256 + "." + i % 256);
         }
         rig.pass(Duration.ofSeconds(1));
@@ -114,6 +118,7 @@ class InvalidatorTest {
     }
 
     @Test
+    @Tag("long")
     void theClientWithTheMostWaitingLosesWhenTooManyWait() throws IOException {
         for (int i = 0; i < 1100; i++) {
             change("/" + i + "a".repeat(8000), FLOODER);

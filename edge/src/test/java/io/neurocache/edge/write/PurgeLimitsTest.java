@@ -16,6 +16,7 @@ import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.TaggedOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -184,7 +185,8 @@ class PurgeLimitsTest {
     @Test
     void invalidationsWaitForALeaderAndNoneIsLost() throws IOException {
         rig.cluster().rejectPurges(new Cluster.Outcome.Unknown(Cluster.Reason.NO_LEADER, ""));
-        for (int i = 0; i < 1100; i++) {
+        // The long form has more names than fit into one purge.
+        for (int i = 0; i < TestSize.of(30, 1100); i++) {
             rig.get("/page/" + i);
             rig.send("POST", "/page/" + i, "x");
         }
@@ -195,7 +197,8 @@ class PurgeLimitsTest {
         rig.pass(Duration.ofSeconds(30));
 
         assertEquals(
-                List.of(1000, 100), submitted.stream().map(each -> each.names().size()).toList());
+                TestSize.of(List.of(30), List.of(1000, 100)),
+                submitted.stream().map(each -> each.names().size()).toList());
     }
 
     /** A staged upload that a purge may cover blocks the sweep. */

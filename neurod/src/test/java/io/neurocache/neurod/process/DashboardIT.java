@@ -28,12 +28,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard as served by a node, and the API that its pages use. */
 @Order(5)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DashboardIT {
     private static final Pattern SCRIPT = Pattern.compile("src=\"(/ui/assets/[^\"]+\\.js)\"");
 
@@ -48,8 +51,11 @@ class DashboardIT {
     private final HttpClient client =
             HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NEVER).build();
 
-    private NeurodProcess start(String... options) throws IOException {
-        return NeurodProcess.start(folder.resolve("data"), options);
+    /** A node without sites, which all tests share that need no other options. */
+    @AutoClose private final NeurodProcess node;
+
+    DashboardIT(@TempDir Path shared) throws IOException {
+        node = NeurodProcess.start(shared.resolve("data"), "--slab-size", "16m");
     }
 
     private HttpRequest.Builder request(NeurodProcess node, String path) {
@@ -70,60 +76,57 @@ class DashboardIT {
 
     @Test
     void servesThePageWithSecurityHeadersAndCacheableAssets() throws Exception {
-        try (NeurodProcess node = start()) {
-            HttpResponse<byte[]> page = send(request(node, "/ui/"));
-            assumeTrue(page.statusCode() == 200, "this build does not include the dashboard");
-            assertEquals("text/html; charset=utf-8", field(page, "content-type"));
-            assertEquals("no-cache", field(page, "cache-control"));
-            assertEquals(
-                    "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; object-src"
-                            + " 'none'",
-                    field(page, "content-security-policy"));
-            assertEquals("nosniff", field(page, "x-content-type-options"));
-            assertEquals("no-referrer", field(page, "referrer-policy"));
+        HttpResponse<byte[]> page = send(request(node, "/ui/"));
+        assumeTrue(page.statusCode() == 200, "this build does not include the dashboard");
+        assertEquals("text/html; charset=utf-8", field(page, "content-type"));
+        assertEquals("no-cache", field(page, "cache-control"));
+        assertEquals(
+                "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; object-src"
+                        + " 'none'",
+                field(page, "content-security-policy"));
+        assertEquals("nosniff", field(page, "x-content-type-options"));
+        assertEquals("no-referrer", field(page, "referrer-policy"));
 
-            Matcher script = SCRIPT.matcher(text(page));
-            assertTrue(script.find(), () -> text(page));
-            HttpResponse<byte[]> plain = send(request(node, script.group(1)));
-            assertEquals(200, plain.statusCode());
-            assertEquals("public, max-age=31536000, immutable", field(plain, "cache-control"));
-            for (String encoding : new String[] {"br", "gzip"}) {
-                HttpResponse<byte[]> small =
-                        send(request(node, script.group(1)).header("Accept-Encoding", encoding));
-                assertEquals(encoding, field(small, "content-encoding"));
-                assertTrue(small.body().length < plain.body().length / 2);
-            }
-            Matcher styles = STYLES.matcher(text(page));
-            assertTrue(styles.find(), () -> text(page));
-            Matcher font = FONT.matcher(text(send(request(node, styles.group(1)))));
-            assertTrue(font.find(), "the styles name a font");
-            assertEquals("font/woff2", field(send(request(node, font.group(1))), "content-type"));
-            // A client-side route returns the page, a missing file does not.
-            assertEquals(text(page), text(send(request(node, "/ui/cache/key/a%2Fb"))));
-            assertEquals(404, send(request(node, "/ui/assets/none.js")).statusCode());
-            assertEquals(400, send(request(node, "/ui/..%2f..%2fetc/passwd")).statusCode());
+        Matcher script = SCRIPT.matcher(text(page));
+        assertTrue(script.find(), () -> text(page));
+        HttpResponse<byte[]> plain = send(request(node, script.group(1)));
+        assertEquals(200, plain.statusCode());
+        assertEquals("public, max-age=31536000, immutable", field(plain, "cache-control"));
+        for (String encoding : new String[] {"br", "gzip"}) {
+            HttpResponse<byte[]> small =
+                    send(request(node, script.group(1)).header("Accept-Encoding", encoding));
+            assertEquals(encoding, field(small, "content-encoding"));
+            assertTrue(small.body().length < plain.body().length / 2);
         }
+        Matcher styles = STYLES.matcher(text(page));
+        assertTrue(styles.find(), () -> text(page));
+        Matcher font = FONT.matcher(text(send(request(node, styles.group(1)))));
+        assertTrue(font.find(), "the styles name a font");
+        assertEquals("font/woff2", field(send(request(node, font.group(1))), "content-type"));
+        // A client-side route returns the page, a missing file does not.
+        assertEquals(text(page), text(send(request(node, "/ui/cache/key/a%2Fb"))));
+        assertEquals(404, send(request(node, "/ui/assets/none.js")).statusCode());
+        assertEquals(400, send(request(node, "/ui/..%2f..%2fetc/passwd")).statusCode());
     }
 
     @Test
     void redirectsTheRootUnlessASiteHasIt() throws Exception {
-        try (NeurodProcess node = start()) {
-            HttpResponse<byte[]> root = send(request(node, "/"));
-            assertEquals(302, root.statusCode());
-            assertEquals("/ui/", field(root, "location"));
-        }
+        HttpResponse<byte[]> root = send(request(node, "/"));
+        assertEquals(302, root.statusCode());
+        assertEquals("/ui/", field(root, "location"));
         Path origins =
                 Files.writeString(
                         folder.resolve("origins.yaml"),
                         "origins:\n  - { pattern: \"**\", origin: \"http://127.0.0.1:9\" }\n");
-        try (NeurodProcess node = start("--origins", origins.toString())) {
-            assertEquals(502, send(request(node, "/")).statusCode());
+        try (NeurodProcess withSite =
+                NeurodProcess.start(folder.resolve("data"), "--origins", origins.toString())) {
+            assertEquals(502, send(request(withSite, "/")).statusCode());
             HttpResponse<byte[]> page =
                     send(
-                            HttpRequest.newBuilder(node.uri("/ui/cache"))
+                            HttpRequest.newBuilder(withSite.uri("/ui/cache"))
                                     .header("Sec-Fetch-Site", "none"));
             assertEquals(
-                    "http://neurocache-ui.localhost:" + node.port() + "/ui/cache",
+                    "http://neurocache-ui.localhost:" + withSite.port() + "/ui/cache",
                     field(page, "location"));
         }
     }
@@ -132,7 +135,7 @@ class DashboardIT {
     @Test
     void thePrintedLinksAvoidAHostThatASiteHas() throws Exception {
         String data = folder.resolve("data").toString();
-        try (NeurodProcess node =
+        try (NeurodProcess withSite =
                 NeurodProcess.launch(
                         "--edge-listen",
                         "127.0.0.2:0",
@@ -143,11 +146,11 @@ class DashboardIT {
                         "--listen",
                         "127.0.0.2:0",
                         "127.0.0.1:9")) {
-            node.await(() -> node.log().contains("Home page"), "the greeting");
+            withSite.await(() -> withSite.log().contains("Home page"), "the greeting");
             String address = Files.readString(Path.of(data, "address")).strip();
             String link =
                     address.replace("127.0.0.2", "https://neurocache-ui.ip-127-0-0-2.invalid");
-            for (String text : List.of(node.log(), node.neuroctl(Path.of(data), 0, "ui"))) {
+            for (String text : List.of(withSite.log(), withSite.neuroctl(Path.of(data), 0, "ui"))) {
                 assertThat(text).contains(link + "/ui/#code=nc_");
                 assertThat(text.replaceAll("\\s+", " "))
                         .as(text)
@@ -163,68 +166,62 @@ class DashboardIT {
 
     @Test
     void aRemoteClientSignsInOnce() throws Exception {
-        try (NeurodProcess node = start()) {
-            for (String path :
-                    new String[] {
-                        "/ui/", "/wire", "/wire/history", "/admin/top", "/admin/purge?key=a"
-                    }) {
-                assertEquals(401, send(forwarded(node, path)).statusCode(), path);
-            }
-            HttpRequest.Builder guess =
-                    forwarded(node, "/admin/session")
-                            .header("Authorization", "Bearer guess")
-                            .POST(BodyPublishers.noBody());
-            assertEquals(401, send(guess).statusCode());
-
-            String token = Files.readString(folder.resolve("data").resolve("token")).trim();
-            HttpResponse<byte[]> signedIn =
-                    send(
-                            forwarded(node, "/admin/session")
-                                    .header("Authorization", "Bearer " + token)
-                                    .POST(BodyPublishers.noBody()));
-            assertEquals(204, signedIn.statusCode());
-            String cookie = field(signedIn, "set-cookie");
-            assertThat(cookie).contains("; HttpOnly").contains("; SameSite=Strict");
-            String[] session = {
-                "Cookie",
-                cookie.substring(0, cookie.indexOf(';')),
-                "NeuroCache-Session",
-                field(signedIn, "neurocache-session")
-            };
-
-            assertEquals(200, send(forwarded(node, "/admin/top").headers(session)).statusCode());
-            HttpRequest.Builder foreign =
-                    command(
-                                    forwarded(node, "/admin/raft?to=leader"),
-                                    "{\"id\":1,\"op\":\"snapshot\"}")
-                            .headers(session)
-                            .header("Origin", "https://evil.example");
-            assertEquals(401, send(foreign).statusCode());
-            HttpRequest.Builder own =
-                    command(
-                                    forwarded(node, "/admin/raft?to=leader"),
-                                    "{\"id\":1,\"op\":\"snapshot\"}")
-                            .headers(session)
-                            .header("Origin", "http://127.0.0.1:" + node.port());
-            assertEquals(200, send(own).statusCode());
-
-            HttpResponse<InputStream> stream =
-                    client.send(
-                            forwarded(node, "/wire").headers(session).build(),
-                            HttpResponse.BodyHandlers.ofInputStream());
-            assertEquals(200, stream.statusCode());
-            send(forwarded(node, "/admin/session").headers(session).DELETE());
-            // Returns only if the stream ends with its session.
-            stream.body().transferTo(OutputStream.nullOutputStream());
-            assertEquals(401, send(forwarded(node, "/admin/top").headers(session)).statusCode());
-            String ended = "{\"id\":1,\"op\":\"get\",\"key\":\"neurocache/ended-sessions\"}";
-            Await.until(
-                    () ->
-                            text(assertDoesNotThrow(() ->
-                                    send(command(request(node, "/admin/raft"), ended))))
-                                    .contains("\"value\""),
-                    () -> "the logout is not in the log");
+        for (String path :
+                new String[] {
+                    "/ui/", "/wire", "/wire/history", "/admin/top", "/admin/purge?key=a"
+                }) {
+            assertEquals(401, send(forwarded(node, path)).statusCode(), path);
         }
+        HttpRequest.Builder guess =
+                forwarded(node, "/admin/session")
+                        .header("Authorization", "Bearer guess")
+                        .POST(BodyPublishers.noBody());
+        assertEquals(401, send(guess).statusCode());
+
+        String token = node.token();
+        HttpResponse<byte[]> signedIn =
+                send(
+                        forwarded(node, "/admin/session")
+                                .header("Authorization", "Bearer " + token)
+                                .POST(BodyPublishers.noBody()));
+        assertEquals(204, signedIn.statusCode());
+        String cookie = field(signedIn, "set-cookie");
+        assertThat(cookie).contains("; HttpOnly").contains("; SameSite=Strict");
+        String[] session = {
+            "Cookie",
+            cookie.substring(0, cookie.indexOf(';')),
+            "NeuroCache-Session",
+            field(signedIn, "neurocache-session")
+        };
+
+        assertEquals(200, send(forwarded(node, "/admin/top").headers(session)).statusCode());
+        HttpRequest.Builder foreign =
+                command(forwarded(node, "/admin/raft?to=leader"), "{\"id\":1,\"op\":\"snapshot\"}")
+                        .headers(session)
+                        .header("Origin", "https://evil.example");
+        assertEquals(401, send(foreign).statusCode());
+        HttpRequest.Builder own =
+                command(forwarded(node, "/admin/raft?to=leader"), "{\"id\":1,\"op\":\"snapshot\"}")
+                        .headers(session)
+                        .header("Origin", "http://127.0.0.1:" + node.port());
+        assertEquals(200, send(own).statusCode());
+
+        HttpResponse<InputStream> stream =
+                client.send(
+                        forwarded(node, "/wire").headers(session).build(),
+                        HttpResponse.BodyHandlers.ofInputStream());
+        assertEquals(200, stream.statusCode());
+        send(forwarded(node, "/admin/session").headers(session).DELETE());
+        // Returns only if the stream ends with its session.
+        stream.body().transferTo(OutputStream.nullOutputStream());
+        assertEquals(401, send(forwarded(node, "/admin/top").headers(session)).statusCode());
+        String ended = "{\"id\":1,\"op\":\"get\",\"key\":\"neurocache/ended-sessions\"}";
+        Await.until(
+                () ->
+                        text(assertDoesNotThrow(
+                                        () -> send(command(request(node, "/admin/raft"), ended))))
+                                .contains("\"value\""),
+                () -> "the logout is not in the log");
     }
 
     private static HttpRequest.Builder command(HttpRequest.Builder request, String json) {
@@ -262,39 +259,37 @@ class DashboardIT {
 
     @Test
     void showsStoredObjects() throws Exception {
-        try (NeurodProcess node = start("--slab-size", "16m")) {
-            long before = System.currentTimeMillis();
-            node.put("/cache/a", Bytes.of(1, 5_000));
-            for (int i = 0; i < 7; i++) {
-                node.get("/cache/a");
-            }
-            node.await(
-                    () -> top(node).contains("\"key\":\"a\""),
-                    "the object is among the most requested");
-            HttpResponse<byte[]> object = send(request(node, "/admin/object?key=a" + PATIENT));
-            assertEquals(200, object.statusCode());
-            assertThat(text(object)).contains("\"size\":5000");
-            assertThat(text(object)).contains("\"here\":{\"fresh\":true,");
-            assertThat(text(object)).endsWith(",\"bytes\":5000}}\n");
-            Matcher stored = STORED.matcher(text(object));
-            assertTrue(stored.find(), () -> text(object));
-            long at = Long.parseLong(stored.group(1));
-            assertTrue(before <= at && at <= System.currentTimeMillis(), () -> text(object));
-            assertEquals(404, send(request(node, "/admin/object?key=none" + PATIENT)).statusCode());
-            assertEquals(400, send(request(node, "/admin/object")).statusCode());
-            assertEquals(400, send(request(node, "/admin/top?limit=0")).statusCode());
-            assertEquals(
-                    "{\"objects\":1,\"bytes\":5000,\"edges\":[1],\"complete\":true,\"missing_nodes\":[]}\n",
-                    text(send(request(node, "/admin/purge?prefix=a" + PATIENT))));
-            assertEquals(
-                    "{\"objects\":0,\"bytes\":0,\"edges\":[],\"complete\":true,\"missing_nodes\":[]}\n",
-                    text(send(request(node, "/admin/purge?key=none" + PATIENT))));
-            assertEquals(400, send(request(node, "/admin/purge?tag=t")).statusCode());
-            assertEquals(405, send(command(request(node, "/admin/purge"), "{}")).statusCode());
-            String slab = text(send(request(node, "/admin/slab")));
-            assertThat(slab).contains("\"used_slots\":");
-            assertRepliesMatchOpenApi(node);
+        long before = System.currentTimeMillis();
+        node.put("/cache/a", Bytes.of(1, 5_000));
+        for (int i = 0; i < 7; i++) {
+            node.get("/cache/a");
         }
+        node.await(
+                () -> top(node).contains("\"key\":\"a\""),
+                "the object is among the most requested");
+        HttpResponse<byte[]> object = send(request(node, "/admin/object?key=a" + PATIENT));
+        assertEquals(200, object.statusCode());
+        assertThat(text(object)).contains("\"size\":5000");
+        assertThat(text(object)).contains("\"here\":{\"fresh\":true,");
+        assertThat(text(object)).endsWith(",\"bytes\":5000}}\n");
+        Matcher stored = STORED.matcher(text(object));
+        assertTrue(stored.find(), () -> text(object));
+        long at = Long.parseLong(stored.group(1));
+        assertTrue(before <= at && at <= System.currentTimeMillis(), () -> text(object));
+        assertEquals(404, send(request(node, "/admin/object?key=none" + PATIENT)).statusCode());
+        assertEquals(400, send(request(node, "/admin/object")).statusCode());
+        assertEquals(400, send(request(node, "/admin/top?limit=0")).statusCode());
+        assertEquals(
+                "{\"objects\":1,\"bytes\":5000,\"edges\":[1],\"complete\":true,\"missing_nodes\":[]}\n",
+                text(send(request(node, "/admin/purge?prefix=a" + PATIENT))));
+        assertEquals(
+                "{\"objects\":0,\"bytes\":0,\"edges\":[],\"complete\":true,\"missing_nodes\":[]}\n",
+                text(send(request(node, "/admin/purge?key=none" + PATIENT))));
+        assertEquals(400, send(request(node, "/admin/purge?tag=t")).statusCode());
+        assertEquals(405, send(command(request(node, "/admin/purge"), "{}")).statusCode());
+        String slab = text(send(request(node, "/admin/slab")));
+        assertThat(slab).contains("\"used_slots\":");
+        assertRepliesMatchOpenApi(node);
     }
 
     private void assertRepliesMatchOpenApi(NeurodProcess node) throws Exception {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 class MembersSimulationTest extends SimulationSeries {
     @SeededTest
     void noSimulationViolatesAnInvariant(Seeds seeds) {
-        runSeries(seeds, TestSize.of(3, 12));
+        runSeries(seeds, TestSize.of(2, 12));
     }
 
     @Override

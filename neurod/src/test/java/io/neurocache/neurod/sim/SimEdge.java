@@ -143,7 +143,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         listener =
                 cluster.listener(
                         membership,
-                        new DiscardWatcher(core, life),
+                        core,
                         (index, purge, found) -> {
                             if (world.isTraced()) {
                                 world.trace(

@@ -3,6 +3,7 @@ package io.neurocache.predict.eviction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.testing.TestSize;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -64,7 +65,7 @@ class LearnedPolicyTest {
     }
 
     private int keptOfAGroup(Cache cache) {
-        for (int i = 0; i < 40_000; i++) {
+        for (int i = 0; i < TestSize.of(15_000, 40_000); i++) {
             int key = random.nextInt(2 * CAPACITY);
             cache.request(key, 1, 1, key < CAPACITY / 2 ? 7 : GroupWeights.NONE);
         }

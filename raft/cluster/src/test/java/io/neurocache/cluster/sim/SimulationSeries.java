@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LongSummaryStatistics;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,8 +23,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(QuietLogs.class)
 public abstract class SimulationSeries {
-    /** A seed whose run is among the shortest. */
-    private static final long SHORT_SEED = 1;
 
     /** Runs the simulation of a seed; throws if an invariant is violated. */
     protected abstract ServerLife.Outcome run(long seed, @Nullable Consumer<String> tracer);
@@ -52,7 +51,13 @@ public abstract class SimulationSeries {
 
     @Test
     protected void seedDeterminesTheRun() {
-        assertEquals(run(SHORT_SEED, null), run(SHORT_SEED, null));
+        long seed =
+                LongStream.rangeClosed(1, 1_000)
+                        .filter(each ->
+                                ServerPlan.of(each).isCheap() && ServerPlan.of(each).voters() == 3)
+                        .findFirst()
+                        .orElseThrow();
+        assertEquals(run(seed, null), run(seed, null));
     }
 
     /** Another JVM has other hash codes and another iteration order for {@code Set.of}. */
