@@ -50,8 +50,13 @@ public final class PropertySeeds implements AroundPropertyHook {
         return result;
     }
 
-    /** Runs outside {@code @BeforeProperty}, but inside jqwik's statistics, which cannot start twice. */
-@Override public int aroundPropertyProximity() { return -40;
+    /**
+     * Runs outside {@code @BeforeProperty}, but inside jqwik's statistics, which cannot start
+     * twice.
+     */
+    @Override
+    public int aroundPropertyProximity() {
+        return -40;
     }
 
     @Override

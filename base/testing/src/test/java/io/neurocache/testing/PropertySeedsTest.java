@@ -32,7 +32,9 @@ class PropertySeedsTest {
 
     private static List<Long> valuesOfABuild() {
         Samples.VALUES.clear();
-        assertThat(run("recordsItsValues").getFailures()).extracting(TestExecutionSummary.Failure::getException).isEmpty();
+        assertThat(run("recordsItsValues").getFailures())
+                .extracting(TestExecutionSummary.Failure::getException)
+                .isEmpty();
         return List.copyOf(Samples.VALUES);
     }
 

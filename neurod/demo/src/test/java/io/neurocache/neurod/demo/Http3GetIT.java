@@ -135,7 +135,7 @@ final class Http3GetIT {
                         .redirectErrorStream(true)
                         .start();
         String output = new String(keytool.getInputStream().readAllBytes(), UTF_8);
-assertEquals(0, keytool.waitFor(), output);
+        assertEquals(0, keytool.waitFor(), output);
         KeyStore keys = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(store)) {
             keys.load(in, PASSWORD);
