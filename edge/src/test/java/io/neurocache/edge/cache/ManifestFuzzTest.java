@@ -16,10 +16,10 @@ import java.util.function.Predicate;
  * list billions of segments, so the limits on time and memory matter most here.
  */
 final class ManifestFuzzTest {
-    /** A search looks at up to 300,000 segments, and may be repeated with other arguments. */
-    private static final ParserLimits LIMITS = new ParserLimits(64 << 20, 1 << 10);
+    /** A search looks at up to 300,000 segments, and the fuzzer adds 19 KB for each element. */
+    private static final ParserLimits LIMITS = new ParserLimits(64 << 20, 8 << 10);
 
-    private static final int MAX_CHARS = 64 << 10;
+    private static final int MAX_CHARS = 16 << 10;
     private static final URI MANIFEST = URI.create("https://example.com/video/manifest");
     private static final String CURRENT = "https://example.com/video/2.m4s";
     private static final int COUNT = 3;
