@@ -110,8 +110,8 @@
     <release.folder>${maven.multiModuleProjectDirectory}/target/neurocache</release.folder>
     <!-- Integration tests that only -Pfull runs. -->
     <excluded.tests>**/*SlowIT.java</excluded.tests>
-    <!-- Only -Pfull runs the tests with these tags. "programs" need a program that a machine may lack, and "long"
-         marks a test that takes many seconds and cannot be made smaller. -->
+    <!-- Only -Pfull runs the tests with these tags. "programs" marks a test that needs an optional program,
+         and "long" marks a test that takes many seconds and cannot be made smaller. -->
     <excludedGroups>programs,long</excludedGroups>
     <!-- Selects the larger value of each TestSize. -->
     <tests.full>false</tests.full>

@@ -27,7 +27,7 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - name: Continue with the inputs that the fuzzer found in earlier nights
+      - name: Continue with the inputs that the fuzzer found on previous nights
         if: matrix.command == 'fuzz'
         uses: actions/cache@v4
         with:

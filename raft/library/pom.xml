@@ -105,7 +105,7 @@
                 <param>io.neurocache.raft.sim.SimulationTest</param>
                 <param>io.neurocache.raft.sim.SnapshotRaceTest</param>
               </targetTests>
-              <!-- The simulations take much longer than a unit test, which must not count as a hanging mutant. -->
+              <!-- The simulations take much longer than a unit test, and PIT must not mistake that for a hang. -->
               <timeoutConstant>8000</timeoutConstant>
             </configuration>
           </plugin>

@@ -79,14 +79,14 @@ test("axe reports no violations in the cache's dialogs", async ({ page }) => {
     }
 });
 
-/** Presses keys at once. Waiting for a busy page after each one could time a shortcut out. */
+/** Presses the keys without waiting in between, so a shortcut cannot time out on a busy page. */
 function pressChord(page, keys) {
     return Promise.all([...keys].map((key) => page.keyboard.press(key)));
 }
 
 test("a shortcut works although events arrive between its two keys", async ({ page }) => {
     await openWithJournal(page, "/ui/events");
-    // A key has the time of its creation, so these two are close together on any machine.
+    // A key event is timestamped when it is created, so these two are close on any machine.
     const keys = await page.evaluateHandle(() =>
         ["g", "c"].map((key) => new KeyboardEvent("keydown", { key })),
     );
@@ -148,7 +148,7 @@ relayedTest("with reduced motion, numbers replace what moves", ALTERED, async ({
     };
     // The picture may change once more, when the history arrives and sets its scale.
     await expect(async () => expect(await pixels()).toBe(await pixels())).toPass();
-    // Outdated data would stand still, too.
+    // A disconnected page would also show a still picture, so rule that out.
     await expect(page.getByTestId("connection")).toHaveText("Live");
 });
 

@@ -80,7 +80,7 @@ async function capture(page) {
     await drawn(page);
     return page.evaluate(() => {
         const main = document.querySelector("main").cloneNode(true);
-        // The canvas for message dots shows no moment, and has a size only after its first dot.
+        // The canvas for message dots is only an animation, and has no size until its first dot.
         main.querySelector(".graph canvas")?.remove();
         const past = document.querySelector('[data-testid="past"]').textContent;
         const pixels = [...document.querySelectorAll("main canvas:not(.graph canvas)")].map(

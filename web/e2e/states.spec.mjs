@@ -60,7 +60,7 @@ test.describe("a new node", () => {
 });
 
 test.describe("a node that serves every host", () => {
-    // Its dashboard has a host of its own, to which the link leads.
+    // Such a node serves its dashboard on a separate host, which the sign-in link points to.
     test.use({ ownNodes: 1, sites: "*", storageState: { cookies: [], origins: [] } });
 
     test("names an origin that fails, with what visitors get", async ({

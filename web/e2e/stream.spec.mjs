@@ -94,7 +94,7 @@ relayedTest(
     async ({ page, relay, allowErrors }) => {
         allowErrors(BROKEN);
         await openWithJournal(page, "/ui/events?show=journal&q=snapshot");
-        // The node takes an id that it has not reached yet for one of another journal.
+        // The node assumes that an id that it has not reached yet belongs to another journal.
         const futureId = relay.lastId + 1_000_000;
         const oldEvent = page.locator(`[data-seq="${futureId}"]`);
         relay.send("snapshot", futureId, relay.snapshot);

@@ -71,7 +71,7 @@ test.describe("in a recording", RECORDED, () => {
 });
 
 test.describe("in the live journal", () => {
-    // The page takes a moment from the journal only if that also has the 15 seconds before it.
+    // The page shows a moment from the journal only if the journal covers the 15 seconds before it.
     test.beforeEach(async ({ node }) => {
         const [first] = await node.journal("types=snapshot");
         await expect.poll(() => Date.now() - first.t).toBeGreaterThan(20_000);

@@ -12,7 +12,7 @@ import { Origin } from "./origin.mjs";
 const NEUROD = fileURLToPath(new URL("../../../bin/neurod", import.meta.url));
 const PORTS = { first: 24_000, end: 25_000, perCluster: 10 };
 
-/** How to wait for nodes that start, which takes long on a busy machine. */
+/** Polling options for the startup of nodes, which is slow on a busy machine. */
 export const STARTUP = { timeout: 240_000, intervals: [200] };
 
 /** Processes of the packaged neurod that form a cluster on loopback, in front of one origin. */

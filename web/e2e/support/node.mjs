@@ -52,7 +52,7 @@ export class NodeClient {
         return (await this.request("/admin/config")).text();
     }
 
-    /** Replaces the node's own origins.yaml with version 1 of the file for all nodes. */
+    /** Replaces the node's own origins.yaml with the first cluster-wide configuration. */
     applyFirstConfig(body) {
         const headers = { "if-match": '"0"' };
         return this.request("/admin/config", { method: "PUT", headers, body });

@@ -11,7 +11,7 @@ const PAGES = {
     "/wp-login.php": [404, PRIVATE],
 };
 
-/** The web server of a small shop. Every page has 1 KiB, and all but those above are cacheable. */
+/** The web server of a small shop. Every page is 1 KiB, and those not in PAGES are cacheable. */
 export class Origin {
     #server = createServer((request, response) => {
         const [status, headers] = PAGES[request.url] ?? [200, SHARED];

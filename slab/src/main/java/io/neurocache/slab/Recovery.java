@@ -137,7 +137,7 @@ final class Recovery {
         return true;
     }
 
-    /** Returns whether each extent fits a slot, and all together have the length of the body. */
+    /** Returns whether each extent fits a slot, and their lengths add up to that of the body. */
     private boolean isTableOf(long descriptor, Extent[] table) {
         long bodyBytes = 0;
         for (Extent extent : table) {

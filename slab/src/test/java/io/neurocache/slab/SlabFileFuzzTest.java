@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Fuzzes the recovery of a slab file that has suffered {@link Damage}.
  *
- * <p>Damage may cost the objects that it touches, but the slab must never serve wrong bytes or
+ * <p>Damage may destroy the objects that it touches, but the slab must never serve wrong bytes or
  * bring back a removed object. With forged checksums, an object can have any content. Even then, no
  * two objects may share a slot, and the slab must remain usable.
  */

@@ -29,9 +29,9 @@ public final class Damage {
         FLIP,
         /** Clears as many bytes as the argument says, but less than a sector. */
         CLEAR,
-        /** Overwrites the sector with the one in which the place in the argument starts. */
+        /** Overwrites the sector with the first sector of the place that the argument selects. */
         MISPLACE_SECTOR,
-        /** Ends the file. */
+        /** Truncates the file. */
         TRUNCATE
     }
 
@@ -56,7 +56,7 @@ public final class Damage {
 
     private Damage() {}
 
-    /** Returns an input with one edit. */
+    /** Returns an input with one edit. {@code place} is an index into the list of places. */
     public static byte[] input(Kind kind, int place, int offset, int argument) {
         return ByteBuffer.allocate(1 + EDIT_BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)

@@ -9,8 +9,8 @@ import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
- * Gives every jqwik property its {@link Seeds}, where jqwik would draw a new seed in each build.
- * jqwik loads this hook as a service, so properties need no annotation for it.
+ * Gives every jqwik property its {@link Seeds}, instead of a new random seed in each build. jqwik
+ * loads this hook as a service, so properties need no annotation for it.
  *
  * <p>The long form of a property runs more seeds rather than more tries. The number of tries
  * affects the values that jqwik generates, and a seed has to produce the same values in every kind

@@ -107,7 +107,7 @@ public record TestReport(List<Result> results) {
         return new TestReport(results);
     }
 
-    /** Returns the number of tests by outcome, in Surefire's words. */
+    /** Returns the number of tests by outcome, in Surefire's format. */
     public String counts() {
         return String.format(
                 Locale.ROOT,

@@ -26,8 +26,8 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
     private static final int HTTPS_PORT = 443;
 
     /**
-     * Segments of unreserved characters, but none of dots only. The repetition is possessive,
-     * because a greedy one needs stack for each segment.
+     * Matches segments of unreserved characters, except those that consist only of dots. The
+     * repetition is possessive, because a greedy one recurses for each segment.
      */
     private static final Pattern PATH = Pattern.compile("(/(?!\\.+(/|$))[A-Za-z0-9._~-]++)++");
 

@@ -83,13 +83,13 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     /** The pauses between attempts to get an upload double from 1 ms up to this. */
     private static final Duration MAX_PAUSE = Duration.ofMillis(250);
 
-    /** How often a request tries to reach a holder of an upload. These attempts take 14 s. */
+    /** How many times a request tries to reach a holder of an upload. These attempts take 14 s. */
     private static final int MAX_UPLOAD_ATTEMPTS = 64;
 
     /**
-     * How often a request checks whether a write is confirmed. These checks take 65 s, because they
-     * have to outlast the lease of a node that has died. A lease may be set to a minute, and even
-     * the default of 10 s starts again whenever a leader is elected before it has ended.
+     * How many times a request checks whether a write is confirmed. These checks take 65 s, because
+     * they have to outlast the lease of a node that has died. A lease may be set to a minute, and
+     * even the default of 10 s starts again whenever a leader is elected before it has ended.
      */
     private static final int MAX_CONFIRMATION_CHECKS = 268;
 

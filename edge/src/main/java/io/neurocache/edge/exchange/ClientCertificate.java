@@ -22,7 +22,7 @@ public record ClientCertificate(String host, Map<String, String> values) {
 
     public ClientCertificate {
         // The client chooses this name in its handshake, and it is sent to peers between quotes.
-        // No request can be for a host that is not valid, so such a name certifies nothing.
+        // An invalid name cannot match the host of any request, so it is safe to drop.
         host = Authority.isValid(host) ? host : "";
     }
 

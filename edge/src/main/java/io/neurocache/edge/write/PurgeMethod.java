@@ -53,11 +53,11 @@ public final class PurgeMethod {
 
     private static final String METHOD = "X-Purge-Method";
 
-    /** A word in the name of a field that says what to purge. */
+    /** Finds a word in a field's name that suggests that the field selects what to purge. */
     private static final Pattern SELECTING =
             Pattern.compile("(?i)(^|-)(purge|softpurge|ban|tags?|invalidate|regex|pattern)(-|$)");
 
-    /** The names of credentials, such as X-Purge-Key, which select nothing despite such a word. */
+    /** Finds the names of credentials, such as X-Purge-Key, which never select what to purge. */
     private static final Pattern CREDENTIAL = Pattern.compile("(?i)(key|token|secret)$");
 
     /** A parenthesis within a tag. With alternatives, as in cat_(1|2), it is not a list of tags. */

@@ -47,7 +47,7 @@ final class ManifestFuzzTest {
                 });
     }
 
-    /** Like the edge, takes a manifest that is not valid for one without segments. */
+    /** Like the edge, treats an invalid manifest as having no segments. */
     private static List<String> search(String text, int count) {
         Predicate<String> isCurrent =
                 uri -> MANIFEST.resolve(uri.strip()).toString().equals(CURRENT);

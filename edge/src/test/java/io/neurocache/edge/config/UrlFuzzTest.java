@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * depend on these parsers, so they are compared with RFC 3986 and with the JDK.
  */
 final class UrlFuzzTest {
-    /** A short path may have hundreds of readings. */
+    /** These limits are high because even a short path can have hundreds of interpretations. */
     private static final ParserLimits LIMITS = new ParserLimits(8 << 20, 16 << 10);
 
     private static final int MAX_CHARS = 8 << 10;

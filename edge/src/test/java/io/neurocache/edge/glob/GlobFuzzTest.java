@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * input is a pattern, and the rest is the key to match. A single line is both.
  */
 final class GlobFuzzTest {
-    /** Braces may multiply a pattern by 256. */
+    /** Braces can expand a pattern into 256 alternatives. */
     private static final ParserLimits LIMITS = new ParserLimits(1 << 20, 64 << 10);
 
     @FuzzTest

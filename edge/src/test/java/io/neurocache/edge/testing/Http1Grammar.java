@@ -73,7 +73,7 @@ public final class Http1Grammar {
         return fields.build();
     }
 
-    /** Reads the body that some header fields announce, and its trailers (RFC 9112 §6.3). */
+    /** Reads the body that the given header fields announce, and its trailers (RFC 9112 §6.3). */
     public String readBody(Fields fields) {
         String length = fields.combined("Content-Length");
         if (fields.contains("Transfer-Encoding")) {

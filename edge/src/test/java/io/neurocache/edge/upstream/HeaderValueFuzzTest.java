@@ -217,7 +217,7 @@ final class HeaderValueFuzzTest {
         assertThat(HttpDate.parse(formatted, NOW_MILLIS)).isEqualTo(millis);
         ZonedDateTime time = ZonedDateTime.parse(formatted, DateTimeFormatter.RFC_1123_DATE_TIME);
         assertThat(time.toInstant().toEpochMilli()).isEqualTo(millis);
-        // Netty takes every year of two digits for one of these.
+        // Netty maps every two-digit year into this range.
         if (time.getYear() >= 1970 && time.getYear() < 2070) {
             assertThat(DateFormatter.parseHttpDate(value)).hasTime(millis);
         }

@@ -59,7 +59,10 @@ final class PurgeFuzzTest {
         LIMITS.check(bytes.length, () -> checkRequest(text));
     }
 
-    /** A purge must say all that its body says, because the client is told that it succeeded. */
+    /**
+     * No part of an accepted body may be ignored, because the client is told that the purge
+     * succeeded.
+     */
     private static void checkBody(byte[] body) throws IOException {
         PurgeBody purge;
         try {

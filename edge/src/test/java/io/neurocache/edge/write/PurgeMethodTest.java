@@ -24,7 +24,8 @@ final class PurgeMethodTest {
     }
 
     /**
-     * In a regular expression, a dot does not match the byte 0x85, which Java takes for a line end.
+     * In a regular expression, a dot does not match the byte 0x85, which Java treats as a line
+     * terminator.
      */
     @Test
     void aPatternIsRefusedWhateverBytesItContains() {

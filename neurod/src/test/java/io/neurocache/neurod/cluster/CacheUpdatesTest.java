@@ -274,7 +274,7 @@ class CacheUpdatesTest {
         int runs = 3;
         int hours = TestSize.of(1, 24);
         int purgesPerRun = hours * 36_000 / runs;
-        // An odd distance between the stored pages lets every kind of purge meet some of them.
+        // An odd distance between the stored pages lets every kind of purge match some of them.
         int distance = runs * purgesPerRun / 1000 - 1;
         long sweeps = 0;
         for (int run = 0; run < runs; run++) {

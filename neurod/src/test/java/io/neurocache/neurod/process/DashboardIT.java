@@ -51,7 +51,7 @@ class DashboardIT {
     private final HttpClient client =
             HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NEVER).build();
 
-    /** A node without sites, which all tests share that need no other options. */
+    /** A node without sites, shared by all tests that need no special options. */
     @AutoClose private final NeurodProcess node;
 
     DashboardIT(@TempDir Path shared) throws IOException {

@@ -26,7 +26,8 @@ final class PackagedNeurod {
     private static final Path OPTIONS = Path.of("..", "bin", "neurod.options").toAbsolutePath();
 
     /**
-     * An AOT cache, as the packages have one. A first node records it, and all others start faster.
+     * An AOT cache like the one in the packages. One node records it so that the others start
+     * faster.
      */
     private static final Path ARCHIVE = archive();
 

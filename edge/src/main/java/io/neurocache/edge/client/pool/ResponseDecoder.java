@@ -27,7 +27,7 @@ final class ResponseDecoder extends HttpResponseDecoder {
     /** More than one socket read delivers, so that the listener gets one buffer per read. */
     private static final int MAX_CONTENT_BYTES = 1024 * 1024;
 
-    /** The lines of a head or of trailers, including those that continue a folded field. */
+    /** The maximum number of lines in a head or in trailers, including continuation lines. */
     private static final int MAX_LINES = 2 * ResponseCheck.MAX_FIELD_LINES;
 
     private final Predicate<ByteBuf> mayDecode;
@@ -78,8 +78,9 @@ final class ResponseDecoder extends HttpResponseDecoder {
     }
 
     /**
-     * Passes heads and trailers to Netty one line at a time, in order to limit their lines. Netty
-     * copies a whole value for each line that continues it, which takes quadratic time.
+     * Passes heads and trailers to Netty one line at a time, so that the number of lines can be
+     * limited. Netty copies a whole value for each line that continues it, which takes quadratic
+     * time.
      */
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out)

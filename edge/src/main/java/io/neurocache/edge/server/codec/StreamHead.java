@@ -80,7 +80,7 @@ public final class StreamHead {
         } else if (cookies == null) {
             cookies = new StringBuilder(value);
         } else if (!value.isEmpty()) {
-            // An empty one would leave a space at the end, for which the request is rejected.
+            // An empty value would leave a trailing space, which makes the request invalid.
             cookies.append("; ").append(value);
         }
     }

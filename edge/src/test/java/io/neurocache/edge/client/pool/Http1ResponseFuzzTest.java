@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes what an origin sends in response to one request before it closes the connection. A
- * response that is accepted may be cached for everyone, so it must mean the same by the grammar, in
- * any split into reads, and after it has been stored.
+ * response that is accepted may be cached for everyone, so it must agree with the grammar, and keep
+ * its meaning when it is split across reads or stored.
  */
 final class Http1ResponseFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(256 << 10, 4 << 10);

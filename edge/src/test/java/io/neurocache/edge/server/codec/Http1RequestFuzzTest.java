@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes everything that a client sends on one connection. Request smuggling needs two parsers
- * that disagree, so each accepted request must mean the same by the grammar, in any split into
- * reads, after the edge has encoded it for an origin, and in HTTP/2.
+ * that disagree, so each accepted request must agree with the grammar. It must also keep its
+ * meaning when it is split across reads, encoded for an origin, or sent over HTTP/2.
  */
 final class Http1RequestFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(256 << 10, 4 << 10);
 
-    /** A little more than the limits of a head allow. */
+    /** Slightly more than the largest head that the decoder accepts. */
     private static final int MAX_CHARS = 42 << 10;
 
     private record Message(Http1Decoder.Request request, String body, Fields trailers) {}

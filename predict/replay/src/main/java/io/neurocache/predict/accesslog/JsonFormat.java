@@ -14,8 +14,8 @@ final class JsonFormat implements LogFormat {
     private static final int MAX_DEPTH = 3;
 
     /**
-     * No known field is in an object with a longer name. Such an object is skipped, because its
-     * name would be copied for each of its values.
+     * An object with a longer name is skipped, because its name would be copied for each of its
+     * values. No field that we read is inside such an object.
      */
     private static final int MAX_NAME_CHARS = 64;
 

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Fuzzes the readers of access logs and CSV traces. Visitors choose much of what a log contains,
- * and busy servers tear lines, so no line may end a replay with a stack trace or an absurd trace.
+ * and busy servers write partial lines, so no line may end a replay with a stack trace or an absurd
+ * trace.
  *
  * <p>An input is a file. If its first line starts with {@code #format}, the rest of that line is
  * the notation of the log's format.

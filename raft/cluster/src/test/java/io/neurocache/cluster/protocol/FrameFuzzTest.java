@@ -108,7 +108,8 @@ final class FrameFuzzTest {
         if (read == null) {
             return;
         }
-        // Writing these two drops fields that have no meaning alone, and unpaired surrogates.
+        // Writing a Hello or a Refused drops unpaired surrogates and fields that mean nothing
+        // alone.
         boolean isNormalized = read instanceof PeerFrame.Hello || read instanceof PeerFrame.Refused;
         PeerFrame expected = isNormalized ? rewritten(read) : read;
         assertThat(rewritten(expected)).isEqualTo(expected);

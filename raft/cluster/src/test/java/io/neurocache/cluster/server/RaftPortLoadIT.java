@@ -124,7 +124,8 @@ class RaftPortLoadIT {
                 quiet = now == replies ? quiet + 1 : 0;
                 replies = now;
             }
-            // The sockets' buffers and 1 MiB; without a limit, all replies would be queued.
+            // Only the sockets' buffers and 1 MiB may fill. Without a limit, all replies would be
+            // queued.
             assertTrue(replies < 60, replies + " replies were queued");
 
             DataInputStream in = new DataInputStream(deaf.socket().getInputStream());

@@ -40,7 +40,10 @@ public abstract class SimulationSeries {
         }
     }
 
-    /** In a replay, prints the plan of a run and returns what prints its steps; otherwise null. */
+    /**
+     * In a replay, prints the plan of the run and returns a consumer that prints its steps.
+     * Otherwise returns null.
+     */
     protected static @Nullable Consumer<String> tracer(Seeds seeds, long seed) {
         if (!seeds.isReplay()) {
             return null;
@@ -60,7 +63,7 @@ public abstract class SimulationSeries {
         assertEquals(run(seed, null), run(seed, null));
     }
 
-    /** Another JVM has other hash codes and another iteration order for {@code Set.of}. */
+    /** Another JVM has different hash codes and a different iteration order for {@code Set.of}. */
     @Test
     @Tag("long")
     protected void seedDeterminesTheRunInEveryProcess() throws IOException {

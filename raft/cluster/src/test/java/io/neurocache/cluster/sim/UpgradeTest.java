@@ -253,7 +253,7 @@ class UpgradeTest {
         }
     }
 
-    /** Derives from any seed the seed of a short run with several voters. */
+    /** Maps any seed to the seed of a short run with several voters. */
     private static long shortRunOfACluster(long seed) {
         return new SplittableRandom(seed)
                 .longs(0, Seeds.BOUND)

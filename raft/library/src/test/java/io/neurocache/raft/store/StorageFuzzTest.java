@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>The server may refuse to start, or ask a leader for what it has lost. It must never start with
  * other entries or another vote than it had, because Raft's safety rests on those. Forged checksums
  * make that impossible to guarantee, but even then the server must either report the damage or
- * start with a log that is consistent in itself.
+ * start with a log that is internally consistent.
  */
 final class StorageFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(4 << 20, 0);
@@ -58,7 +58,7 @@ final class StorageFuzzTest {
                     new Joins(4, new TreeMap<>(Map.of(4, 8L))));
     private static final SnapshotMeta SNAPSHOT = new SnapshotMeta(2, 1, MEMBERS);
 
-    // The numbers of some places, for the seeds.
+    // The indexes of the places that the initial inputs damage.
     private static final int STATE = 0;
     private static final int SNAPSHOT_HEADER = 2;
     private static final int SNAPSHOT_BODY = 3;

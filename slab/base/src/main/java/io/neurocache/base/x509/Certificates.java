@@ -57,7 +57,7 @@ public final class Certificates {
         ByteArrayInputStream in = new ByteArrayInputStream(der);
         X509Certificate certificate = (X509Certificate) factory.generateCertificate(in);
         if (in.available() > 0) {
-            // The rest may be an issuer, without which clients would reject the chain.
+            // The extra data may be an intermediate certificate that clients need.
             throw new CertificateException(
                     "its block has more data after it; each certificate needs its own block");
         }
