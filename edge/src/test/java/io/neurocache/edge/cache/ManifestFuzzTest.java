@@ -42,7 +42,7 @@ final class ManifestFuzzTest {
                                 .doesNotHaveDuplicates()
                                 .noneMatch(uri -> uri.startsWith("#"));
                     } else {
-                        assertThat(next).allMatch(url -> URI.create(url).isAbsolute());
+                        assertThat(next).allMatch(url -> MANIFEST.resolve(url).isAbsolute());
                     }
                 });
     }
