@@ -29,7 +29,7 @@ final class Timestamps {
         }
         if (text.length() < 19 || text.charAt(4) >= '0') {
             double since = Double.parseDouble(text);
-            if (Double.isNaN(since) || since < MIN_SECONDS || since > (double) Long.MAX_VALUE) {
+            if (Double.isNaN(since) || since < MIN_SECONDS || since > 1_000 * MAX_SECONDS) {
                 throw new DateTimeException("not a time: " + text);
             }
             return (long) (since > MAX_SECONDS ? since / 1_000 : since);

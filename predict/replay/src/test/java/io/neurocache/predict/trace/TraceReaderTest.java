@@ -169,7 +169,7 @@ class TraceReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"NaN", "Infinity", "17601045361760104536"})
+    @ValueSource(strings = {"NaN", "Infinity", "1760104536000000", "17601045361760104536"})
     void aLineWithAnImpossibleTimeIsInvalid(String time) throws IOException {
         Trace trace = read(LOG + "192.0.2.1 - - [" + time + "] \"GET /b HTTP/1.0\" 200 1\n");
         assertThat(trace.leftOut()).endsWith("1 invalid");
