@@ -110,8 +110,8 @@
     <release.folder>${maven.multiModuleProjectDirectory}/target/neurocache</release.folder>
     <!-- Integration tests that only -Pfull runs. -->
     <excluded.tests>**/*SlowIT.java</excluded.tests>
-    <!-- Only -Pfull runs the tests with these tags. "programs" marks a test that needs an optional program,
-         and "long" marks a test that takes many seconds and cannot be made smaller. -->
+    <!-- A plain build leaves out the tests with these tags. "programs" marks a test that needs an optional program;
+         -Pfull runs it. "long" marks a test that takes several seconds; -Pfull and .ci/run both run it. -->
     <excludedGroups>programs,long</excludedGroups>
     <!-- Selects the larger value of each TestSize. -->
     <tests.full>false</tests.full>
@@ -664,7 +664,7 @@
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>
-    <!-- Tests that are chosen with -Dtest print to the console. -->
+    <!-- Tests that are chosen with -Dtest run whatever their tags are, and print to the console. -->
     <profile>
       <id>chosen-tests</id>
       <activation>
@@ -673,6 +673,7 @@
         </property>
       </activation>
       <properties>
+        <excludedGroups />
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>

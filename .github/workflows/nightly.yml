@@ -29,12 +29,22 @@ jobs:
           cache: maven
       - name: Continue with the inputs that the fuzzer found on previous nights
         if: matrix.command == 'fuzz'
-        uses: actions/cache@v4
+        uses: actions/cache/restore@v4
         with:
           path: target/fuzz/corpus
           key: fuzz-corpus-${{ github.run_id }}
           restore-keys: fuzz-corpus-
       - run: .ci/${{ matrix.command }} ${{ matrix.time }}
+      - name: Kill and partition real nodes, with new seeds
+        if: ${{ !cancelled() && matrix.command == 'explore' }}
+        run: >
+          ./mvnw -B -Dquick -DskipWeb -pl neurod -am verify -Dtest=None -Dit.test='*TortureSlowIT'
+          -Dtorture.seed=${{ github.run_number }} -Dpurge.seed=${{ github.run_number }}
+      - if: ${{ !cancelled() && matrix.command == 'fuzz' }}
+        uses: actions/cache/save@v4
+        with:
+          path: target/fuzz/corpus
+          key: fuzz-corpus-${{ github.run_id }}
       - name: Collect the seeds and inputs that failed
         if: failure()
         run: |

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.inject.Named;
@@ -32,7 +33,7 @@ public final class ReportExtension extends AbstractEventSpy {
     private static final int MAX_COMMANDS = 20;
 
     private final Instant start = Instant.now();
-    private final List<TestReport.Result> results = new CopyOnWriteArrayList<>();
+    private final List<Path> finishedModules = new CopyOnWriteArrayList<>();
     private boolean isFull;
     private volatile boolean hasFailed;
 
@@ -47,6 +48,11 @@ public final class ReportExtension extends AbstractEventSpy {
     /** Prints the last lines of the build. */
     @Override
     public void close() throws IOException {
+        // The reports are read again, because neurod runs the browser tests after web has finished.
+        List<TestReport.Result> results = new ArrayList<>();
+        for (Path directory : finishedModules) {
+            results.addAll(read(directory).results());
+        }
         if (results.isEmpty()) {
             return;
         }
@@ -68,6 +74,16 @@ public final class ReportExtension extends AbstractEventSpy {
             LOG.error("{}, Time elapsed: {} min -- before the build failed", all.counts(), time);
         } else {
             LOG.info("{}, Time elapsed: {} min -- in total", all.counts(), time);
+        }
+    }
+
+    private TestReport read(Path directory) {
+        try {
+            String module = PROJECT.toRealPath().relativize(directory.toRealPath()).toString();
+            return TestReport.read(PROJECT, module, start);
+        } catch (IOException e) {
+            LOG.warn("The tests of {} are missing from the total: {}", directory, e.toString());
+            return new TestReport(List.of());
         }
     }
 
@@ -101,14 +117,10 @@ public final class ReportExtension extends AbstractEventSpy {
 
         private void reportTests(ExecutionEvent event) {
             Path directory = event.getProject().getBasedir().toPath();
-            try {
-                String module = PROJECT.toRealPath().relativize(directory.toRealPath()).toString();
-                TestReport report = TestReport.read(PROJECT, module, start);
-                if (results.addAll(report.results())) {
-                    LOG.info("{} -- in {}", report.counts(), module);
-                }
-            } catch (IOException e) {
-                LOG.warn("The tests of {} are missing from the total: {}", directory, e.toString());
+            finishedModules.add(directory);
+            TestReport report = read(directory);
+            if (!report.results().isEmpty()) {
+                LOG.info("{} -- in {}", report.counts(), report.results().getFirst().module());
             }
         }
     }

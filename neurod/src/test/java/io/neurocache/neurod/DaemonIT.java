@@ -71,6 +71,7 @@ import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -417,6 +418,7 @@ final class DaemonIT {
     }
 
     @Test
+    @Tag("long")
     void aRestartedNodeWithoutALeaseIgnoresTheOlderConfigurationInItsLog() throws Exception {
         writeTwoNodes();
         try (Running _ = start(2);
@@ -663,6 +665,7 @@ final class DaemonIT {
     }
 
     @Test
+    @Tag("long")
     void aChangedFileIsUsedWithoutASignal() throws Exception {
         try (Running running = start()) {
             writeOrigins("origins: 5");

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ class SlabLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void largestObjectFitsIntoAFragmentedSlab() throws IOException {
         SplittableRandom random = new SplittableRandom(1);
         int[] stored = {0};

@@ -33,6 +33,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -345,6 +346,7 @@ class FairSharesIT {
     }
 
     @Test
+    @Tag("long")
     void aClientThatDoesNotReadAnOversizedBodyDoesNotHoldUpAnother() throws Exception {
         readHead(get(0, "/endless-film"));
         HttpRequest request = HttpRequest.newBuilder(rig.uri("/endless-film")).build();

@@ -106,6 +106,7 @@ class InvalidatorTest {
     }
 
     @Test
+    @Tag("long")
     void anEditOfAStoredPageGoesBeforeTheBacklogOfManyClients() throws IOException {
         for (int i = 0; i < FLOOD; i++) {
             change("/" + i + "a".repeat(200), "10.0." + i / 256 + "." + i % 256);

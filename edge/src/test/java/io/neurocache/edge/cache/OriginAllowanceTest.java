@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +126,7 @@ class OriginAllowanceTest {
     }
 
     @Test
+    @Tag("long")
     void concurrentRangesShareOneAllowance() throws IOException {
         assertRange(0, 1, "192.0.2.1");
         file.before = (_, with) -> with.pause(Duration.ofSeconds(1));
@@ -139,6 +141,7 @@ class OriginAllowanceTest {
     }
 
     @Test
+    @Tag("long")
     void aViewerWhoTakesWhatIsFetchedNeverExceedsTheAllowance() throws IOException {
         for (int slice = 0; slice < 40; slice++) {
             assertEquals(
@@ -207,6 +210,7 @@ class OriginAllowanceTest {
     }
 
     @Test
+    @Tag("long")
     void conditionalRequestsOverTheAllowanceReachTheOriginUnchanged() throws IOException {
         file.length = MIB;
         for (int i = 0; i < 150; i++) {

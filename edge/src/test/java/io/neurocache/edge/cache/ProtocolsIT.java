@@ -9,6 +9,7 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http3Clients;
+import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -22,6 +23,7 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.stream.LongStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
@@ -29,7 +31,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The same bytes over every protocol, from the origin and from the slab. */
 class ProtocolsIT {
@@ -69,8 +71,12 @@ class ProtocolsIT {
         return HexFormat.of().formatHex(digest.digest());
     }
 
+    static LongStream lengths() {
+        return LongStream.of(0, 1, 1000, 64 << 10, (64 << 10) + 1, TestSize.of(3L, 20L) << 20);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {0, 1, 1000, 64 << 10, (64 << 10) + 1, 3 << 20})
+    @MethodSource("lengths")
     void everyProtocolDeliversTheOriginsBytes(long length) throws Exception {
         String expected = expectedHash(length);
         try (FakeOrigin origin = FakeOrigin.start(sized());

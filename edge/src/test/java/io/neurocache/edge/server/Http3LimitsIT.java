@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +115,7 @@ final class Http3LimitsIT {
     }
 
     @Test
+    @Tag("long")
     void aClientIsAskedToReplaceAConnectionAfterManyRequests() throws Exception {
         ServerLimits twoStreams = new ServerLimits(8192, 8192, 10, 2, 0, 64 << 20);
         try (TestServer server = server(options -> options.withLimits(twoStreams));

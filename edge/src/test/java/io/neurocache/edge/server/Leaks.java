@@ -1,7 +1,10 @@
 package io.neurocache.edge.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.PooledByteBufAllocator;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -30,8 +33,8 @@ public final class Leaks implements AfterAllCallback {
             PooledByteBufAllocator.DEFAULT.directBuffer(16).release();
             io.netty.buffer.ByteBufAllocator.DEFAULT.directBuffer(16).release();
         }
-        if (!FOUND.isEmpty()) {
-            throw new AssertionError("buffers were leaked: " + FOUND);
-        }
+        List<String> leaks = List.copyOf(FOUND);
+        FOUND.removeAll(leaks);
+        assertThat(leaks).as("leaked buffers").isEmpty();
     }
 }

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -79,6 +80,7 @@ final class TimeoutsIT {
 
     /** No sweep sees their streams, which open and close at once. */
     @Test
+    @Tag("long")
     void connectionsWithShortRequestsAreNotIdle() throws Exception {
         Duration idle = Duration.ofSeconds(2);
         start(new ServerTimeouts(LONG, idle, LONG, LONG, LONG));
@@ -194,6 +196,7 @@ final class TimeoutsIT {
     }
 
     @Test
+    @Tag("long")
     void streamsThatTakeTurnsOnASlowLinkAreNotStalled() throws IOException {
         start(new ServerTimeouts(LONG, LONG, Duration.ofSeconds(2), LONG, LONG));
         try (Http2Frames client = Http2Frames.connect(server.server.address())) {

@@ -16,7 +16,6 @@ import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.TaggedOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -26,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -183,10 +183,10 @@ class PurgeLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void invalidationsWaitForALeaderAndNoneIsLost() throws IOException {
         rig.cluster().rejectPurges(new Cluster.Outcome.Unknown(Cluster.Reason.NO_LEADER, ""));
-        // The long form has more names than fit into one purge.
-        for (int i = 0; i < TestSize.of(30, 1100); i++) {
+        for (int i = 0; i < 1100; i++) {
             rig.get("/page/" + i);
             rig.send("POST", "/page/" + i, "x");
         }
@@ -197,8 +197,7 @@ class PurgeLimitsTest {
         rig.pass(Duration.ofSeconds(30));
 
         assertEquals(
-                TestSize.of(List.of(30), List.of(1000, 100)),
-                submitted.stream().map(each -> each.names().size()).toList());
+                List.of(1000, 100), submitted.stream().map(each -> each.names().size()).toList());
     }
 
     /** A staged upload that a purge may cover blocks the sweep. */

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -109,6 +110,7 @@ class UploadCopiesIT {
     }
 
     @Test
+    @Tag("long")
     void aPeerWithoutSpaceIsSkipped() throws Exception {
         start(LARGE, SMALL, LARGE);
         for (int i = 0; i < 4; i++) {

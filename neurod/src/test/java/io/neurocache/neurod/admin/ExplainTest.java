@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -672,6 +673,7 @@ class ExplainTest {
     }
 
     @Test
+    @Tag("long")
     void explainsAFullCache() throws Exception {
         String body = "x".repeat(15 << 20);
         String response =

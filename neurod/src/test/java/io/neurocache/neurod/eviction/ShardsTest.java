@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +89,7 @@ class ShardsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LRU", "S3FIFO", "GDSF", "LEARNED"})
+    @Tag("long")
     void shardsCostNoHits(PolicyKind kind) {
         double one = hitRatio(kind, 1);
         double four = hitRatio(kind, 4);

@@ -30,6 +30,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,6 +134,7 @@ class DashboardIT {
 
     /** A node on 127.0.0.2 is not reached under localhost, like one on any other address. */
     @Test
+    @Tag("long")
     void thePrintedLinksAvoidAHostThatASiteHas() throws Exception {
         String data = folder.resolve("data").toString();
         try (NeurodProcess withSite =
@@ -229,6 +231,7 @@ class DashboardIT {
     }
 
     @Test
+    @Tag("long")
     void anyNodeAcceptsClusterOperations() throws Exception {
         try (NeurodCluster cluster = NeurodCluster.start(folder, 3)) {
             int leader = cluster.awaitLeader();

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class DisksIT {
     @TempDir Path folder;
 
     @Test
+    @Tag("long")
     void failedDisksAreReportedAndTheOtherTakesTheirKeys() throws Exception {
         Path truncated = Files.createDirectory(folder.resolve("a"));
         Path working = Files.createDirectory(folder.resolve("b"));

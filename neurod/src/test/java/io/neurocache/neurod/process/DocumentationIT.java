@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -194,6 +195,7 @@ class DocumentationIT {
     }
 
     @Test
+    @Tag("long")
     void changesOutlastOtherArgumentsUntilARollback() throws Exception {
         Path data = folder.resolve("changed");
         String server = "127.0.0.1:" + origin.getAddress().getPort();

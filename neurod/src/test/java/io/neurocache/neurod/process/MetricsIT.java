@@ -188,6 +188,7 @@ class MetricsIT {
 
     /** An origin is killed: operators learn of it, and what visitors get. */
     @Test
+    @Tag("long")
     void anOriginThatIsKilledBecomesAProblem() throws Exception {
         FakeOrigin killed = FakeOrigin.start(FakeOrigin.ok("hello"));
         Path routes =

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ class OpenFilesIT {
     @TempDir Path folder;
 
     @Test
+    @Tag("long")
     void idleConnectionsToBothPortsLeaveTheNodeItsOwnFiles() throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "s".repeat(32));
         List<SocketChannel> idle = new ArrayList<>();

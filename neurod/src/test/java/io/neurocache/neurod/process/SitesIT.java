@@ -27,6 +27,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,6 +123,7 @@ class SitesIT {
     }
 
     @Test
+    @Tag("long")
     void theArchiveHasThePurgeOfAnOperatorButNotThatOfAVisitor() throws Exception {
         String page = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 0\r\n\r\n";
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(page));
@@ -156,6 +158,7 @@ class SitesIT {
 
     /** The certificate is checked before the settings of the log are known. */
     @Test
+    @Tag("long")
     void aSiteWithACertificateKeepsTheSettingsOfTheLog() throws Exception {
         Path data = folder.resolve("data");
         try (NeurodProcess node = NeurodProcess.start(data)) {

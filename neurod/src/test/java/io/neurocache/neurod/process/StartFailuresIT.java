@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,6 +92,7 @@ class StartFailuresIT {
     }
 
     @Test
+    @Tag("long")
     void reportsARaftPortInUse() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             String address = "127.0.0.1:" + other.getLocalPort();
@@ -155,6 +157,7 @@ class StartFailuresIT {
     }
 
     @Test
+    @Tag("long")
     void reportsTheSpaceThatIsMissingOnAFullDisk() throws Exception {
         Path data = Files.createDirectory(folder.resolve("data"));
         assumeMounted(data, "-o", "size=256m,mode=700");

@@ -1,5 +1,7 @@
 package io.neurocache.neurod.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.neurocache.cluster.sim.ServerLife;
 import io.neurocache.cluster.sim.SimulationSeries;
 import io.neurocache.testing.SeededTest;
@@ -7,12 +9,18 @@ import io.neurocache.testing.Seeds;
 import io.neurocache.testing.TestSize;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 /** Runs real servers and their edges in virtual time. */
 class NodeSimulationTest extends SimulationSeries {
     @SeededTest
     void noSimulationViolatesAnInvariant(Seeds seeds) {
         runSeries(seeds, TestSize.of(3, 12));
+    }
+
+    @Test
+    void seedDeterminesTheRun() {
+        assertThat(run(1, null)).isEqualTo(run(1, null));
     }
 
     @Override

@@ -69,8 +69,14 @@ class WarmerProperties {
         assertTrue(warm.waits <= cold.waits);
     }
 
-    @Property(tries = 3)
-    void clusterKeepsTheBudget(@ForAll long seed, @ForAll @IntRange(min = 1, max = 3) int nodes) {
+    @Property(tries = 1)
+    void clusterKeepsTheBudget(@ForAll long seed) {
+        for (int nodes = 1; nodes <= 3; nodes++) {
+            assertKeepsTheBudget(seed, nodes);
+        }
+    }
+
+    private void assertKeepsTheBudget(long seed, int nodes) {
         SplittableRandom random = new SplittableRandom(seed);
         double lifetime = LIFETIMES[random.nextInt(LIFETIMES.length)];
         SimulatedCluster warm = new SimulatedCluster(nodes, lifetime, .25);

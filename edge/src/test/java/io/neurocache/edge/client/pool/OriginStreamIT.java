@@ -12,8 +12,6 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Objects;
@@ -23,8 +21,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,10 +48,13 @@ class OriginStreamIT {
     void receivesTheResponseBodyUnchanged(String framing) {
         byte[] body = randomBytes();
         try (FakeOrigin origin = FakeOrigin.start(with -> serve(with, framing, body))) {
-            MessageDigest digest = sha256();
+            CRC32 checksum = new CRC32();
             RecordedCall call = rig.call(OriginRig.group(origin.address()));
-            call.onData(data -> digest(digest, data)).send(OriginRig.get("/"), 0).await();
-            assertEquals(hex(sha256().digest(body)), hex(digest.digest()), call::toString);
+            call.onData(data -> add(checksum, data)).send(OriginRig.get("/"), 0).await();
+            assertEquals(
+                    checksum(body),
+                    HexFormat.of().toHexDigits(checksum.getValue()),
+                    call::toString);
         }
     }
 
@@ -64,8 +67,8 @@ class OriginStreamIT {
                 with -> {
                     Conversation.Request head = Objects.requireNonNull(with.nextHead());
                     full.await();
-                    String sum = hex(sha256().digest(with.readBody(head)));
-                    with.send("HTTP/1.1 200 OK\r\nContent-Length: 64\r\n\r\n" + sum);
+                    String sum = checksum(with.readBody(head));
+                    with.send("HTTP/1.1 200 OK\r\nContent-Length: 16\r\n\r\n" + sum);
                 };
         try (FakeOrigin origin = FakeOrigin.start(late)) {
             RecordedCall call = rig.call(OriginRig.group(origin.address()));
@@ -73,7 +76,7 @@ class OriginStreamIT {
             call.onWritable(upload::goOn).send(OriginRig.request("PUT", "/"), length);
             OriginRig.await("the socket to be full", () -> upload.waits > 0);
             full.countDown();
-            assertEquals(hex(sha256().digest(body)), call.await().text());
+            assertEquals(checksum(body), call.await().text());
         }
     }
 
@@ -91,6 +94,7 @@ class OriginStreamIT {
     }
 
     @Test
+    @Tag("long")
     void aPauseDoesNotCountAsSilenceOfTheOrigin() {
         AtomicLong sent = new AtomicLong();
         try (FakeOrigin origin = flooding(sent)) {
@@ -245,21 +249,15 @@ class OriginStreamIT {
         return bytes;
     }
 
-    private static void digest(MessageDigest digest, ByteBuf data) {
-        digest.update(data.nioBuffer());
+    private static void add(CRC32 checksum, ByteBuf data) {
+        checksum.update(data.nioBuffer());
         data.release();
     }
 
-    private static String hex(byte[] bytes) {
-        return HexFormat.of().formatHex(bytes);
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException missing) {
-            throw new AssertionError(missing);
-        }
+    private static String checksum(byte[] bytes) {
+        CRC32 checksum = new CRC32();
+        checksum.update(bytes);
+        return HexFormat.of().toHexDigits(checksum.getValue());
     }
 
     /** Sends a body as fast as the call accepts it. Confined to the event loop. */

@@ -19,6 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -178,6 +179,7 @@ class EventArchiveTest {
     }
 
     @Test
+    @Tag("long")
     void aFloodOfPurgesDisplacesOnlyPurgesAndTheFileStaysSmall() throws Exception {
         nodes = new Nodes(folder, 1);
         outage(5);

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * does much worse.
  */
 class LearnedPolicyRegretTest {
-    private static final int REQUESTS = TestSize.of(20_000, 60_000);
+    private static final int REQUESTS = TestSize.of(25_000, 60_000);
     private static final int CAPACITY = 300;
     private static final int WINDOW = 5_000;
 

@@ -15,6 +15,7 @@ import io.neurocache.predict.trace.Trace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class WarmRestartTest {
     }
 
     @Test
+    @Tag("long")
     void tablesFromAFileGiveTheSameHits() throws IOException {
         ValueTables tables = learned(SyntheticLoad.DRIFT);
         Path file = folder.resolve("values");

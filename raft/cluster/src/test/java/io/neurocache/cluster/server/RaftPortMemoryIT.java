@@ -25,6 +25,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -111,6 +112,7 @@ class RaftPortMemoryIT {
     }
 
     @Test
+    @Tag("long")
     void repliesThatOneAddressNeverReadsDoNotDisplaceThoseOfAnother() throws IOException {
         byte[] one = padded(64);
         ByteBuffer many = ByteBuffer.allocate(200 * one.length);
@@ -126,6 +128,7 @@ class RaftPortMemoryIT {
     }
 
     @Test
+    @Tag("long")
     void aClientThatAsksForTooMuchAtOnceKeepsItsConnection() throws IOException {
         try (Client client = servers.client(1)) {
             for (int id = 1; id <= 100; id++) {

@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LongSummaryStatistics;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,17 +49,6 @@ public abstract class SimulationSeries {
         }
         System.out.println(ServerPlan.of(seed));
         return System.out::println;
-    }
-
-    @Test
-    protected void seedDeterminesTheRun() {
-        long seed =
-                LongStream.rangeClosed(1, 1_000)
-                        .filter(each ->
-                                ServerPlan.of(each).isCheap() && ServerPlan.of(each).voters() == 3)
-                        .findFirst()
-                        .orElseThrow();
-        assertEquals(run(seed, null), run(seed, null));
     }
 
     /** Another JVM has different hash codes and a different iteration order for {@code Set.of}. */
