@@ -13,10 +13,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that stop in the middle of a request or response do not affect others. */
+@Order(5)
 class BadClientIT {
     private static final int SMALL_BUFFER = 16 << 10;
     private static final int READERS = 20;

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * One node with an origin that violates the protocol in many ways. Every request ends, and the node
  * keeps working.
  */
+@Order(5)
 class BadOriginIT {
     private static final String STORABLE = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\n";
     private static final AtomicInteger NUMBER = new AtomicInteger();

@@ -24,13 +24,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the documentation with what a packaged node does. */
-@Order(5)
 class DocumentationIT {
     private static final Path DOCS = MarkdownFiles.PROJECT.resolve("docs");
     private static final String PAGE = "<h1>Hello from the origin</h1>\n";

@@ -25,13 +25,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node reports of its traffic, to Prometheus and to the dashboard. */
-@Order(5)
 class MetricsIT {
     private static final int ROUTES = 50;
     private static final int MAX_SERIES = 5_000;
