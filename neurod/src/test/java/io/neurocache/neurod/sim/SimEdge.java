@@ -358,7 +358,10 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     @Override
     public long millis() {
         stallSometimes(appliedIndex() > 0 && appliedIndex() < life.confirmedIndex());
-        return EPOCH_MILLIS + life.zones().skippedMillis() + world.nowNanos() / World.MILLI;
+        return EPOCH_MILLIS
+                + host.wallErrorMillis()
+                + life.zones().skippedMillis()
+                + world.nowNanos() / World.MILLI;
     }
 
     @Override

@@ -36,6 +36,8 @@ public final class SimHost implements ClusterListener {
     private final DiskDamage damage;
     private final long[] remembered;
     private long clockReadings;
+    private long wallErrorMillis;
+    private long bootId = 1;
     private SimulatedServer.Machine machine = new SimulatedServer.Machine();
     private long clockStart;
     private int skewPermille;
@@ -149,6 +151,22 @@ public final class SimHost implements ClusterListener {
     void drift(int permille) {
         clockStart += world.nowNanos() / 1000 * (skewPermille - permille);
         skewPermille = permille;
+    }
+
+    /** Returns how far this host's wall clock is ahead of the true time; negative if behind. */
+    public long wallErrorMillis() {
+        return wallErrorMillis;
+    }
+
+    /** Steps the wall clock, which keeps this error across restarts and power failures. */
+    public void setWallError(Duration error) {
+        wallErrorMillis = error.toMillis();
+        world.trace("n" + id + " has a wall clock that is off by " + error);
+    }
+
+    /** Returns a number that changes whenever the host loses power. */
+    public long bootId() {
+        return bootId;
     }
 
     /** Lets this host's clock jump ahead. */
@@ -342,6 +360,7 @@ public final class SimHost implements ClusterListener {
         network.power(id, false);
         kill();
         disk.losePower();
+        bootId++;
         machine = new SimulatedServer.Machine();
         edges.lostPower(id);
         world.trace("n" + id + " has no power");
