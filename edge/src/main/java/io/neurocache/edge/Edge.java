@@ -1,9 +1,12 @@
 package io.neurocache.edge;
 
 import io.netty.channel.ReflectiveChannelFactory;
+import io.netty.handler.codec.quic.Quic;
 import io.neurocache.base.Check;
+import io.neurocache.base.Heartbeat;
 import io.neurocache.base.OpenFiles;
 import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.client.PeerOptions;
@@ -17,6 +20,7 @@ import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.environment.WatchedEnvironment;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.insight.EvictionPolicy;
@@ -97,7 +101,8 @@ public final class Edge extends EdgeCore {
     }
 
     /** The event loops, and the connections to origins and peers. */
-    private record Sockets(IoThreads threads, OriginPool origins, PeerPool peers) {
+    private record Sockets(
+            WatchedEnvironment environment, IoThreads threads, OriginPool origins, PeerPool peers) {
         static Sockets open(Limits limits, OriginOptions options) {
             int count = limits.getInt(Limit.IO_THREADS);
             IoThreads threads =
@@ -105,6 +110,7 @@ public final class Edge extends EdgeCore {
                             IoThreads.Transport.BEST,
                             count == 0 ? Runtime.getRuntime().availableProcessors() : count);
             return new Sockets(
+                    new WatchedEnvironment(EdgeEnvironment.real()),
                     threads,
                     new OriginPool(
                             threads.group(),
@@ -119,7 +125,7 @@ public final class Edge extends EdgeCore {
         }
 
         Outside outside() {
-            return new Outside(EdgeEnvironment.real(), threads.group(), origins, peers);
+            return new Outside(environment, threads.group(), origins, peers);
         }
 
         void close() {
@@ -272,6 +278,23 @@ public final class Edge extends EdgeCore {
     /** Returns the calls to an address of an origin. */
     public OriginStats originStats(OriginAddress address) {
         return sockets.origins().stats(address);
+    }
+
+    /** Returns the heartbeats of the event loops and of the workers. */
+    public List<Heartbeat> heartbeats() {
+        List<Heartbeat> all = new ArrayList<>(sockets.threads().heartbeats());
+        all.addAll(sockets.environment().heartbeats());
+        return all;
+    }
+
+    /** Asks the event loops for a sign of life; see {@link IoThreads#ping}. */
+    public void pingLoops() {
+        sockets.threads().ping();
+    }
+
+    /** Returns why the native library for QUIC cannot be loaded, or "" if it can. */
+    public static String quicFailure() {
+        return Quic.isAvailable() ? "" : OriginFailure.reason(Quic.unavailabilityCause());
     }
 
     public PoolCounters originCounters() {

@@ -1,5 +1,6 @@
 package io.neurocache.edge;
 
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.neurocache.base.Check;
 import io.neurocache.edge.access.AccessControl;
@@ -7,7 +8,10 @@ import io.neurocache.edge.access.AccessTokens;
 import io.neurocache.edge.cache.Cache;
 import io.neurocache.edge.cache.Refresher;
 import io.neurocache.edge.cache.SyntheticResponses;
+import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginClient;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerClient;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.LocalCache;
@@ -74,6 +78,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final Refresher refresher;
     private final ObjectApi objectApi;
     private final KeyRuleFile keyRules;
+    private final Outside outside;
     private volatile List<Integer> sitePorts = List.of();
     private volatile List<Integer> ownPort = List.of();
     private volatile boolean isServing;
@@ -115,6 +120,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
             throws IOException {
         EdgeEnvironment environment = outside.environment();
 
+        this.outside = outside;
         Limits limits = config.limits();
         EdgeClock clock = environment.clock();
         EdgeContext context =
@@ -170,7 +176,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     }
 
     EdgeHandler handler(AccessControl accessControl, ExchangeHandler operations) {
-        return new EdgeHandler(routes::get, gate, cache, objectApi, accessControl, operations);
+        return new EdgeHandler(
+                routes::get, gate, cache, objectApi, accessControl, operations, counters);
     }
 
     @Override
@@ -314,6 +321,34 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** Returns the files of the slab that are not used, with the reason. */
     public Map<Path, String> diskFailures() {
         return store.slab().failures();
+    }
+
+    /**
+     * Returns the files of the slab that are still used although their disk has completed no read
+     * or no write for 20 seconds.
+     */
+    public List<Path> stalledDisks() {
+        return objects.stalledDisks();
+    }
+
+    /**
+     * Returns why responses are compressed without Brotli, or "" if Brotli works or has not been
+     * needed yet.
+     */
+    public String brotliFailure() {
+        return compressor.brotliFailure();
+    }
+
+    /**
+     * Sends a GET request to a peer over the connections that fetch objects. Safe from any thread.
+     *
+     * @param listener is called later, on an event loop
+     */
+    public void askPeer(PeerAddress peer, RequestHead request, OriginListener listener) {
+        EventLoop loop = (EventLoop) outside.loops().iterator().next();
+        loop.execute(() -> {
+            var _ = outside.peers().fetch(loop, peer, request, Caller.EDGE.client(), listener);
+        });
     }
 
     public AccessControl accessControl() {

@@ -21,6 +21,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UploadStep;
 import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.write.ObjectApi;
 import io.neurocache.edge.write.PurgeMethod;
@@ -55,6 +56,7 @@ final class EdgeHandler implements ExchangeHandler {
     final SyntheticResponses responses;
     private final AccessControl accessControl;
     private final ExchangeHandler operations;
+    private final EdgeCounters counters;
 
     /**
      * Creates a handler.
@@ -67,7 +69,9 @@ final class EdgeHandler implements ExchangeHandler {
             Cache cache,
             ObjectApi objectApi,
             AccessControl accessControl,
-            ExchangeHandler operations) {
+            ExchangeHandler operations,
+            EdgeCounters counters) {
+        this.counters = counters;
         this.routes = routes;
         this.gate = gate;
         this.cache = cache;
@@ -374,6 +378,7 @@ final class EdgeHandler implements ExchangeHandler {
                 && !(route.isCached() && cacheRequest.isFromEqualPeer())) {
             // The request has the secrets of the peer's route, and the peer would store the
             // response.
+            counters.peerRouteMismatches.increment();
             responses.text(exchange, 404, "This edge has another route for the request.");
         } else if (route == null && !request.isRead()) {
             responses.text(exchange, 404, "No origin matches this path.");

@@ -49,6 +49,7 @@ public final class Compressor implements AutoCloseable {
     private final Dictionaries dictionaries;
     private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
     private final Worker worker;
+    private volatile String brotliFailure = "";
 
     public Compressor(EdgeContext context, StoredObjects objects) {
         this.store = objects.store();
@@ -135,6 +136,7 @@ public final class Compressor implements AutoCloseable {
         SlabOutput output = new SlabOutput(writer);
         store.copyBody(handle, output::write);
         List<Copy> copies = new ArrayList<>();
+        brotliFailure = Encoders.brotliFailure();
         for (ContentCoding coding : Encoders.available()) {
             long before = writer.written();
             try (OutputStream encoder = Encoders.open(coding, output)) {
@@ -156,6 +158,14 @@ public final class Compressor implements AutoCloseable {
             }
         }
         return copies;
+    }
+
+    /**
+     * Returns why responses are compressed without Brotli, or "" if Brotli works or has not been
+     * needed yet.
+     */
+    public String brotliFailure() {
+        return brotliFailure;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.neurocache.edge.rules.ContentCoding;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Objects;
 import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,11 @@ final class Encoders {
                         + " loaded: {}",
                 String.valueOf(Brotli4jLoader.getUnavailabilityCause()));
         return List.of(ContentCoding.GZIP);
+    }
+
+    /** Returns why the Brotli library cannot be loaded, or "" if it can. */
+    static String brotliFailure() {
+        return Objects.toString(Brotli4jLoader.getUnavailabilityCause(), "");
     }
 
     /** Returns the codings that can be made, preferred first. */

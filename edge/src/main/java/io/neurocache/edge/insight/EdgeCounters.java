@@ -66,6 +66,11 @@ public final class EdgeCounters extends Counters {
     public final LongAdder peerFills = cache("peer_fills", "Objects fetched from peers.");
     public final LongAdder peerMismatches =
             cache("peer_mismatches", "Bodies from peers whose checksum was wrong.");
+    public final LongAdder peerRouteMismatches =
+            cache(
+                    "peer_route_mismatches",
+                    "Requests from peers that were refused because the peer has a different route"
+                            + " for them.");
     public final LongAdder peerRequests = cache("peer_requests", "Requests received from peers.");
     public final LongAdder bytesToPeers = cache("bytes_to_peers", "Body bytes sent to peers.");
 

@@ -18,9 +18,12 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.EventExecutor;
 import io.neurocache.base.Check;
+import io.neurocache.base.Heartbeat;
 import io.neurocache.loops.EventLoops;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class IoThreads implements AutoCloseable {
     private static final long QUIET_MILLIS = 0;
+    private static final int PATIENCE_SECONDS = 10;
     private static final long CLOSE_TIMEOUT_MILLIS = 5_000;
 
     /**
@@ -41,6 +45,7 @@ public final class IoThreads implements AutoCloseable {
     private final boolean epoll;
     private final EventLoopGroup group;
     private final Map<EventExecutor, Turns> turns = new HashMap<>();
+    private final Map<EventExecutor, Heartbeat> heartbeats = new LinkedHashMap<>();
 
     private IoThreads(boolean epoll, int count) {
         this.epoll = epoll;
@@ -52,6 +57,9 @@ public final class IoThreads implements AutoCloseable {
         AtomicInteger next = new AtomicInteger();
         this.group = new EventLoops(count, () -> "edge-io-" + next.getAndIncrement(), factory);
         group.forEach(loop -> turns.put(loop, Turns.of((SingleThreadEventLoop) loop)));
+        group.forEach(loop ->
+                heartbeats.put(
+                        loop, new Heartbeat("edge-io", Heartbeat.Role.LOOP, PATIENCE_SECONDS)));
     }
 
     /** The I/O mechanism of the event loops. */
@@ -74,6 +82,22 @@ public final class IoThreads implements AutoCloseable {
     /** Returns each loop with the turns that the clients of all listeners take on it. */
     Map<EventExecutor, Turns> turns() {
         return Collections.unmodifiableMap(turns);
+    }
+
+    /**
+     * Returns the heartbeat of each event loop. It ages while the loop leaves a {@link #ping}
+     * unanswered.
+     */
+    public List<Heartbeat> heartbeats() {
+        return List.copyOf(heartbeats.values());
+    }
+
+    /**
+     * Gives each event loop an empty task. Only one thread may call this, and not after {@link
+     * #close}.
+     */
+    public void ping() {
+        heartbeats.forEach((loop, heartbeat) -> heartbeat.submit(loop, () -> {}));
     }
 
     public boolean epoll() {

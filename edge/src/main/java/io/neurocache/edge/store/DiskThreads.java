@@ -6,6 +6,7 @@ import io.neurocache.edge.environment.Worker;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.Volume;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,6 +39,9 @@ final class DiskThreads implements AutoCloseable {
      * pause of the process.
      */
     static final int STALL_CHECKS = 7;
+
+    /** A stall is reported after this many checks. */
+    private static final int REPORT_CHECKS = 2;
 
     private static final ScopedValue<Lane> CURRENT = ScopedValue.newInstance();
 
@@ -79,12 +83,36 @@ final class DiskThreads implements AutoCloseable {
     void check() {
         readers.forEach((volume, reading) -> {
             Lane lane = writers(volume);
-            if (reading.isStalled() || lane.isStalled()) {
+            // A disk that only blocks writes still serves hits, so giving it up helps only
+            // if another disk can take its keys.
+            if (reading.isStalled() || (lane.isStalled() && hasReplacement(volume))) {
                 volume.fail("no response for a minute");
             } else if (volume.failure() == null) {
                 lane.offer(volume::check);
             }
         });
+    }
+
+    private boolean hasReplacement(Volume volume) {
+        return writers.keySet().stream()
+                .anyMatch(other ->
+                        !other.equals(volume)
+                                && other.failure() == null
+                                && !writers(other).isOverdue());
+    }
+
+    /**
+     * Returns the files of the volumes that are still used although their reads or writes do not
+     * end.
+     */
+    List<Path> stalled() {
+        List<Path> files = new ArrayList<>();
+        readers.forEach((volume, reading) -> {
+            if (volume.failure() == null && (reading.isOverdue() || writers(volume).isOverdue())) {
+                files.add(volume.path());
+            }
+        });
+        return files;
     }
 
     @Override
@@ -207,6 +235,10 @@ final class DiskThreads implements AutoCloseable {
 
         synchronized boolean isStalled() {
             return waiting > 0 && ++idleChecks >= STALL_CHECKS;
+        }
+
+        synchronized boolean isOverdue() {
+            return idleChecks >= REPORT_CHECKS;
         }
 
         synchronized List<Worker> stop() {

@@ -8,6 +8,7 @@ import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.Volume;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -61,6 +62,14 @@ public final class StoredObjects implements AutoCloseable {
             sweepers.getLast().replaceBy(successor);
             sweepers.add(successor);
         }
+    }
+
+    /**
+     * Returns the files whose disk is still used although it has stopped completing reads or
+     * writes.
+     */
+    public List<Path> stalledDisks() {
+        return store.disks().stalled();
     }
 
     public ResponseStore store() {

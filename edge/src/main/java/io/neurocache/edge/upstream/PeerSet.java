@@ -77,7 +77,7 @@ public record PeerSet(
     }
 
     /** Returns the other edges, including the drained ones. */
-    List<Peer> all() {
+    public List<Peer> all() {
         return Stream.concat(others.stream(), drained.stream()).toList();
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.edge.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -140,8 +141,10 @@ class ColdObjectsTest {
         try (TaggedOrigin origin = TaggedOrigin.inMemory();
                 VirtualEdge rig = start(EdgeRig.routes(origin.origin().address()))) {
             rig.get("/cache/a");
-            rig.holdWorkers("edge-write");
-            rig.edge().checkDisks();
+            rig.get("/cache/cold");
+            cool(rig);
+            rig.holdWorkers("edge-disk");
+            rig.begin("/cache/cold");
             rig.pass(Duration.ofMinutes(2));
             for (int i = 0; i < DiskThreads.STALL_CHECKS; i++) {
                 assertEquals(0, rig.edge().diskFailures().size(), "the process may have paused");
@@ -151,7 +154,29 @@ class ColdObjectsTest {
                     List.of("no response for a minute"),
                     List.copyOf(rig.edge().diskFailures().values()));
             assertEquals(200, rig.get("/cache/a").statusCode());
-            assertEquals(2, rig.edge().counters().originFetches.sum());
+            assertEquals(3, rig.edge().counters().originFetches.sum());
+            rig.releaseWorkers();
+            rig.settle();
+        }
+    }
+
+    @Test
+    void theLastDiskIsReportedButKeepsItsHitsWhileOnlyWritesHang() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = start(EdgeRig.routes(origin.origin().address()))) {
+            String body = rig.get("/cache/a").body();
+            rig.holdWorkers("edge-write");
+            for (int i = 0; i < 2 * DiskThreads.STALL_CHECKS; i++) {
+                rig.edge().checkDisks();
+            }
+            assertThat(rig.edge().stalledDisks()).hasSize(1);
+            assertThat(rig.get("/cache/a").body()).isEqualTo(body);
+            assertThat(rig.edge().counters().originFetches.sum()).isEqualTo(1);
+
+            rig.releaseWorkers();
+            rig.settle();
+            assertThat(rig.edge().stalledDisks()).isEmpty();
+            assertThat(rig.edge().diskFailures()).isEmpty();
         }
     }
 
