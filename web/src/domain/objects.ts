@@ -74,7 +74,7 @@ export function describePending(value: unknown): string | null {
     const nodes = pending
         .filter(isObject)
         .map(({ node, until }) => `n${String(node)} until ${String(until)}`);
-    return `Pending: the old content may still be served by ${nodes.join(", ")}. If a node is dead, run neuroctl cluster fence ID.`;
+    return `Pending: the old content may still be served by ${nodes.join(", ")}. If the host of a node is switched off, run neuroctl cluster fence ID.`;
 }
 
 /** Describes what a purge would remove (GET /admin/purge); `value` is null without a response. */

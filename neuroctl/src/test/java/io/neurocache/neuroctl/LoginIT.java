@@ -259,11 +259,25 @@ class LoginIT {
     }
 
     @Test
+    void aStalledNodeIsTheLastChoice() throws Exception {
+        String electing = node("no leader");
+        environment.put("NEURO_URL", node("stalled") + "," + electing);
+        environment.put("NEURO_TOKEN", token);
+
+        assertEquals(0, run("", "put a 1"), err);
+
+        assertThat(seen.getFirst()).startsWith(port(electing) + " ");
+    }
+
+    @Test
     void aWriteSkipsFailedNodesAndKeepsItsId() throws Exception {
         String down = node("ok");
         nodes.removeLast().stop(0);
         String healthy = node("ok");
-        environment.put("NEURO_URL", String.join(",", down, node("no leader"), healthy));
+        environment.put(
+                "NEURO_URL",
+                String.join(
+                        ",", down, node("stalled"), node("no lease"), node("no leader"), healthy));
         environment.put("NEURO_TOKEN", token);
         replies.addAll(List.of(new Reply.NotLeader("b:7000", "not the leader"), 504));
 

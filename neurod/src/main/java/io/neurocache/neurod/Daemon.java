@@ -1,6 +1,7 @@
 package io.neurocache.neurod;
 
 import io.neurocache.base.AtomicFiles;
+import io.neurocache.base.Heartbeat;
 import io.neurocache.base.Version;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -293,6 +295,9 @@ public final class Daemon {
 
     private Request serve(Node node, Reloader reloader)
             throws StartException, InterruptedException {
+        Heartbeat heartbeat =
+                new Heartbeat("main", Heartbeat.Role.BACKGROUND, /* patienceSeconds= */ 45);
+        node.health.watch(() -> List.of(heartbeat));
         HeapTrim heap = new HeapTrim();
         long renewedNanos = System.nanoTime();
         long maintainedNanos = renewedNanos;
@@ -302,6 +307,7 @@ public final class Daemon {
             if (request == Request.STOP || request == Request.SWITCH) {
                 return request;
             }
+            heartbeat.beat();
             try {
                 if (System.nanoTime() - maintainedNanos >= MAINTENANCE_PERIOD.toNanos()) {
                     maintainedNanos = System.nanoTime();
@@ -327,6 +333,7 @@ public final class Daemon {
                 // None of these tasks is a reason to stop a node that serves.
                 LOG.error("internal error in a maintenance task, the node keeps running", e);
             }
+            heartbeat.rest();
         }
     }
 

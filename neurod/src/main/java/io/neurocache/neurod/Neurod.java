@@ -13,6 +13,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,6 +33,12 @@ public record Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
     private static final int FAILED = 1;
     private static final int USAGE = 2;
 
+    /** Takes the place of standard error in a process that {@link #main} has started. */
+    private static final BackgroundOutput LOG_OUTPUT = new BackgroundOutput(System.err);
+
+    /** How long the process waits at its end for the last lines of the log. */
+    private static final Duration LOG_TIMEOUT = Duration.ofSeconds(5);
+
     private static final String CHECK_HINT =
             "neurod --check-config with the same options checks the configuration without starting";
 
@@ -46,8 +53,18 @@ public record Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
         // 30 s and 10 s.
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
-        Neurod program = new Neurod(System.out, System.err, Node::new);
-        System.exit(program.run(List.of(args), System.getenv()));
+        System.setErr(new PrintStream(LOG_OUTPUT, false, System.err.charset()));
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        new Thread(() -> LOG_OUTPUT.awaitWritten(LOG_TIMEOUT), "log-flush"));
+        Daemon.Starter starter =
+                (settings, config, certificates, data, onFailure) -> {
+                    Node node = new Node(settings, config, certificates, data, onFailure);
+                    node.health.watch(() -> List.of(LOG_OUTPUT.heartbeat()));
+                    return node;
+                };
+        System.exit(
+                new Neurod(System.out, System.err, starter).run(List.of(args), System.getenv()));
     }
 
     int run(List<String> args, Map<String, String> environment) {
@@ -121,6 +138,7 @@ public record Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
                     }
                     if (!daemon.hasStarted()) {
                         LoggerFactory.getLogger(Neurod.class).info("stopped during startup");
+                        LOG_OUTPUT.awaitWritten(LOG_TIMEOUT);
                         Runtime.getRuntime().halt(OK);
                     }
                     daemon.requestStop();

@@ -14,6 +14,7 @@ import io.neurocache.edge.access.AccessTokens;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
@@ -36,6 +37,11 @@ import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.events.archive.EventArchive;
 import io.neurocache.neurod.eviction.EvictionManager;
+import io.neurocache.neurod.health.ClusterHealth;
+import io.neurocache.neurod.health.Fallback;
+import io.neurocache.neurod.health.HealthMonitor;
+import io.neurocache.neurod.health.HttpProbes;
+import io.neurocache.neurod.health.Watchdog;
 import io.neurocache.neurod.join.JoinApi;
 import io.neurocache.neurod.join.Joiner;
 import io.neurocache.neurod.metrics.NodeMetrics;
@@ -81,6 +87,9 @@ final class Node implements AutoCloseable {
     /** A new node without peers needs only its own disk for a lease, and serves nothing before. */
     private static final Duration FIRST_LEASE_WAIT = Duration.ofSeconds(30);
 
+    private static final int DISK_CHECK_SECONDS = 10;
+    private static final int HISTORY_SAVE_SECONDS = 60;
+
     final Edge edge;
     final ClusterServer raft;
     final RaftCluster cluster;
@@ -92,6 +101,7 @@ final class Node implements AutoCloseable {
     final OperatorHandler operators;
     final NodeEvents events;
     final NodeMetrics metrics;
+    final ClusterHealth health;
 
     /**
      * Whether it starts with the cluster's configuration and certificates of an earlier process.
@@ -211,7 +221,20 @@ final class Node implements AutoCloseable {
                             events,
                             traffic,
                             () -> accessLog().map(AccessLog::dropped).orElse(0L));
-            metrics = new NodeMetrics(measured, RaftSettings.expectsPeers(settings), data.path());
+            var probes =
+                    new HttpProbes(
+                            edge,
+                            () -> raft.security().requireSecret().adminTokens().getFirst(),
+                            membership::hasKey);
+            health =
+                    new ClusterHealth(
+                            raft,
+                            cluster,
+                            membership,
+                            probes,
+                            EdgeEnvironment.real().clock(),
+                            RaftSettings.expectsPeers(settings));
+            metrics = new NodeMetrics(measured, health, data.path());
             clusterConfig = new ClusterConfig(raft, settings.id(), Clock.systemUTC());
 
             joiner = new Joiner(settings, raft, cluster, membership);
@@ -239,10 +262,65 @@ final class Node implements AutoCloseable {
             events.start(edge, metrics::sample, reporter::addHits);
             open.add("metrics", metrics::close);
             open.add("events", events.bus()::stop);
+            startWatchdog(open);
             settings.snapshots().ifPresent(directory -> startBackups(directory, open));
 
             publish(settings.origins(), certificates.own());
             open.moveTo(parts);
+        }
+    }
+
+    private void startWatchdog(Closers open) {
+        watchFallbacks(metrics.health());
+        Watchdog watchdog = new Watchdog(metrics.health()::check, this::maintainFiles);
+        open.add("watchdog", watchdog::close);
+        health.watch(edge::heartbeats);
+        health.watch(() -> accessLog().map(AccessLog::heartbeat).stream().toList());
+        health.watch(() ->
+                List.of(
+                        watchdog.filesHeartbeat(),
+                        events.bus().heartbeat(),
+                        prediction.heartbeat(),
+                        certificateManager.heartbeat(),
+                        joiner.heartbeat()));
+    }
+
+    private void watchFallbacks(HealthMonitor monitor) {
+        monitor.watch(Fallback.NO_SHIELD, shields::problem);
+        monitor.watch(
+                Fallback.NO_SHARING,
+                Fallback.whileGrowing(
+                        edge.counters().peerRouteMismatches::sum,
+                        "their routes differ from its own"));
+        monitor.watch(
+                Fallback.NO_STORING,
+                Fallback.whileGrowing(
+                        edge.counters().diskWritesLate::sum,
+                        "writes to the cache take several seconds"));
+        monitor.watch(Fallback.NO_QUIC, Edge::quicFailure);
+        monitor.watch(Fallback.NO_BROTLI, edge::brotliFailure);
+        monitor.watch(Fallback.NO_MODELS, models::problem);
+        monitor.watch(
+                Fallback.NO_PREDICTION,
+                Fallback.whileGrowing(
+                        () -> prediction.status().failures(),
+                        "prediction has failed with an internal error"));
+        monitor.watch(Fallback.NO_CERTIFICATE, certificateManager::problem);
+        monitor.watch(Fallback.NO_SNAPSHOT, raft::snapshotFailure);
+        monitor.watch(Fallback.NO_ARCHIVE, events.archive().store()::failure);
+        monitor.watch(Fallback.NO_HISTORY, metrics.history()::failure);
+        monitor.watch(Fallback.NO_EVICTION_MODEL, eviction::saveFailure);
+        monitor.watch(Fallback.NO_ACCESS_LOG, () -> accessLog().map(AccessLog::failure).orElse(""));
+    }
+
+    /** Does the periodic work that may wait for the disk. It runs about once a second. */
+    private void maintainFiles(long earlierRuns) {
+        events.archive().store().save();
+        if (earlierRuns % DISK_CHECK_SECONDS == 0) {
+            metrics.health().checkDataDirectory();
+        }
+        if (earlierRuns % HISTORY_SAVE_SECONDS == 0) {
+            metrics.history().save();
         }
     }
 
@@ -465,6 +543,8 @@ final class Node implements AutoCloseable {
             return "--join leads to another cluster, which seems to replace that of this node";
         } else if (cluster.isRemoved()) {
             return "this node was removed from the cluster";
+        } else if (cluster.isFenced()) {
+            return "this node was fenced";
         }
         return cluster.lostForNanos() > 0 && edge.routes().failsWhenPartitioned()
                 ? "the lease is lost, and all routes have when-partitioned: fail"

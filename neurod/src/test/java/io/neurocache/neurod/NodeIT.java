@@ -67,6 +67,7 @@ class NodeIT {
                     "reservation of localhost",
                     "metrics",
                     "events",
+                    "watchdog",
                     "backups");
 
     private static final long DEADLINE_NANOS = 20_000_000_000L;
@@ -130,7 +131,8 @@ class NodeIT {
     private static Set<String> threads() {
         Set<String> names = new TreeSet<>();
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
-            if (thread.getName().matches("(edge|raft|predict|models|wire|training).*")) {
+            if (thread.getName()
+                    .matches("(edge|raft|predict|models|wire|training|watchdog|files).*")) {
                 names.add(thread.getName());
             }
         }

@@ -5,10 +5,12 @@ import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.raft.HardState;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -125,15 +127,45 @@ public sealed interface MemberCommand extends Action {
     @Command(
             name = "cluster fence",
             header = "State that a node is dead, so that no purge waits for it.",
-            description = "If the node is only partitioned, it may serve purged content.\n",
-            footer = {"neuroctl cluster fence 7", "neuroctl cluster fence 7 --timeout 30s"})
+            description =
+                    "Make sure that its host is switched off: a node that is only cut off may serve"
+                            + " purged pages. A node that still responds is refused.\n",
+            footer = {"neuroctl cluster fence 7", "neuroctl cluster fence 7 --force"})
     final class Fence implements MemberCommand {
         @Mixin final MemberId member = new MemberId();
 
+        @Option(names = "--force", description = "Fence the node even if it still responds.")
+        boolean isForced;
+
         @Override
         public void run(Io io) throws IOException {
-            io.client().fence(member.get());
+            if (!isForced && respondsHere(member.get(), io.client().members())) {
+                throw CommandException.failed(
+                        "n"
+                                + member.get()
+                                + " still responds, so it could serve purged pages after a fence",
+                        "stop neurod there first, or use --force");
+            }
+            io.client().fence(member.get(), isForced);
             io.info("fenced n" + member.get() + "; no purge waits for it until it is back");
+        }
+
+        /**
+         * The leader probes the node too, but this host may reach a node that the leader cannot.
+         */
+        private static boolean respondsHere(int id, List<Reply.Member> members) {
+            Optional<String> edge =
+                    members.stream()
+                            .filter(each -> each.id() == id)
+                            .map(Reply.Member::edge)
+                            .findAny();
+            // A replacement may have taken over the address.
+            return edge.filter(address -> !address.isEmpty())
+                    .filter(address ->
+                            members.stream().filter(each -> each.edge().equals(address)).count()
+                                    == 1)
+                    .filter(EdgeClient::isHttp)
+                    .isPresent();
         }
     }
 
@@ -164,7 +196,10 @@ public sealed interface MemberCommand extends Action {
             io.confirm("member n" + id + " would be removed from the cluster");
             io.client().removeMember(id);
             io.info("removed n" + id + "; stop neurod there, unless you add it again");
-            io.info("if it is dead, purges are pending until you run neuroctl cluster fence " + id);
+            io.info(
+                    "if its host is switched off, confirm pending purges with neuroctl cluster"
+                            + " fence "
+                            + id);
         }
     }
 

@@ -112,19 +112,24 @@ public final class EdgeClient {
                 : new EdgeClient(address, io.settings());
     }
 
-    /** Returns a client for the first of these edges that has a leader, or else that responds. */
+    /**
+     * Returns a client for the first of these edges that holds a lease. If none does, it prefers
+     * one that has not stalled.
+     */
     public static EdgeClient firstHealthy(List<String> addresses, Settings settings)
             throws CommandException {
-        List<EdgeClient> leaderless = new ArrayList<>();
+        List<EdgeClient> fallbacks = new ArrayList<>();
+        List<EdgeClient> stalled = new ArrayList<>();
         List<String> errors = new ArrayList<>();
         @Nullable CommandException permanent = null;
         for (String address : addresses) {
             EdgeClient client = new EdgeClient(address, settings);
             try {
-                if (addresses.size() == 1 || client.hasLeader()) {
+                String raft = addresses.size() == 1 ? "ok" : client.raftState();
+                if (raft.equals("ok")) {
                     return client;
                 }
-                leaderless.add(client);
+                (raft.equals("stalled") ? stalled : fallbacks).add(client);
             } catch (IOException e) {
                 if (e instanceof CommandException known && known.exitCode() != ExitCode.TRY_LATER) {
                     permanent = known;
@@ -133,16 +138,17 @@ public final class EdgeClient {
                         address + ": " + Objects.requireNonNullElse(e.getCause(), e).getMessage());
             }
         }
-        if (leaderless.isEmpty()) {
+        fallbacks.addAll(stalled);
+        if (fallbacks.isEmpty()) {
             throw permanent == null ? cannotConnect(errors) : permanent;
         }
-        return leaderless.getFirst();
+        return fallbacks.getFirst();
     }
 
-    private boolean hasLeader() throws IOException {
+    private String raftState() throws IOException {
         int share = Math.clamp(timeoutMillis / 4, MIN_HEALTH_MILLIS, MAX_HEALTH_MILLIS);
         String health = withTimeout(Math.min(timeoutMillis, share)).get("/health").text();
-        return Json.parse(health).at("/checks/raft").asText().equals("ok");
+        return Json.parse(health).at("/checks/raft").asText();
     }
 
     /** Returns whether an address speaks HTTP, to explain why it ignores a Raft client. */

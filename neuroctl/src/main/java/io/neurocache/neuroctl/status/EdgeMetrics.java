@@ -53,26 +53,40 @@ record EdgeMetrics(
                             "Edges show their numbers only with a token.",
                             "See neuroctl login."));
 
-    private static final int TIMEOUT_MILLIS = 2000;
-
     private static EdgeMetrics unknown(Problem... problems) {
         double none = Double.NaN;
         return new EdgeMetrics(none, none, none, none, none, List.of(problems));
     }
 
-    /** Fetches the numbers; {@link #NONE} if the edge does not respond or denies access. */
+    /**
+     * Fetches the numbers. If the edge does not respond or denies access, returns only a warning
+     * that says so.
+     */
     static EdgeMetrics fetch(String edge, Io io) {
         if (edge.isEmpty()) {
             return NONE;
         }
         try {
-            return of(EdgeClient.ofMember(edge, io).withTimeout(TIMEOUT_MILLIS).metrics());
+            return of(EdgeClient.ofMember(edge, io).metrics());
         } catch (CommandException e) {
-            return e.exitCode() == ExitCode.UNAUTHORIZED ? DENIED : NONE;
+            return e.exitCode() == ExitCode.UNAUTHORIZED ? DENIED : unreachable(edge);
         } catch (IOException e) {
-            // Not an error: status is about Raft first, and the table shows dashes.
-            return NONE;
+            return unreachable(edge);
         }
+    }
+
+    /**
+     * The edge also reports the node's problems, so its silence must not look like their absence.
+     */
+    private static EdgeMetrics unreachable(String edge) {
+        return unknown(
+                new Problem(
+                        "metrics:" + edge,
+                        "warning",
+                        "The problems of the node at "
+                                + edge
+                                + " are unknown, because its HTTP port does not respond.",
+                        "Check that this host can reach that port, or raise --timeout."));
     }
 
     static EdgeMetrics of(JsonNode json) throws IOException {

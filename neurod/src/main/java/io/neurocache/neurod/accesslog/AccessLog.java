@@ -1,6 +1,7 @@
 package io.neurocache.neurod.accesslog;
 
 import io.netty.util.concurrent.FastThreadLocal;
+import io.neurocache.base.Heartbeat;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.exchange.ResponseListener;
@@ -52,9 +53,11 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
             };
     private final LongAdder dropped = new LongAdder();
     private final Thread writer;
+    private final Heartbeat heartbeat =
+            new Heartbeat("access-log", Heartbeat.Role.BACKGROUND, /* patienceSeconds= */ 30);
 
-    /** Used by the writer only, and by the constructor before. */
-    private LogFile file;
+    /** Written to and replaced by the writer only. */
+    private volatile LogFile file;
 
     private volatile boolean hasLines;
     private volatile boolean isFull;
@@ -108,6 +111,16 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
         LockSupport.unpark(writer);
     }
 
+    /** Returns the heartbeat of the "access-log" thread. */
+    public Heartbeat heartbeat() {
+        return heartbeat;
+    }
+
+    /** Returns why lines cannot be written, or "" if they can. */
+    public String failure() {
+        return file.failure();
+    }
+
     public long dropped() {
         return dropped.sum();
     }
@@ -157,11 +170,13 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
             // Before the buffers are taken, so that a later line wakes this thread again.
             hasLines = false;
             isFull = false;
+            heartbeat.beat();
             if (mustReopen) {
                 mustReopen = false;
                 openAgain();
             }
             writeAll();
+            heartbeat.rest();
         }
         writeAll();
         file.close();

@@ -5,6 +5,8 @@ import ch.qos.logback.core.ContextBase;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.EchoEncoder;
+import ch.qos.logback.core.recovery.RecoveryListener;
+import ch.qos.logback.core.recovery.ResilientOutputStreamBase;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeAndTimeBasedRollingPolicy;
 import ch.qos.logback.core.status.Status;
@@ -39,6 +41,7 @@ final class LogFile implements AutoCloseable {
     private final OutputStreamAppender<byte[]> appender;
     private String lastError = "";
     private long lastErrorMillis;
+    private volatile String failure = "";
 
     private static final class Unchanged extends EchoEncoder<byte[]> {
 
@@ -59,6 +62,25 @@ final class LogFile implements AutoCloseable {
         encoder.start();
         appender.setEncoder(encoder);
         appender.start();
+        if (appender.getOutputStream() instanceof ResilientOutputStreamBase stream) {
+            stream.addRecoveryListener(
+                    new RecoveryListener() {
+                        @Override
+                        public void newFailure(IOException e) {
+                            failure = String.valueOf(e.getMessage());
+                        }
+
+                        @Override
+                        public void recoveryOccured() {
+                            failure = "";
+                        }
+                    });
+        }
+    }
+
+    /** Returns why the file cannot be written, or "" if it can. Safe from any thread. */
+    String failure() {
+        return failure;
     }
 
     private FileAppender<byte[]> appender(Path file) throws IOException {
@@ -69,6 +91,15 @@ final class LogFile implements AutoCloseable {
         Path directory = file.toAbsolutePath().getParent();
         if (directory != null) {
             Files.createDirectories(directory);
+        }
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            // Rotation would rename a device or a pipe, such as /dev/stdout.
+            if (Files.isDirectory(file) || !Files.isWritable(file)) {
+                throw new IOException("cannot write to " + file);
+            }
+            FileAppender<byte[]> plain = new FileAppender<>();
+            plain.setFile(file.toString());
+            return plain;
         }
         RollingFileAppender<byte[]> rolling = new RollingFileAppender<>();
         rolling.setFile(file.toString());

@@ -3,6 +3,7 @@ package io.neurocache.neurod.acme;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.neurocache.base.AtomicFiles;
+import io.neurocache.base.Heartbeat;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.tls.AcmeCertificates;
 import io.neurocache.edge.tls.ChallengeSource;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
@@ -79,6 +81,12 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
 
     private final LongAdder issued = new LongAdder();
     private final LongAdder failed = new LongAdder();
+    private final Heartbeat heartbeat =
+            new Heartbeat("acme", Heartbeat.Role.BACKGROUND, /* patienceSeconds= */ 3_600);
+
+    /** Why the last order failed, for each host whose order this node has placed as the leader. */
+    private final Map<String, String> failures = new ConcurrentSkipListMap<>();
+
     private volatile @Nullable Settings settings;
     private @Nullable ScheduledExecutorService executor;
 
@@ -109,6 +117,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         boolean hasHosts = acme != null && !acme.hosts().isEmpty();
         settings = hasHosts ? new Settings(Objects.requireNonNull(acme), secret) : null;
         store.setSecret(secret);
+        failures.keySet().retainAll(acme == null ? Set.of() : acme.hosts());
         challenges.keySet().removeIf(host -> acme == null || !acme.hosts().contains(host));
         refreshChallenges();
         if (hasHosts && executor == null) {
@@ -136,6 +145,16 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
             hasNew |= copy(host, store.read(CERTIFICATE + host));
         }
         return hasNew;
+    }
+
+    /** Returns the heartbeat of the "acme" thread. */
+    public Heartbeat heartbeat() {
+        return heartbeat;
+    }
+
+    /** Returns a host whose last order has failed, with the reason, or "" if there is none. */
+    public String problem() {
+        return failures.values().stream().findFirst().orElse("");
     }
 
     public long issued() {
@@ -171,12 +190,15 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         store.setSecret(current.secret());
         for (String host : current.acme().hosts()) {
             try {
+                heartbeat.beat();
                 check(current.acme(), host);
             } catch (IOException | GeneralSecurityException | RuntimeException e) {
                 LOG.warn("{}: cannot check the certificate, retrying: {}", host, e.toString());
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return;
+            } finally {
+                heartbeat.rest();
             }
         }
     }
@@ -184,6 +206,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     private void check(Acme acme, String host)
             throws IOException, GeneralSecurityException, InterruptedException {
         if (!cluster.status().role().equals("leader")) {
+            failures.remove(host);
             return;
         }
         store.readAndRenew(ACCOUNT);
@@ -246,6 +269,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
             store.write(PLAN + host, next.text());
             renewalChecks.remove(host);
             issued.increment();
+            failures.remove(host);
             LOG.info(
                     "{}: got a certificate from {}, valid until {}, to be renewed at {}",
                     host,
@@ -294,6 +318,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
                 e instanceof TimeoutException
                         ? "the authority took longer than " + MAX_ORDER_TIME.toMinutes() + " min"
                         : reason(cause);
+        failures.put(host, host + ": " + reason);
         LOG.warn("{}: no new certificate: {}; next attempt at {}", host, reason, next.next());
     }
 

@@ -30,6 +30,7 @@ import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.events.archive.EventArchive;
+import io.neurocache.neurod.health.Probe;
 import io.neurocache.neurod.health.Problem;
 import io.neurocache.neurod.http.BlockingRequests;
 import io.neurocache.neurod.http.EncodedBody;
@@ -61,8 +62,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OperatorHandler implements ExchangeHandler {
     private static final Health HEALTHY = new Health("ok", null, new Checks("ok", "ok"), null);
-    private static final Health DRAINED =
-            new Health("draining", "drained by an operator", new Checks("draining", "ok"), null);
+
     private static final Health DRAINING =
             new Health("draining", null, new Checks("draining", null), null);
     private static final String STARTING = "waiting for the configuration of the cluster";
@@ -177,6 +177,10 @@ public final class OperatorHandler implements ExchangeHandler {
         switch (path) {
             case "/", "/ui" -> redirect(exchange, "/ui/");
             case "/health", "/health/ready" -> health(exchange);
+            case Probe.PATH ->
+                    Responses.json(
+                            exchange,
+                            metrics.health().cluster().answer(Probe.of(readSecrets(exchange))));
             case "/health/live" -> Responses.json(exchange, Map.of("live", true));
             case "/metrics.json" -> sendMetrics(exchange, Responses.JSON, metrics::json);
             case "/metrics" -> sendMetrics(exchange, PROMETHEUS, metrics::prometheus);
@@ -334,7 +338,10 @@ public final class OperatorHandler implements ExchangeHandler {
             String status = reason.equals(STARTING) ? "starting" : "unavailable";
             Responses.json(exchange, 503, report(status, reason, exchange));
         } else if (members.isDrained()) {
-            Responses.json(exchange, 503, DRAINED);
+            Responses.json(exchange, 503, report("draining", "drained by an operator", exchange));
+        } else if (metrics.health().cluster().isCatchingUp()) {
+            Responses.json(
+                    exchange, 503, report("starting", "waiting for the first lease", exchange));
         } else {
             Responses.json(exchange, serving(exchange));
         }
@@ -343,10 +350,13 @@ public final class OperatorHandler implements ExchangeHandler {
     /** Returns the body for a node that serves requests, whatever problems it has. */
     private Health serving(Exchange exchange) {
         List<Problem> problems = metrics.health().problems();
-        if (!cluster.status().hasLeader()) {
+        String raft = metrics.health().cluster().raftState();
+        if (raft.equals("no leader")) {
             return report(DEGRADED, "no leader is known", exchange);
         } else if (problems.isEmpty()) {
-            return HEALTHY;
+            return raft.equals("ok")
+                    ? HEALTHY
+                    : report(DEGRADED, "this node has no current lease", exchange);
         }
         String reason = seesMetrics(exchange) ? problems.getFirst().message() : "see problems";
         return report(DEGRADED, reason, exchange);
@@ -355,7 +365,7 @@ public final class OperatorHandler implements ExchangeHandler {
     /** Without the right to read the metrics, a client only gets the kinds of the problems. */
     private Health report(String status, String reason, Exchange exchange) {
         List<Problem> problems = metrics.health().problems();
-        String raft = cluster.status().hasLeader() ? "ok" : "no leader";
+        String raft = metrics.health().cluster().raftState();
         Checks checks = new Checks(status.equals(DEGRADED) ? "ok" : status, raft);
         List<String> kinds = problems.stream().map(Problem::kind).distinct().toList();
         return new Health(status, reason, checks, seesMetrics(exchange) ? problems : kinds);

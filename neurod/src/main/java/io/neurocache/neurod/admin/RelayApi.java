@@ -91,6 +91,10 @@ final class RelayApi {
     /** Sends a request to the Raft address in "to": by default this node's, or that of "leader". */
     void toRaftPort(Exchange exchange, Query query, Scope scope, Request request)
             throws RequestException {
+        if (raft.vitals().isLoopStalled()) {
+            // The client can try another node at once, because nothing was sent.
+            throw new RequestException(424, "this node has stalled: " + raft.vitals().stall());
+        }
         Call call =
                 timeout -> {
                     Endpoint server = raftAddress(query.text("to"), members());

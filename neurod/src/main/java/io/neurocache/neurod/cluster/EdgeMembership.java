@@ -47,6 +47,7 @@ public final class EdgeMembership {
     private volatile @Nullable Own own;
     private volatile boolean isShuttingDown;
     private volatile long clusterId;
+    private volatile PeerSet published = PeerSet.ALONE;
 
     private record Own(HostPort address, List<ByteString> keys) {}
 
@@ -112,6 +113,11 @@ public final class EdgeMembership {
             own = new Own(new HostPort(host, old.address.port()), old.keys);
             announce();
         }
+    }
+
+    /** Returns the edges of the other members. */
+    public PeerSet peers() {
+        return published;
     }
 
     public boolean hasKey(KeyFingerprint key) {
@@ -188,7 +194,9 @@ public final class EdgeMembership {
                         .add(new PeerSet.Peer(each.member(), address, its));
             }
         }
-        peers.accept(new PeerSet(member, others, keys, clusterId, drained, logged, shields));
+        PeerSet next = new PeerSet(member, others, keys, clusterId, drained, logged, shields);
+        published = next;
+        peers.accept(next);
     }
 
     private static @Nullable PeerAddress address(EdgeIdentity edge) {

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
@@ -58,6 +59,9 @@ public final class RaftCluster implements Cluster {
     private volatile boolean isRemoved;
     private volatile Lease lease;
     private volatile long staleNanos;
+
+    /** The log index of the last fence that another node has reported. Earlier leases are void. */
+    private final AtomicLong fenceIndex = new AtomicLong();
 
     /** The log has been applied up to this index, including purges. */
     private volatile long appliedIndex;
@@ -98,6 +102,30 @@ public final class RaftCluster implements Cluster {
         return isRemoved;
     }
 
+    /**
+     * Stops serving from the cache until there is a lease that was granted after a fence. This
+     * works even if the Raft server has stalled.
+     *
+     * @param index the log index of the fence; 0 has no effect
+     */
+    public void fence(long index) {
+        fenceIndex.accumulateAndGet(index, Math::max);
+    }
+
+    /** Returns whether this node has learned of a fence, and has had no new lease since. */
+    public boolean isFenced() {
+        return isVoid(lease);
+    }
+
+    private boolean isVoid(Lease held) {
+        return held.index() < fenceIndex.get();
+    }
+
+    /** Returns whether this process has ever been granted a lease. */
+    public boolean hasHadLease() {
+        return firstLease.getCount() == 0;
+    }
+
     /** Waits for the first lease. Returns whether there is one. */
     public boolean awaitLease(Duration atMost) {
         try {
@@ -110,13 +138,14 @@ public final class RaftCluster implements Cluster {
 
     @Override
     public boolean mayServe(long seenIndex, long allowedNanos) {
-        return lease.covers(nanoClock.getAsLong(), seenIndex, allowedNanos);
+        Lease held = lease;
+        return held.covers(nanoClock.getAsLong(), seenIndex, allowedNanos) && !isVoid(held);
     }
 
     @Override
     public long lostForNanos() {
         Lease held = lease;
-        return held.index() == 0
+        return held.index() == 0 || isVoid(held)
                 ? Long.MAX_VALUE
                 : Math.max(0, nanoClock.getAsLong() - held.endNanos());
     }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
@@ -89,7 +90,7 @@ public final class Shields implements PeerSet.Shields, AutoCloseable {
 
     // Of tick.
     final Map<String, Thread> tasks = new HashMap<>();
-    private Set<String> missingZones = Set.of();
+    private volatile Set<String> missingZones = Set.of();
 
     private interface Task {
         void run() throws IOException, InterruptedException;
@@ -136,6 +137,17 @@ public final class Shields implements PeerSet.Shields, AutoCloseable {
             start("measure connect times", () -> measure(zones, routes, System.nanoTime()));
             start("update the shields", () -> choose(zones));
         }
+    }
+
+    /**
+     * Returns which shield zones had no node in service at the last tick, or "" if all had one.
+     * Safe from any thread.
+     */
+    public String problem() {
+        Set<String> missing = missingZones;
+        return missing.isEmpty()
+                ? ""
+                : "no node is in service in " + String.join(", ", new TreeSet<>(missing));
     }
 
     private void start(String name, Task task) {

@@ -36,6 +36,7 @@ public final class EvictionManager {
     private final Objective objective;
     private final long slabBytes;
     private final Path file;
+    private volatile String saveFailure = "";
 
     private long savedNanos = System.nanoTime();
     private volatile Optional<PolicyEviction> running = Optional.empty();
@@ -103,7 +104,9 @@ public final class EvictionManager {
         if (tables.isPresent()) {
             try {
                 ValueTablesFile.write(file, tables.get());
+                saveFailure = "";
             } catch (IOException e) {
+                saveFailure = e.toString();
                 LOG.warn("cannot save the eviction model: {}", e.toString());
             }
         }
@@ -112,6 +115,11 @@ public final class EvictionManager {
     /** Returns a new advisor for the policy, if that is open and takes an agent's advice. */
     public Optional<EvictionAdvisor> advisor() {
         return running.flatMap(PolicyEviction::advisor);
+    }
+
+    /** Returns why the last {@link #save} failed, or "" if it succeeded. Safe from any thread. */
+    public String saveFailure() {
+        return saveFailure;
     }
 
     public String label() {

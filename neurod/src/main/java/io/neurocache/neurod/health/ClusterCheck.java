@@ -5,14 +5,12 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.neurod.health.Finding.Kind;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Checks the leader, the lease and the other members. */
-public final class ClusterCheck {
-    private static final Logger log = LoggerFactory.getLogger(ClusterCheck.class);
+final class ClusterCheck {
 
     private static final Finding ONLY_MEMBER =
             Kind.ONLY_MEMBER.of(
@@ -25,25 +23,26 @@ public final class ClusterCheck {
     private final Cluster cluster;
     private final boolean expectsPeers;
     private final ReplicaLag replicaLag = new ReplicaLag();
-    private boolean wasOnlyMember;
 
-    public ClusterCheck(Cluster cluster, boolean expectsPeers) {
+    ClusterCheck(Cluster cluster, boolean expectsPeers) {
         this.cluster = cluster;
         this.expectsPeers = expectsPeers;
     }
 
     /**
-     * The ids of the members that do not take part.
+     * Adds what is wrong at the moment.
      *
-     * @param unreachable those that this node cannot reach
-     * @param rejections why it has rejected some, or was rejected by them
+     * @param rejections why this node has rejected some members, or was rejected by them
      */
-    record Absent(List<Integer> unreachable, Map<Integer, String> rejections) {}
-
-    void run(List<Finding> findings, NodeStatus status, Absent absent, long nowNanos) {
+    void run(
+            List<Finding> findings,
+            NodeStatus status,
+            List<PeerWatch.View> others,
+            Map<Integer, String> rejections,
+            long nowNanos) {
         checkOnlyMember(findings, status);
         checkSelf(findings, status);
-        checkOthers(findings, status, absent, nowNanos);
+        checkOthers(findings, status, others, rejections, nowNanos);
     }
 
     private void checkSelf(List<Finding> findings, NodeStatus status) {
@@ -89,20 +88,33 @@ public final class ClusterCheck {
                     Kind.LEASE_LOST.of(
                             "This node has lost its lease. It serves no uploads, and cached pages"
                                     + " only for stale-when-partitioned.",
-                            "Check the connection to n" + status.leader() + ", the leader."));
+                            status.leader() == status.node()
+                                    ? "Check whether its disk is full or slow, and read its log."
+                                    : "Check the connection to n"
+                                            + status.leader()
+                                            + ", the leader."));
         }
     }
 
     private void checkOthers(
-            List<Finding> findings, NodeStatus status, Absent absent, long nowNanos) {
+            List<Finding> findings,
+            NodeStatus status,
+            List<PeerWatch.View> others,
+            Map<Integer, String> rejections,
+            long nowNanos) {
         Set<Integer> lagging = new TreeSet<>(replicaLag.lagging(status, nowNanos));
         boolean isRejected =
                 Set.of(NodeStatus.LOST_DISK, NodeStatus.REMOVED).contains(status.role());
-        boolean mayRemove = status.hasLeader();
-        for (int id : isRejected ? List.<Integer>of() : absent.unreachable()) {
-            lagging.remove(id);
-            String rejection = absent.rejections().get(id);
-            findings.add(rejection == null ? down(id, mayRemove) : rejected(id, rejection));
+        for (PeerWatch.View other : isRejected ? List.<PeerWatch.View>of() : others) {
+            String rejection = rejections.get(other.member());
+            if (other.isRaftSilent() || !other.stall().isEmpty()) {
+                lagging.remove(other.member());
+            }
+            if (other.isRaftSilent() && rejection != null) {
+                findings.add(rejected(other.member(), rejection));
+            } else {
+                diagnose(other, status).ifPresent(findings::add);
+            }
         }
         for (int id : lagging) {
             findings.add(
@@ -113,15 +125,57 @@ public final class ClusterCheck {
         }
     }
 
-    private static Finding down(int id, boolean mayRemove) {
+    private static Optional<Finding> diagnose(PeerWatch.View other, NodeStatus status) {
+        String name = "n" + other.member();
+        String self = "n" + status.node();
+        String noFetches =
+                "%s cannot fetch from %s, so the origins get more requests.".formatted(self, name);
+        return Optional.ofNullable(
+                switch (other.state()) {
+                    case WELL, UNKNOWN -> null;
+                    case DOWN -> down(other.member(), status.hasLeader());
+                    case LINK_BROKEN ->
+                            Kind.NODE_UNREACHABLE.about(
+                                    name,
+                                    "%s cannot reach %s, although other nodes can."
+                                            .formatted(self, name),
+                                    "Check the network between the two, in both directions.");
+                    case RAFT_SILENT ->
+                            other.stall().isEmpty()
+                                    ? Kind.NODE_UNREACHABLE.about(
+                                            name,
+                                            "%s still serves visitors, but %s cannot reach its Raft port."
+                                                    .formatted(name, self),
+                                            "Check that firewalls let TCP through to the Raft ports"
+                                                    + " of both nodes, and read their logs.")
+                                    : Kind.NODE_UNREACHABLE.about(
+                                            name,
+                                            "%s still serves visitors, but %s."
+                                                    .formatted(name, other.stall()),
+                                            "Repair that node, or switch its host off. Purges stay"
+                                                    + " pending in the meantime.");
+                    case QUIC_SILENT ->
+                            Kind.PEER_UNREACHABLE.about(
+                                    name,
+                                    noFetches,
+                                    "%s responds over TCP but not over QUIC. A firewall probably drops UDP to or from that port."
+                                            .formatted(other.address()));
+                    case EDGE_SILENT ->
+                            Kind.PEER_UNREACHABLE.about(
+                                    name,
+                                    noFetches,
+                                    "Check that %s is the right address for its edge, and that firewalls let TCP and UDP through to it."
+                                            .formatted(other.address()));
+                });
+    }
+
+    private static Finding down(int id, boolean hasLeader) {
+        String hint = "Start neurod there, or check the network: neither of its ports responds.";
+        String lastResort =
+                " Only if its host is switched off, run neuroctl cluster fence %1$d to confirm pending purges, and neuroctl cluster remove %1$d if it will not return."
+                        .formatted(id);
         return Kind.NODE_DOWN.about(
-                "n" + id,
-                "n" + id + " is down.",
-                mayRemove
-                        ? ("Start neurod there, or remove it: neuroctl cluster remove %1$d. If it"
-                               + " is dead, neuroctl cluster fence %1$d confirms pending purges.")
-                                .formatted(id)
-                        : "Start neurod there.");
+                "n" + id, "n" + id + " is down.", hasLeader ? hint + lastResort : hint);
     }
 
     private static Finding rejected(int id, String reason) {
@@ -137,10 +191,6 @@ public final class ClusterCheck {
                 expectsPeers && status.role().equals("leader") && status.peers().isEmpty();
         if (isOnlyMember) {
             findings.add(ONLY_MEMBER);
-            if (!wasOnlyMember) {
-                log.warn("{} {}", ONLY_MEMBER.message(), ONLY_MEMBER.hint());
-            }
         }
-        wasOnlyMember = isOnlyMember;
     }
 }

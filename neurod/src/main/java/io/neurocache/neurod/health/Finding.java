@@ -18,6 +18,22 @@ record Finding(
         NO_LEADER(Severity.ERROR, 3),
         NODE_DOWN(Severity.ERROR, 2),
         NODE_REJECTED(Severity.ERROR, 2),
+        NODE_UNREACHABLE(Severity.ERROR, 5),
+        /**
+         * A node that has restarted may be unreachable until a back-off of 15 seconds has ended.
+         */
+        PEER_UNREACHABLE(Severity.WARNING, 26),
+        CLOCK(Severity.WARNING, 6),
+        FENCED(Severity.ERROR, 3),
+        THREAD_STALLED(Severity.ERROR, 0),
+        DISK_STALLED(Severity.ERROR, 0),
+        DISK_SLOW(Severity.WARNING, 30),
+        SHIELD_MISSING(Severity.WARNING, 30),
+        ROUTES_DIFFER(Severity.WARNING, 30),
+        LIBRARY_MISSING(Severity.WARNING, 0),
+        MODELS_FAILED(Severity.WARNING, 0),
+        SAVE_FAILED(Severity.WARNING, 5),
+        CERTIFICATE_ORDER_FAILED(Severity.WARNING, 0),
         REPLICA_LAGGING(Severity.ERROR, 1),
         LEASE_LOST(Severity.WARNING, 5),
         LOST_DISK(Severity.ERROR, 1),

@@ -26,7 +26,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * Finds the problems of a node and publishes them as {@code alert} events and incidents. It checks
  * the disk, certificates, access log and configuration itself.
  *
- * <p>{@link #check} is confined to the event bus thread; the rest is safe from any thread.
+ * <p>The {@link Watchdog} calls {@link #check} and {@link #checkDataDirectory}; the rest is safe
+ * from any thread.
  */
 public final class HealthMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
@@ -49,8 +54,29 @@ public final class HealthMonitor {
      */
     private static final Duration EXPIRES_SOON = Duration.ofDays(7);
 
-    /** The disk and the certificates are checked at every tenth call. */
+    /**
+     * The disks of the cache, the event loops and the certificates are checked at every tenth call.
+     */
     private static final int PERIOD = 10;
+
+    /**
+     * The kinds of problems that are logged here. The parts that run into the others log them in
+     * more detail.
+     */
+    private static final Set<String> LOGGED =
+            Stream.of(
+                            Kind.THREAD_STALLED,
+                            Kind.DISK_STALLED,
+                            Kind.DISK_SLOW,
+                            Kind.DISK_FAILED,
+                            Kind.FENCED,
+                            Kind.CLOCK,
+                            Kind.NODE_UNREACHABLE,
+                            Kind.PEER_UNREACHABLE,
+                            Kind.ROUTES_DIFFER,
+                            Kind.ONLY_MEMBER)
+                    .map(Kind::text)
+                    .collect(Collectors.toUnmodifiableSet());
 
     private final Edge edge;
     private final NodeEvents events;
@@ -58,14 +84,15 @@ public final class HealthMonitor {
 
     private final ProblemTracker tracker;
     private final TrafficCheck traffic;
-    private final ClusterCheck members;
+    private final ClusterHealth cluster;
+    private final Map<Fallback, Supplier<String>> fallbacks = new ConcurrentHashMap<>();
     private final Path data;
     private final LongSupplier droppedLogLines;
 
-    /** The last findings about disk and certificates, which are repeated between checks. */
+    /** The last findings about certificates, which are repeated between checks. */
     private final List<Finding> slow = new ArrayList<>();
 
-    private final Set<Path> loggedDisks = new HashSet<>();
+    private volatile List<Finding> ofDataDirectory = List.of();
     private long droppedLines;
     private int calls;
 
@@ -87,7 +114,7 @@ public final class HealthMonitor {
             Edge edge,
             ClusterServer raft,
             NodeEvents events,
-            ClusterCheck members,
+            ClusterHealth cluster,
             Path data,
             LongSupplier droppedLogLines) {
         this.edge = edge;
@@ -95,25 +122,57 @@ public final class HealthMonitor {
         this.raft = raft;
         this.tracker = new ProblemTracker(this::publish);
         this.traffic = new TrafficCheck(edge);
-        this.members = members;
+        this.cluster = cluster;
         this.data = data;
         this.droppedLogLines = droppedLogLines;
     }
 
     private void publish(Problem problem, Change change) {
         events.bus().publish(problem.alert(Units.label(change)));
+        if (LOGGED.contains(problem.kind()) && change == Change.STARTED) {
+            LOG.warn("{} {}", problem.message(), problem.hint());
+        } else if (LOGGED.contains(problem.kind()) && change == Change.ENDED) {
+            LOG.info("the problem {} is over", problem.id());
+        }
     }
 
-    /** Runs all checks. To be called every second, on the event bus thread. */
-    public void check(long nowNanos) {
+    /** Returns the checks of this node's threads and of the cluster. */
+    public ClusterHealth cluster() {
+        return cluster;
+    }
+
+    /**
+     * Reports a fallback as a problem while it is in use.
+     *
+     * @param cause returns why the node has fallen back, or "" if it has not. It is called once a
+     *     second and must not block
+     */
+    public void watch(Fallback fallback, Supplier<String> cause) {
+        fallbacks.put(fallback, cause);
+    }
+
+    /** Checks that the data directory is writable and has space. This may wait for the disk. */
+    public void checkDataDirectory() {
+        List<Finding> found = new ArrayList<>();
+        disk(found);
+        ofDataDirectory = found;
+    }
+
+    /** Runs all checks that need no disk. One thread calls this once a second. */
+    public void check() {
         List<Finding> findings = new ArrayList<>();
         Set<String> ended = new HashSet<>();
+        cluster.check(findings);
         traffic.run(findings, ended);
-        var absent = new ClusterCheck.Absent(events.projection().unreachable(), raft.rejections());
-        members.run(findings, raft.status(), absent, nowNanos);
+        fallbacks.forEach((fallback, source) -> {
+            String cause = source.get();
+            if (!cause.isEmpty()) {
+                findings.add(fallback.finding(raft.status().node(), cause));
+            }
+        });
         resources(findings);
         configuration(findings, ended);
-        tracker.update(findings, ended, System.currentTimeMillis());
+        tracker.update(findings, ended, cluster.uptimeMillis(), System.currentTimeMillis());
         events.archive().problems(problems().stream().map(each -> each.alert("changed")).toList());
     }
 
@@ -161,22 +220,31 @@ public final class HealthMonitor {
     private void resources(List<Finding> findings) {
         if (calls++ % PERIOD == 0) {
             slow.clear();
-            disk(slow);
+            edge.pingLoops();
             edge.checkDisks();
 
             certificates(edge, raft.security())
                     .forEach((name, each) -> certificate(slow, name, each, Instant.now()));
         }
         findings.addAll(slow);
+        findings.addAll(ofDataDirectory);
+        for (Path file : edge.stalledDisks()) {
+            String message =
+                    "The disk with %s on n%d hangs, so new responses are not stored there."
+                            .formatted(file, raft.status().node());
+            findings.add(
+                    Kind.DISK_STALLED.about(
+                            file.toString(),
+                            message,
+                            "Check that disk with dmesg, and whether a backup has frozen it."));
+        }
         edge.diskFailures().forEach((file, reason) -> findings.add(diskFailed(file, reason)));
         accessLog(findings, droppedLogLines.getAsLong());
     }
 
-    private Finding diskFailed(Path file, String reason) {
+    private static Finding diskFailed(Path file, String reason) {
         String message = file + " is not used: " + reason + ".";
-        if (loggedDisks.add(file)) {
-            LOG.warn("{}", message);
-        }
+
         String hint =
                 "Mount, repair or replace the disk, or free space on it. Then restart neurod.";
         return Kind.DISK_FAILED.about(file.toString(), message, hint);

@@ -44,6 +44,7 @@ final class ProblemTracker {
     private static final class Entry {
         private Finding finding;
         private final long firstMillis;
+        private final long sinceMillis;
         private long lastMillis;
         private long count;
         private long reportedMillis;
@@ -51,7 +52,8 @@ final class ProblemTracker {
         /** As last reported; null before the problem starts. */
         private @Nullable Problem reported;
 
-        Entry(Finding finding, long nowMillis) {
+        Entry(Finding finding, long nowMillis, long sinceMillis) {
+            this.sinceMillis = sinceMillis;
             this.finding = finding;
             this.firstMillis = nowMillis;
         }
@@ -61,7 +63,7 @@ final class ProblemTracker {
                     finding.id(),
                     finding.severity(),
                     finding.subject(),
-                    firstMillis,
+                    sinceMillis,
                     Math.max(1, count),
                     finding.message(),
                     finding.hint());
@@ -81,12 +83,14 @@ final class ProblemTracker {
      * Uses what all checks have found now. To be called every second.
      *
      * @param ended the ids of problems that are over for sure
+     * @param nowMillis a monotonic time, for durations
+     * @param wallMillis the time since 1970, which operators see as the start of a new problem
      */
-    void update(List<Finding> findings, Set<String> ended, long nowMillis) {
+    void update(List<Finding> findings, Set<String> ended, long nowMillis, long wallMillis) {
         for (Finding finding : findings) {
             Entry entry = entries.get(finding.id());
             if (entry == null && entries.size() < MAX_PROBLEMS) {
-                entry = new Entry(finding, nowMillis);
+                entry = new Entry(finding, nowMillis, wallMillis);
                 entries.put(finding.id(), entry);
             }
             if (entry != null) {
@@ -98,7 +102,7 @@ final class ProblemTracker {
         List<Problem> current = new ArrayList<>();
         for (Iterator<Entry> each = entries.values().iterator(); each.hasNext(); ) {
             Entry entry = each.next();
-            long absentMillis = Math.abs(nowMillis - entry.lastMillis);
+            long absentMillis = nowMillis - entry.lastMillis;
             boolean isOver = entry.reported == null || ended.contains(entry.finding.id());
             if (isOver ? absentMillis > 0 : absentMillis >= CALM_MILLIS) {
                 each.remove();

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.join;
 
+import io.neurocache.base.Heartbeat;
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
@@ -69,6 +70,8 @@ public final class Joiner implements AutoCloseable {
     final SecureRandom random = new SecureRandom();
 
     private final Thread thread = Thread.ofVirtual().name("joiner").unstarted(this::run);
+    private final Heartbeat heartbeat =
+            new Heartbeat("joiner", Heartbeat.Role.BACKGROUND, /* patienceSeconds= */ 600);
     private volatile Identity identity;
     private volatile Map<Long, Cluster> otherClusters = Map.of();
     private Runnable onSwitch = () -> {};
@@ -154,6 +157,11 @@ public final class Joiner implements AutoCloseable {
         }
     }
 
+    /** Returns the heartbeat of the "joiner" thread. */
+    public Heartbeat heartbeat() {
+        return heartbeat;
+    }
+
     private void run() {
         try {
             while (!isSwitching() && runOnce()) {
@@ -166,6 +174,7 @@ public final class Joiner implements AutoCloseable {
 
     /** Returns false if the node cannot be a member again without an operator. */
     private boolean runOnce() {
+        heartbeat.beat();
         try {
             try {
                 if (isWaiting()) {
@@ -187,6 +196,8 @@ public final class Joiner implements AutoCloseable {
             report(String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             LOG.error("internal error while joining, retrying", e);
+        } finally {
+            heartbeat.rest();
         }
         return true;
     }

@@ -456,6 +456,10 @@ final class Metrics {
                 "Problems that the node reports. Without any, 0 for each severity.",
                 Sample::problemSeries);
         node.gauge(
+                "heartbeat_age_seconds{thread}",
+                "For how long a thread has had work without making progress.",
+                s -> s.health.cluster().heartbeatAges());
+        node.gauge(
                 "storage_bytes{state}",
                 "Space of the slab, used and free.",
                 s -> Map.of("used", s.slab.usedBytes(), "free", s.slab.freeBytes()));

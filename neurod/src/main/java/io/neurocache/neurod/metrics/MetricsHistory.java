@@ -72,7 +72,7 @@ public final class MetricsHistory {
     private static final int MAX_OTHER_NODES = 8;
     private static final int VERSION = 2;
     private static final int MAX_STEP_SECONDS = 86_400;
-    private static final int SAVE_SECONDS = 60;
+
     private static final long DEFAULT_MILLIS = 900_000;
     private static final long KIB = 1024;
     private static final int MAX_FILE_BYTES = 16 << 20;
@@ -87,7 +87,7 @@ public final class MetricsHistory {
 
     private final Map<Integer, ObjectNode> lastStats = new TreeMap<>();
 
-    private long savedMinute;
+    private volatile String failure = "";
 
     /** The origin that each group of columns belongs to; empty if it is free. */
     private final List<String> origins = new ArrayList<>(Collections.nCopies(MAX_ORIGINS, ""));
@@ -121,7 +121,7 @@ public final class MetricsHistory {
     }
 
     /**
-     * Adds a second. To be called by one thread. Once a minute it saves the history.
+     * Adds a second. To be called by one thread.
      *
      * @param now this node's numbers since its start
      * @param byOrigin those of its origins
@@ -145,10 +145,6 @@ public final class MetricsHistory {
                 add(other, second, columns(stats), calls);
             }
         });
-        if (second / SAVE_SECONDS != savedMinute) {
-            savedMinute = second / SAVE_SECONDS;
-            save();
-        }
     }
 
     /** Returns the numbers in a node's /metrics.json in the order of {@link #COLUMNS}. */
@@ -324,9 +320,16 @@ public final class MetricsHistory {
     public void save() {
         try {
             AtomicFiles.writePublic(file, encoded());
+            failure = "";
         } catch (IOException e) {
+            failure = e.toString();
             LOG.warn("cannot save the metrics history: {}", e.toString());
         }
+    }
+
+    /** Returns why the last {@link #save} failed, or "" if it succeeded. */
+    public String failure() {
+        return failure;
     }
 
     private synchronized byte[] encoded() throws IOException {

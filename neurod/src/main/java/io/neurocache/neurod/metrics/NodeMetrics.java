@@ -10,7 +10,7 @@ import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.neurod.acme.CertificateManager;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.eviction.EvictionManager;
-import io.neurocache.neurod.health.ClusterCheck;
+import io.neurocache.neurod.health.ClusterHealth;
 import io.neurocache.neurod.health.HealthMonitor;
 import io.neurocache.neurod.models.Models;
 import io.neurocache.neurod.prediction.PredictionService;
@@ -56,12 +56,12 @@ public final class NodeMetrics implements AutoCloseable {
             LongSupplier droppedLogLines) {}
 
     /** Creates the collector. The node's uptime starts here. */
-    public NodeMetrics(Parts parts, boolean expectsPeers, Path data) {
+    public NodeMetrics(Parts parts, ClusterHealth cluster, Path data) {
         this.parts = parts;
-        ClusterCheck members = new ClusterCheck(parts.cluster, expectsPeers);
+
         this.health =
                 new HealthMonitor(
-                        parts.edge, parts.raft, parts.events, members, data, parts.droppedLogLines);
+                        parts.edge, parts.raft, parts.events, cluster, data, parts.droppedLogLines);
         this.history =
                 new MetricsHistory(data.resolve("metrics-history"), parts.raft.status().node());
     }
@@ -79,13 +79,13 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /**
-     * Checks the health of the node, adds to the history and returns the object of /metrics.json.
-     * To be called every second, on the event bus thread. Without readers, requests or new
-     * problems, the object may be a few seconds old.
+     * Adds to the history and returns the object of /metrics.json. To be called every second, on
+     * the event bus thread. Without readers, requests or new problems, the object may be a few
+     * seconds old.
      */
     public ObjectNode sample() {
         long now = System.nanoTime();
-        health.check(now);
+
         parts.traffic.advance(now);
         List<Object> activity =
                 List.of(

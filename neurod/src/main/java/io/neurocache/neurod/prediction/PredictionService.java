@@ -1,5 +1,6 @@
 package io.neurocache.neurod.prediction;
 
+import io.neurocache.base.Heartbeat;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.cluster.server.ClusterAccess;
@@ -59,6 +60,8 @@ public final class PredictionService implements AutoCloseable {
     private volatile @Nullable EvictionAdvisor advisor;
     private volatile boolean isClosed;
     private final AtomicLong failures = new AtomicLong();
+    private final Heartbeat heartbeat =
+            new Heartbeat("predict", Heartbeat.Role.BACKGROUND, /* patienceSeconds= */ 45);
 
     // Confined to the thread.
     private @Nullable EdgeWarmer warmer;
@@ -93,6 +96,7 @@ public final class PredictionService implements AutoCloseable {
             try {
                 runOnce();
             } catch (RuntimeException | Error e) {
+                heartbeat.rest();
                 warmer = null;
                 long nanos = requests.nanos();
                 if (failures.incrementAndGet() == 1 || nanos - loggedNanos >= LOG_PAUSE_NANOS) {
@@ -110,6 +114,7 @@ public final class PredictionService implements AutoCloseable {
             requests.sleep(Long.MAX_VALUE);
             return;
         }
+        heartbeat.beat();
         EdgeWarmer current =
                 warmer == null ? new EdgeWarmer(edge, requests, agent, listener) : warmer;
         warmer = current;
@@ -122,11 +127,17 @@ public final class PredictionService implements AutoCloseable {
         for (int i = 0; i < MAX_TASKS && !tasks.isEmpty(); i++) {
             tasks.remove().accept(current);
         }
+        heartbeat.rest();
         if (isActive) {
             LockSupport.parkNanos(current.hasBacklog() ? BACKLOG_NANOS : BATCH_NANOS);
         } else {
             requests.sleep(current.nanosToTimer());
         }
+    }
+
+    /** Returns the heartbeat of the "predict" thread. */
+    public Heartbeat heartbeat() {
+        return heartbeat;
     }
 
     /** Lets the agent judge objects near eviction from now on. */

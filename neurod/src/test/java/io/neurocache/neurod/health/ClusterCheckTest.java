@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class ClusterCheckTest {
@@ -25,14 +26,23 @@ class ClusterCheckTest {
 
     private static List<Finding> findings(
             NodeStatus status, boolean expectsPeers, List<Integer> down) {
-        return findings(status, expectsPeers, new ClusterCheck.Absent(down, Map.of()));
+        return findings(status, expectsPeers, down, Map.of());
     }
 
     private static List<Finding> findings(
-            NodeStatus status, boolean expectsPeers, ClusterCheck.Absent absent) {
+            NodeStatus status,
+            boolean expectsPeers,
+            List<Integer> down,
+            Map<Integer, String> rejections) {
+        List<PeerWatch.View> others =
+                down.stream()
+                        .map(id ->
+                                new PeerWatch.View(
+                                        id, PeerWatch.State.DOWN, "", "", OptionalLong.empty()))
+                        .toList();
         List<Finding> findings = new ArrayList<>();
         new ClusterCheck(new StandaloneCluster((_, _) -> 0, 0), expectsPeers)
-                .run(findings, status, absent, 0);
+                .run(findings, status, others, rejections, 0);
         return findings;
     }
 
@@ -90,8 +100,9 @@ class ClusterCheckTest {
     /** Starting it would not help: it is running. */
     @Test
     void aRejectedMemberIsNotCalledDown() {
-        var absent = new ClusterCheck.Absent(List.of(1, 3), Map.of(3, "it lost its data"));
-        List<Finding> found = findings(leaderOf(), false, absent);
+
+        List<Finding> found =
+                findings(leaderOf(), false, List.of(1, 3), Map.of(3, "it lost its data"));
         assertEquals(
                 List.of("node-down:n1", "node-rejected:n3"),
                 found.stream().map(Finding::id).toList());

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.neurod.health.Finding.Kind;
@@ -19,7 +20,7 @@ class ProblemTrackerTest {
     private long second;
 
     private void update(Finding... findings) {
-        tracker.update(List.of(findings), Set.of(), ++second * 1_000);
+        tracker.update(List.of(findings), Set.of(), ++second * 1_000, second * 1_000);
     }
 
     private static Finding origin(int errors, String message) {
@@ -63,7 +64,8 @@ class ProblemTrackerTest {
     void aProblemThatIsOverForSureEndsAtOnce() {
         update(origin(1, "a"));
         update(origin(1, "a"));
-        tracker.update(List.of(), Set.of("origin-failing:" + ORIGIN), ++second * 1_000);
+        tracker.update(
+                List.of(), Set.of("origin-failing:" + ORIGIN), ++second * 1_000, second * 1_000);
         assertEquals(List.of(), tracker.problems());
         assertEquals("ENDED origin-failing:" + ORIGIN + " 2", reports.getLast());
     }
@@ -93,5 +95,16 @@ class ProblemTrackerTest {
         assertEquals(
                 List.of("visitor-errors", "access-log-dropping"),
                 tracker.problems().stream().map(Problem::id).toList());
+    }
+
+    @Test
+    void aStepOfTheWallClockNeitherStartsNorEndsAProblem() {
+        List<Finding> found = List.of(Kind.NO_LEADER.of("", ""));
+        tracker.update(found, Set.of(), 0, 0);
+        tracker.update(found, Set.of(), 1_000, 3_600_000);
+        assertThat(reports).isEmpty();
+        tracker.update(found, Set.of(), 3_000, 3_602_000);
+        tracker.update(List.of(), Set.of(), 4_000, 0);
+        assertThat(reports).containsExactly("STARTED no-leader 1");
     }
 }

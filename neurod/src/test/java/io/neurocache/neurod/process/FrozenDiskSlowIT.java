@@ -2,18 +2,21 @@ package io.neurocache.neurod.process;
 
 import static io.neurocache.neurod.process.StartFailuresIT.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.edge.testing.TaggedOrigin;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose slab is on a file system that blocks every write. */
+/** Nodes whose slab or data directory is on a file system that blocks every write. */
 class FrozenDiskSlowIT {
     @TempDir Path folder;
 
@@ -56,6 +59,61 @@ class FrozenDiskSlowIT {
             }
             assertNotEquals(old, get(node, "purged"));
             node.stop();
+        } finally {
+            StartFailuresIT.unmount(disk);
+        }
+    }
+
+    @Test
+    void aFrozenLeaderSaysSoAndIsFencedOnlyByForce() throws Exception {
+        String image = folder.resolve("image").toString();
+        Path disk = Files.createDirectory(folder.resolve("node-1"));
+        assumeTrue(
+                run("mkfs.ext4", "-q", image, "1g")
+                        && run("mount", "-o", "loop", image, disk.toString()),
+                "mounting a file system is not allowed here");
+        Files.delete(disk.resolve("lost+found"));
+        try (TaggedOrigin origin = TaggedOrigin.start();
+                NeurodCluster cluster =
+                        NeurodCluster.start(
+                                folder,
+                                3,
+                                "--origins",
+                                NeurodProcess.origins(folder, origin.origin().address())
+                                        .toString());
+                RaftClient client = cluster.clientOf(1, Duration.ofSeconds(30))) {
+            NeurodProcess frozen = cluster.node(0);
+            if (cluster.awaitLeader() != 0) {
+                client.transferLeader(1);
+            }
+            String old = get(frozen, "page");
+            String purge = "{\"keys\":[\"page\"]}";
+            assertTrue(run("fsfreeze", "-f", disk.toString()));
+            try {
+                frozen.awaitText("/health", "\"raft\":\"stalled\"");
+                frozen.awaitText("/metrics", "kind=\"disk-stalled\"");
+                frozen.await(
+                        () -> frozen.log().contains("does not complete writes"),
+                        "the log names the disk");
+                assertEquals(503, frozen.post("/purge", purge).statusCode());
+                assertEquals(old, get(frozen, "page"));
+                cluster.await(() -> cluster.leader() > 0, () -> "another node leads");
+                assertThatThrownBy(() -> client.fence(1, false))
+                        .hasMessageContaining("still responds");
+
+                client.fence(1, true);
+                cluster.node(1)
+                        .post("/purge", purge)
+                        .headers()
+                        .firstValue("Location")
+                        .ifPresent(cluster.node(1)::awaitConfirmed);
+                assertNotEquals(old, get(frozen, "page"));
+                assertEquals(503, frozen.get("/health").statusCode());
+            } finally {
+                assertTrue(run("fsfreeze", "-u", disk.toString()));
+            }
+            frozen.await(() -> NeurodCluster.isHealthy(frozen), "the node rejoins");
+            frozen.stop();
         } finally {
             StartFailuresIT.unmount(disk);
         }

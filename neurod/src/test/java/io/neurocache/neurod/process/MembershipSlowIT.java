@@ -45,8 +45,8 @@ class MembershipSlowIT {
             // Two of three nodes are down. The only voter keeps working.
             cluster.node(1).kill();
             cluster.node(2).kill();
-            client.fence(2);
-            client.fence(3);
+            client.fence(2, false);
+            client.fence(3, false);
             assertEquals(List.of(), purge(client, "b").pending());
             client.put(name("k"), name("v"));
         }

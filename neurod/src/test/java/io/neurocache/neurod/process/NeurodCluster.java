@@ -330,11 +330,13 @@ final class NeurodCluster implements AutoCloseable {
         return logs.toString();
     }
 
-    /** Returns whether a node is ready and knows a leader. */
+    /** Returns whether a node is ready, knows a leader and holds a lease. */
     static boolean isHealthy(NeurodProcess node) {
         return request(() -> {
             HttpResponse<byte[]> health = node.get("/health");
-            return new String(health.body(), UTF_8).contains("no leader") ? 0 : health.statusCode();
+            return new String(health.body(), UTF_8).contains("\"raft\":\"ok\"")
+                    ? health.statusCode()
+                    : 0;
         })
                 == 200;
     }

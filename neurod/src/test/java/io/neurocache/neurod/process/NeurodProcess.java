@@ -317,6 +317,13 @@ final class NeurodProcess implements AutoCloseable {
         return Long.parseLong(number.group(1));
     }
 
+    /** Waits until the response to a GET request contains a text, or fails with the log. */
+    void awaitText(String path, String text) {
+        await(
+                () -> new String(assertDoesNotThrow(() -> get(path)).body(), UTF_8).contains(text),
+                path + " contains " + text);
+    }
+
     /** Waits until a metric has this value, or fails with the log. */
     void awaitMetric(String name, long value) {
         await(() -> has(name, value), name + " is " + value);

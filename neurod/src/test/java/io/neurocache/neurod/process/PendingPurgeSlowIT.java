@@ -64,7 +64,7 @@ class PendingPurgeSlowIT {
             cluster.node(away).kill();
             String dead = assertPending(purge(leader), away + 1);
             leader.awaitMetric("unconfirmed_purge_nodes", 1);
-            client.fence(away + 1);
+            client.fence(away + 1, false);
             leader.awaitConfirmed(dead);
             leader.awaitMetric("unconfirmed_purge_nodes", 0);
 

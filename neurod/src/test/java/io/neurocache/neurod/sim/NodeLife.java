@@ -78,15 +78,15 @@ final class NodeLife implements Edges {
 
     private NodeLife(
             ServerLife life,
-            long seed,
+            NodePlan plan,
             Path directory,
             Map<String, Long> counts,
             boolean hasMembers) {
         this.directory = directory;
         this.life = life;
         this.counts = counts;
-        plan = isLarge() ? NodePlan.large(seed) : NodePlan.of(seed);
-        random = SimRandom.of(seed, STREAM);
+        this.plan = plan;
+        random = SimRandom.of(plan.seed(), STREAM);
         origin = new Origin(plan.pages(), plan.hasFilms());
         traffic = new Traffic(this);
         zones = new SimZones(this);
@@ -116,7 +116,7 @@ final class NodeLife implements Edges {
                 seed,
                 nodes - 3,
                 directory,
-                life -> new NodeLife(life, seed, directory, counts, false));
+                life -> new NodeLife(life, NodePlan.large(seed), directory, counts, false));
         return counts;
     }
 
@@ -127,7 +127,13 @@ final class NodeLife implements Edges {
             try {
                 return ServerLife.live(
                         seed,
-                        life -> new NodeLife(life, seed, slabs, new TreeMap<>(), hasMembers),
+                        life ->
+                                new NodeLife(
+                                        life,
+                                        NodePlan.of(seed),
+                                        slabs,
+                                        new TreeMap<>(),
+                                        hasMembers),
                         tracer);
             } finally {
                 ServerLife.delete(slabs);
@@ -135,6 +141,13 @@ final class NodeLife implements Edges {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Creates nodes without faults or clients, for a test that adds its own. */
+    static NodeLife calm(ServerLife life, long seed, Path directory) {
+        NodeLife nodes = new NodeLife(life, NodePlan.calm(seed), directory, new TreeMap<>(), false);
+        nodes.isCalm = true;
+        return nodes;
     }
 
     static void unchecked(FileWork work) {

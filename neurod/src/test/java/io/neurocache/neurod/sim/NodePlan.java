@@ -140,6 +140,31 @@ record NodePlan(
                 3);
     }
 
+    /**
+     * Returns a plan without faults of its own, in which a partitioned node keeps serving as it
+     * does by default.
+     */
+    static NodePlan calm(long seed) {
+        return new NodePlan(
+                seed,
+                Focus.PROCESSES,
+                new Edges.Tuning(1_000, 0, PurgeHistory.MAX_BYTES, 1, 0),
+                HOUR_MILLIS,
+                RaftCluster.MAX_TRACKED_NAMES,
+                1,
+                8,
+                1,
+                10,
+                1_000,
+                1_000,
+                20,
+                500,
+                0,
+                0,
+                0,
+                1);
+    }
+
     /** Returns whether some pages are stored in slices, as in a quarter of the runs. */
     boolean hasFilms() {
         return (seed & 5) == 4;

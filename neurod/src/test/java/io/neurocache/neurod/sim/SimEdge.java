@@ -1,7 +1,7 @@
 package io.neurocache.neurod.sim;
 
 import io.neurocache.cluster.server.CacheListener;
-import io.neurocache.cluster.server.ClusterAccess;
+import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.cluster.sim.SimHost;
 import io.neurocache.cluster.sim.World;
 import io.neurocache.edge.EdgeConfig;
@@ -27,6 +27,9 @@ import io.neurocache.neurod.cluster.CatalogReporter;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
+import io.neurocache.neurod.health.ClusterHealth;
+import io.neurocache.neurod.health.Probe;
+import io.neurocache.neurod.health.SimulatedWatchdog;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
@@ -67,6 +70,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     private final SlabDisk disk;
     private final List<SimLoop> loops = new ArrayList<>();
     private final SimLoop main;
+    private final ClusterServer server;
     private final RaftCluster cluster;
     private final EdgeCore core;
     private final EdgeMembership membership;
@@ -82,7 +86,8 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     /** Unwinds a stalled thread whose process has ended. */
     private static final class Killed extends Error {}
 
-    SimEdge(NodeLife life, int id, ClusterAccess server, SlabDisk disk) throws IOException {
+    SimEdge(NodeLife life, int id, ClusterServer server, SlabDisk disk) throws IOException {
+        this.server = server;
         this.life = life;
         this.id = id;
         this.world = life.world();
@@ -219,6 +224,17 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
 
     CacheListener listener() {
         return listener;
+    }
+
+    ClusterServer server() {
+        return server;
+    }
+
+    /** Starts the health checks of production on a simulated thread. */
+    SimulatedWatchdog startWatchdog(Probe.Sender probes) {
+        return new SimulatedWatchdog(
+                new ClusterHealth(server, cluster, membership, probes, this, true),
+                worker("watchdog"));
     }
 
     EdgeCore core() {

@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
 /**
  * Records what this node sees, and returns what all nodes have seen.
  *
- * <p>{@link #problems} and {@link #tick} are confined to the event bus thread. The rest is safe
- * from any thread.
+ * <p>{@link #problems} and {@link #tick} are each confined to one thread. The rest is safe from any
+ * thread.
  */
 public final class EventArchive {
     public static final int MAX_CHARS = 200;
@@ -136,10 +136,10 @@ public final class EventArchive {
         open.keySet().removeAll(over.keySet());
     }
 
-    /** Saves the reports, and returns the recent entries that have changed, the oldest first. */
+    /** Returns the recent entries that have changed, the oldest first. */
     public List<Archived> tick() {
         long now = clock.millis();
-        store.save();
+
         // Time alone ends the incidents of a node that is gone, and expires entries.
         if (store.changes() == mergedChanges
                 && now / CONFIRM_MILLIS == mergedMillis / CONFIRM_MILLIS) {

@@ -58,7 +58,7 @@ public final class ReportStore {
     private long changes;
     private int lines;
     private boolean needsRewrite;
-    private boolean hasWarned;
+    private volatile String failure = "";
 
     /** Reads the reports of earlier processes, except for damaged ones. */
     ReportStore(Path directory, int self) throws IOException {
@@ -150,6 +150,11 @@ public final class ReportStore {
         byKind.values().forEach(reports -> reports.removeIf(each -> each.entry().until() < oldest));
     }
 
+    /** Returns why the last {@link #save} failed, or "" if it succeeded. */
+    public String failure() {
+        return failure;
+    }
+
     /** Writes what has changed. After a failure, the next call writes everything. */
     public void save() {
         List<Report> due;
@@ -173,12 +178,12 @@ public final class ReportStore {
                 Files.write(file, out.toByteArray(), StandardOpenOption.APPEND);
             }
             lines = (isAll ? 0 : lines) + due.size();
-            hasWarned = false;
+            failure = "";
         } catch (IOException e) {
-            if (!hasWarned) {
+            if (failure.isEmpty()) {
                 LOG.warn("cannot write the event archive, keeping it in memory: {}", e.toString());
             }
-            hasWarned = true;
+            failure = e.toString();
             synchronized (this) {
                 needsRewrite = true;
             }

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.events.journal;
 
 import io.netty.buffer.Unpooled;
+import io.neurocache.base.Heartbeat;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
@@ -67,6 +68,8 @@ public final class EventBus implements EventLog {
     private final LongAdder dropped = new LongAdder();
     private final Queue<LiveReader> readers = new ConcurrentLinkedQueue<>();
     private final Outbox outbox = new Outbox();
+    private final Heartbeat heartbeat =
+            new Heartbeat("wire", Heartbeat.Role.BACKGROUND, /* patienceSeconds= */ 15);
     private @Nullable Thread thread;
     private volatile boolean isStopping;
     private volatile boolean isClosed;
@@ -109,6 +112,11 @@ public final class EventBus implements EventLog {
             outbox.add(line);
         }
         projection.apply(event);
+    }
+
+    /** Returns the heartbeat of the "wire" thread. */
+    public Heartbeat heartbeat() {
+        return heartbeat;
     }
 
     public long dropped() {
@@ -194,7 +202,7 @@ public final class EventBus implements EventLog {
 
     // The event bus thread.
 
-    // Top of the thread: an error here must not end health checks and notifications.
+    // Top of the thread: an error here must not end events and notifications.
     @SuppressWarnings("CatchingUnchecked")
     private void run(LongConsumer ticker) {
         Level level = Level.ERROR;
@@ -212,6 +220,7 @@ public final class EventBus implements EventLog {
     }
 
     private void runOnce(LongConsumer ticker) throws InterruptedException {
+        heartbeat.beat();
         long wait = readers.isEmpty() ? 5 * TICK_NANOS : TICK_NANOS;
         Event first = queue.poll(wait, TimeUnit.NANOSECONDS);
         long now = nanoClock.getAsLong();

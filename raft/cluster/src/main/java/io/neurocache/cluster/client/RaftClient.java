@@ -111,9 +111,13 @@ public final class RaftClient implements AutoCloseable {
         call(Reply.Written.class, id -> new ServerRequest.Finalize(id, version));
     }
 
-    /** States that a node is dead, so that no purge waits for it. */
-    public void fence(int member) throws IOException {
-        call(Reply.Written.class, id -> new LeaseRequest.Fence(id, member));
+    /**
+     * States that a node is dead, so that no purge waits for it.
+     *
+     * @param force whether to fence a node that still responds, which the leader refuses otherwise
+     */
+    public void fence(int member, boolean force) throws IOException {
+        call(Reply.Written.class, id -> new LeaseRequest.Fence(id, member, force));
     }
 
     /** Drains a member's edge until {@link #undrain}. */

@@ -58,11 +58,22 @@ public sealed interface LeaseRequest extends Request {
         }
     }
 
-    /** Removes the {@link LeaseHolder} of a node that an operator knows to be dead. */
+    /**
+     * Removes the {@link LeaseHolder} of a node that an operator knows to be dead.
+     *
+     * @param force whether to fence the node even if it still responds. The leader does not write
+     *     this field to the log
+     */
     @JsonTypeName("fence")
-    record Fence(long id, int member) implements LeaseRequest, Request.Write {
+    record Fence(long id, int member, @Default boolean force)
+            implements LeaseRequest, Request.Write {
         public Fence {
             Limits.checkMember(member);
+        }
+
+        /** Creates a request that the leader refuses if the node still responds. */
+        public Fence(long id, int member) {
+            this(id, member, false);
         }
     }
 

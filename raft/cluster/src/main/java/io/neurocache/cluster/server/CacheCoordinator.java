@@ -50,7 +50,7 @@ final class CacheCoordinator {
             Duration lease,
             RaftNode node,
             @Nullable CacheListener cache,
-            LeaseStore store,
+            LeaseWriter store,
             LeaderRequests requests,
             long nowNanos) {
         this.node = node;

@@ -28,11 +28,14 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A server of the cluster: a {@link RaftServer} that replicates keys, catalog, purges and edges.
@@ -43,7 +46,9 @@ import org.jspecify.annotations.Nullable;
  * methods are safe from any thread.
  */
 public final class ClusterServer implements ClusterAccess, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterServer.class);
     private static final int SNAPSHOT_MINUTES = 30;
+    private static final int LEASE_CLOSE_SECONDS = 5;
     private static final Reply NOT_RUNNING =
             new Reply.Failed(ErrorCode.NO_LEADER, "this Raft server is not running");
 
@@ -51,6 +56,8 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     private final ReplicatedState state;
     private final RaftServer raft;
     private final LeaseStore leaseStore;
+    private final ExecutorService leaseWorker;
+    private final Vitals vitals;
     private volatile @Nullable RequestHandler handler;
 
     /** Creates a server without starting it. */
@@ -76,6 +83,8 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         this.config = config;
         this.state = state;
         this.raft = new RaftServer(config.server(), environment, state);
+        this.leaseWorker = environment.workers().apply("raft-" + config.server().id() + "-lease");
+        this.vitals = new Vitals(raft.filesHeartbeat());
     }
 
     /**
@@ -85,11 +94,41 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
      */
     public void start(ClusterListener listener, @Nullable CacheListener cache) throws IOException {
         raft.start(driver -> {
+            LeaseWriter leases =
+                    new LeaseWriter(
+                            leaseStore,
+                            this::onLeaseWorker,
+                            task -> {
+                                var _ = raft.execute(() -> driver.execute(task));
+                            });
             RequestHandler created =
-                    new RequestHandler(config, driver, state, listener, cache, leaseStore);
+                    new RequestHandler(config, driver, state, listener, cache, leases, vitals);
             handler = created;
             return created;
         });
+    }
+
+    private void onLeaseWorker(Runnable task) {
+        vitals.lease.expect();
+        leaseWorker.execute(() -> vitals.lease.run(task));
+    }
+
+    /** Returns the signs of life of this server, for a watchdog. */
+    public Vitals vitals() {
+        return vitals;
+    }
+
+    /** Returns the fences that this server has applied. It must have been started. */
+    public Fences fences() {
+        return handler().fences;
+    }
+
+    /**
+     * Returns why the last snapshot could not be written, or "" if it was. The server must have
+     * been started.
+     */
+    public String snapshotFailure() {
+        return handler().driver.snapshots().lastFailure();
     }
 
     RequestHandler handler() {
@@ -115,9 +154,12 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
 
     @Override
     public void sendToLeader(LongFunction<Request> request, Consumer<Reply> callback) {
-        execute(
-                running -> running.sendToLeader(request, callback),
-                () -> callback.accept(NOT_RUNNING));
+        vitals.startWrite(
+                callback,
+                once ->
+                        execute(
+                                running -> running.sendToLeader(request, once),
+                                () -> once.accept(NOT_RUNNING)));
     }
 
     /**
@@ -163,12 +205,21 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     public void sendSideChannel(int to, ByteString body) {
         Check.argument(
                 body.length() <= PeerFrame.MAX_SIDE_CHANNEL_BYTES, "body too long", body.length());
-        execute(running -> running.driver.send(to, new PeerFrame.SideChannel(body)), () -> {});
+        if (!vitals.isLoopStalled()) {
+            execute(running -> running.driver.send(to, new PeerFrame.SideChannel(body)), () -> {});
+        }
     }
 
     @Override
     public void findCacheEntries(List<ByteString> keys, Consumer<List<CacheEntry>> callback) {
-        query(kv -> kv.cacheEntries(keys), List.of(), callback);
+        // Visitors cause these lookups, so they must not pile up behind a stalled loop. Callers
+        // rely on
+        // an empty result only while they hold a lease, which cannot outlast such a long stall.
+        if (vitals.isLoopStalledFor(config.lease())) {
+            callback.accept(List.of());
+        } else {
+            query(kv -> kv.cacheEntries(keys), List.of(), callback);
+        }
     }
 
     @Override
@@ -259,6 +310,21 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     /** Closes all connections, finishes pending writes and closes the files; 15 s each at most. */
     @Override
     public void close() throws IOException {
-        raft.close();
+        try {
+            raft.close();
+        } finally {
+            stopLeaseWorker();
+        }
+    }
+
+    private void stopLeaseWorker() {
+        leaseWorker.shutdown();
+        try {
+            if (!leaseWorker.awaitTermination(LEASE_CLOSE_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("the last lease was not saved, because the disk does not respond");
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lease in a file. It is overwritten in place and never synced, so it costs no wait for the disk,
+ * A lease in a file. It is overwritten in place and never synced, so it rarely waits for the disk,
  * and counts only until the machine reboots.
  */
 final class LeaseFile implements LeaseStore {

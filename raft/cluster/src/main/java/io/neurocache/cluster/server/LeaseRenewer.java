@@ -3,6 +3,7 @@ package io.neurocache.cluster.server;
 import io.neurocache.cluster.protocol.LeaseHolder;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.RaftNode;
@@ -11,6 +12,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +45,7 @@ final class LeaseRenewer {
     private final RaftNode node;
     private final CacheListener cache;
     private final LeaderRequests requests;
-    private final LeaseStore store;
+    private final LeaseWriter store;
     private final long leaseNanos;
 
     /** Purges that covered a stored object here and have not been reported to the leader yet. */
@@ -79,12 +82,15 @@ final class LeaseRenewer {
     private long requestedNanos;
     private boolean isDue = true;
 
+    /** Whether a request is held back until the lease is saved. */
+    private boolean isSaving;
+
     /** Resumes the lease of the last process as one that has ended, until there is a leader. */
     LeaseRenewer(
             RaftNode node,
             CacheListener cache,
             LeaderRequests requests,
-            LeaseStore store,
+            LeaseWriter store,
             long leaseNanos,
             long nowNanos) {
         this.node = node;
@@ -152,7 +158,7 @@ final class LeaseRenewer {
     void run(KvStateMachine kv, long nowNanos) {
         follow(kv, nowNanos);
         long interval = Math.min(MAX_INTERVAL_NANOS, leaseNanos / MIN_RENEWALS_PER_LEASE);
-        if (registering != null || (!isDue && nowNanos - requestedNanos < interval)) {
+        if (isSaving || registering != null || (!isDue && nowNanos - requestedNanos < interval)) {
             return;
         }
         isDue = false;
@@ -236,7 +242,7 @@ final class LeaseRenewer {
         hold(lease.atMost(nowNanos + length, isResumed ? 0 : staleNanos), kv);
         isResumed = false;
         registering = request;
-        requests.send(
+        sendWhenSaved(
                 id ->
                         new LeaseRequest.Register(
                                 id,
@@ -244,10 +250,22 @@ final class LeaseRenewer {
                                 request.holder(),
                                 request.leaseMillis(),
                                 request.staleMillis()),
-                false,
                 nowNanos + REGISTER_TIMEOUT_NANOS,
                 nowNanos,
                 reply -> registered(request, staleNanos, reply));
+    }
+
+    /** Sends a request once the next process of this node would find what the request promises. */
+    private void sendWhenSaved(
+            LongFunction<Request> request,
+            long deadlineNanos,
+            long nowNanos,
+            Consumer<Reply> callback) {
+        isSaving = true;
+        store.afterSaving(() -> {
+            isSaving = false;
+            requests.send(request, false, deadlineNanos, nowNanos, callback);
+        });
     }
 
     private static long padded(long nanos) {
@@ -280,9 +298,8 @@ final class LeaseRenewer {
         long holder = own;
         long applied = kv.appliedIndex();
         save(kv);
-        requests.send(
+        sendWhenSaved(
                 id -> new LeaseRequest.Renew(id, node.id(), holder, applied, found),
-                false,
                 nowNanos + leaseNanos,
                 nowNanos,
                 reply -> {

@@ -47,6 +47,8 @@ final class RequestHandler implements RaftListener {
     final Status status;
     final RequestMetrics metrics = new RequestMetrics();
     final CacheCoordinator caches;
+    final Fences fences;
+    private final Vitals vitals;
     private final ReplicatedState state;
     private final ClusterListener listener;
     private final LeaderRequests leaderRequests;
@@ -64,7 +66,10 @@ final class RequestHandler implements RaftListener {
             ReplicatedState state,
             ClusterListener listener,
             @Nullable CacheListener cache,
-            LeaseStore leaseStore) {
+            LeaseWriter leaseWriter,
+            Vitals vitals) {
+        this.vitals = vitals;
+        this.fences = new Fences(driver);
         this.driver = driver;
         this.state = state;
         this.listener = listener;
@@ -78,7 +83,7 @@ final class RequestHandler implements RaftListener {
                         config.lease(),
                         driver.node(),
                         cache,
-                        leaseStore,
+                        leaseWriter,
                         leaderRequests,
                         driver.nanoTime());
         this.status = new Status(config, driver, state, caches);
@@ -87,6 +92,7 @@ final class RequestHandler implements RaftListener {
             cache.opened(driver.directoryId(), driver.node().lastIndex());
         }
         caches.setStateMachine(state.kv(), driver.nanoTime());
+        fences.holdersChanged(state.kv().edges().holders());
     }
 
     KvStateMachine kv() {
@@ -146,6 +152,7 @@ final class RequestHandler implements RaftListener {
             case Request.ServerWrite _ ->
                     pendingRequest.reject(
                             ErrorCode.UNAUTHORIZED, "only servers may use this operation");
+            case LeaseRequest.Fence fence -> fences.serve(fence, pendingRequest);
             case Request.Write _ -> driver.propose(command, pendingRequest);
             case LeaseRequest.Renew _ ->
                     pendingRequest.reject(ErrorCode.UNAUTHORIZED, "leases are for servers only");
@@ -257,6 +264,7 @@ final class RequestHandler implements RaftListener {
                     pendingRequest.reject(ErrorCode.UNAUTHORIZED, "this edge is another server's");
             case LeaseRequest.Register register when !caches.mayRegister(register) ->
                     pendingRequest.reply(CacheCoordinator.NO_MEMBER);
+            case LeaseRequest.Fence fence -> fences.serve(fence, pendingRequest);
             case Request.Write _ -> driver.propose(command, pendingRequest);
             case LeaseRequest.Renew lease when lease.member() == from -> {
                 Reply rejection = caches.handleLease(lease, driver.nanoTime());
@@ -353,7 +361,9 @@ final class RequestHandler implements RaftListener {
 
     /** Called after each command, with the request of this server that waits for it, or null. */
     void applied(Entry entry, KvResult result, @Nullable PendingRequest own) {
-        if (own != null && !(result.reply() instanceof Reply.Purged)) {
+        if (result.request() instanceof LeaseRequest.Fence fence) {
+            fences.applied(fence.member(), result.reply(), own);
+        } else if (own != null && !(result.reply() instanceof Reply.Purged)) {
             own.reply(result.reply());
         }
         switch (result.request()) {
@@ -362,6 +372,7 @@ final class RequestHandler implements RaftListener {
             case EdgeRequest.Supersede upload -> purged(entry, upload.purge(), result, own);
             case LeaseRequest _ -> {
                 caches.holdersChanged(kv(), driver.nanoTime());
+                fences.holdersChanged(kv().edges().holders());
                 status.refresh(); // A lease may let the node start before the next tick.
             }
             case EdgeRequest.Prefetch prefetch -> caches.prefetch(prefetch);
@@ -389,11 +400,13 @@ final class RequestHandler implements RaftListener {
     @Override
     public void restored() {
         caches.setStateMachine(kv(), driver.nanoTime());
+        fences.holdersChanged(kv().edges().holders());
         listener.membersChanged(status.members());
     }
 
     @Override
     public void ticked(long nowNanos) {
+        vitals.ticked(driver.isDiskHanging());
         caches.tick(nowNanos, this::propose);
         leaderRequests.tick(nowNanos);
         membership.tick(nowNanos);
@@ -429,6 +442,7 @@ final class RequestHandler implements RaftListener {
 
     @Override
     public void membersChanged() {
+        vitals.membersChanged(driver.node().configuration().all());
         listener.membersChanged(status.members());
         caches.edgesChanged(kv());
     }
@@ -441,6 +455,7 @@ final class RequestHandler implements RaftListener {
     @Override
     public void receivedSideChannel(int from, ByteString body) {
         if (!driver.isStopped()) {
+            vitals.received(from);
             listener.receivedSideChannel(from, body);
         }
     }

@@ -116,7 +116,7 @@ class CacheCoordinatorTest {
                 ClusterServerConfig.LEASE,
                 node,
                 cache,
-                new MemoryLeaseStore(),
+                new LeaseWriter(new MemoryLeaseStore(), Runnable::run, Runnable::run),
                 requests(node, nowNanos),
                 nowNanos);
     }

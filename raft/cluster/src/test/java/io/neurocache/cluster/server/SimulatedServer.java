@@ -71,7 +71,7 @@ public final class SimulatedServer {
         Disk disk();
 
         /** Creates a thread for work that may block. */
-        ExecutorService newWorker();
+        ExecutorService newWorker(String name);
 
         /** Returns the time on the server's clock. */
         long nanoTime();
@@ -99,7 +99,7 @@ public final class SimulatedServer {
                                 around::newPort,
                                 Runnable::run,
                                 around.disk(),
-                                _ -> around.newWorker(),
+                                around::newWorker,
                                 around::nanoTime,
                                 around::newRandom,
                                 (future, _) -> around.await(future)),

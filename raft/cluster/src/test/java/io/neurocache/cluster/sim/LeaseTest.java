@@ -284,6 +284,8 @@ class LeaseTest {
     @Test
     void aFencedNodeThatStartsAgainServesNothingOnceItKnowsALeader() {
         int dead = cutOffFollower();
+        cluster.run(0.1); // Until its first lease is saved.
+
         cluster.crash(dead);
         fence(dead);
         cluster.restart(dead);

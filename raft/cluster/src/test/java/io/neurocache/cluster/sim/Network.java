@@ -4,7 +4,9 @@ import io.neurocache.raft.sim.SimRandom;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -23,6 +25,7 @@ public final class Network {
     private final int hosts;
     private final boolean[][] cut;
     private final boolean[] off;
+    private final Set<Integer> blockedPorts = new HashSet<>();
 
     /** By host: accepts a connection, and returns its end there. */
     private final Map<Integer, Function<Integer, @Nullable Socket>> ports = new HashMap<>();
@@ -112,21 +115,31 @@ public final class Network {
 
     /** Sends a datagram, which is lost if the network is cut. */
     public void send(int from, int to, Runnable arrival) {
-        if (reaches(from, to)) {
+        if (hasRoute(from, to)) {
             world.after(delayNanos(from, to), arrival);
         }
     }
 
     boolean reaches(int from, int to) {
+        return hasRoute(from, to) && !blockedPorts.contains(from) && !blockedPorts.contains(to);
+    }
+
+    /** Drops the Raft traffic of a host, as a firewall would, but not that of its edge. */
+    public void blockRaftPort(int host) {
+        blockedPorts.add(host);
+    }
+
+    private boolean hasRoute(int from, int to) {
         return !cut[from][to] && !off[from] && !off[to];
     }
 
-    void cut(int from, int to, boolean isCut) {
+    /** Cuts or repairs one direction of a link. */
+    public void cut(int from, int to, boolean isCut) {
         cut[from][to] = isCut;
     }
 
     /** Cuts a host off from all others, in both directions. */
-    void isolate(int host) {
+    public void isolate(int host) {
         for (int other = 0; other < hosts; other++) {
             cut[host][other] |= other != host;
             cut[other][host] |= other != host;
@@ -139,7 +152,8 @@ public final class Network {
     }
 
     /** Ends all cuts. */
-    void heal() {
+    public void heal() {
+        blockedPorts.clear();
         for (boolean[] row : cut) {
             Arrays.fill(row, false);
         }

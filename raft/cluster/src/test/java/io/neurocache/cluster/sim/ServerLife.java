@@ -135,6 +135,18 @@ public final class ServerLife implements AutoCloseable {
         }
     }
 
+    /**
+     * Starts three voters with the limits of production and no faults, and runs until each has a
+     * lease. The caller closes the result.
+     */
+    public static ServerLife startCalm(
+            long seed, Path directory, Function<ServerLife, Edges> newEdges) {
+        ServerLife life = new ServerLife(ServerPlan.calm(seed), directory, newEdges, null);
+        life.hosts.forEach(SimHost::start);
+        life.awaitLeases();
+        return life;
+    }
+
     private void liveWithLearners() {
         for (int one = 1; one <= maxId(); one++) {
             for (int other = 1; other < one; other++) {
@@ -258,7 +270,8 @@ public final class ServerLife implements AutoCloseable {
                 result == LinearizabilityChecker.Result.LINEARIZABLE);
     }
 
-    void runFor(int seconds) {
+    /** Lets virtual time pass. */
+    public void runFor(int seconds) {
         long end = world.nowNanos() + seconds * World.SECOND;
         while (world.nowNanos() < end) {
             world.step();
@@ -359,7 +372,7 @@ public final class ServerLife implements AutoCloseable {
         return messageFaults;
     }
 
-    Edges edges() {
+    public Edges edges() {
         return edges;
     }
 
@@ -405,7 +418,7 @@ public final class ServerLife implements AutoCloseable {
     }
 
     /** Returns the leader with the highest term, or 0. */
-    int leader() {
+    public int leader() {
         int leader = 0;
         long term = 0;
         for (SimHost host : hosts) {

@@ -52,6 +52,8 @@ public final class SimHost implements ClusterListener {
     private long pausedUntil;
     private int diskMicros;
     private boolean hasLostDisk;
+    private boolean isDiskHanging;
+    private boolean isLoopStuck;
     private boolean isInTrouble;
     private boolean isKeptDown;
     private boolean failsAtNextLeader;
@@ -194,6 +196,32 @@ public final class SimHost implements ClusterListener {
         pausedUntil = world.nowNanos() + nanos;
     }
 
+    /** Makes all writes of the server wait until {@link #heal}, as on a frozen file system. */
+    public void hangDisk() {
+        isDiskHanging = true;
+    }
+
+    boolean isDiskHanging() {
+        return isDiskHanging;
+    }
+
+    /** Stops the server's event loop until {@link #heal}, while its other threads keep running. */
+    public void blockLoop() {
+        isLoopStuck = true;
+    }
+
+    boolean isLoopStuck() {
+        return isLoopStuck;
+    }
+
+    /**
+     * Returns whether saving a lease takes as long as a sync. Otherwise it only reaches the page
+     * cache, which takes no time.
+     */
+    boolean savesLeasesSlowly() {
+        return plan.isCalm() || plan.seed() % 11 == 2;
+    }
+
     int wakeUpNanos() {
         return 50_000;
     }
@@ -229,7 +257,9 @@ public final class SimHost implements ClusterListener {
     }
 
     /** Ends all troubles of this host, and starts its server. */
-    void heal() {
+    public void heal() {
+        isDiskHanging = false;
+        isLoopStuck = false;
         failsAtNextLeader = false;
         isInTrouble = false;
         disk.endAfter(0);
@@ -317,7 +347,7 @@ public final class SimHost implements ClusterListener {
     }
 
     /** Kills the process. The kernel notifies the other ends of its connections. */
-    void kill() {
+    public void kill() {
         SimProcess killed = process;
         SimulatedServer of = server;
         process = null;
@@ -356,7 +386,7 @@ public final class SimHost implements ClusterListener {
     }
 
     /** Ends everything on the host at once. Other hosts do not notice until they send something. */
-    void losePower() {
+    public void losePower() {
         network.power(id, false);
         kill();
         disk.losePower();
@@ -477,7 +507,7 @@ public final class SimHost implements ClusterListener {
     }
 
     /** Returns the lease, stops with or without the leader's reply, and starts again. */
-    void restartGracefully() {
+    public void restartGracefully() {
         SimulatedServer of = server;
         if (of != null) {
             run(() -> {

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimProcess implements SimulatedServer.Surroundings {
     private static final int MAX_AWAITED_TURNS = 100_000;
+    private static final long HANG_POLL_NANOS = 100 * World.MILLI;
     private static final long MAX_IDLE_NANOS = 600 * World.SECOND;
 
     private final SimHost host;
@@ -113,6 +114,10 @@ final class SimProcess implements SimulatedServer.Surroundings {
             turn.ring(host.awakeNanos(0));
             return;
         }
+        if (host.isLoopStuck()) {
+            turn.ring(host.awakeNanos(HANG_POLL_NANOS));
+            return;
+        }
         loop.runNow();
         turned();
     }
@@ -156,6 +161,8 @@ final class SimProcess implements SimulatedServer.Surroundings {
         }
         if (host.isPaused()) {
             write.ring(host.awakeNanos(0));
+        } else if (host.isDiskHanging()) {
+            write.ring(host.awakeNanos(HANG_POLL_NANOS));
         } else if (runWriter()) {
             turn.ring(host.awakeNanos(random.nextInt(host.wakeUpNanos())));
             planWrite();
@@ -226,10 +233,19 @@ final class SimProcess implements SimulatedServer.Surroundings {
     private final class Worker extends AbstractExecutorService {
         private final Deque<Runnable> tasks = new ArrayDeque<>();
         private final World.Alarm next = world.new Alarm(this::runNext);
+        private final boolean isInstant;
         private boolean isShutdown;
+
+        Worker(boolean isInstant) {
+            this.isInstant = isInstant;
+        }
 
         @Override
         public void execute(Runnable task) {
+            if (isInstant) {
+                task.run();
+                return;
+            }
             tasks.add(task);
             if (tasks.size() == 1) {
                 next.ring(host.awakeNanos(host.fileNanos()));
@@ -242,6 +258,10 @@ final class SimProcess implements SimulatedServer.Surroundings {
             }
             if (host.isPaused()) {
                 next.ring(host.awakeNanos(0));
+                return;
+            }
+            if (host.isDiskHanging()) {
+                next.ring(host.awakeNanos(HANG_POLL_NANOS));
                 return;
             }
             tasks.removeFirst().run();
@@ -355,8 +375,8 @@ final class SimProcess implements SimulatedServer.Surroundings {
     }
 
     @Override
-    public ExecutorService newWorker() {
-        Worker worker = new Worker();
+    public ExecutorService newWorker(String name) {
+        Worker worker = new Worker(name.endsWith("-lease") && !host.savesLeasesSlowly());
         workers.add(worker);
         return worker;
     }

@@ -203,6 +203,14 @@ public final class Driver implements PeerLink.Listener {
         return node.leader() == HardState.NONE && connections.isDiskLost();
     }
 
+    /**
+     * Returns whether a write to the log has waited for two election timeouts although the disk has
+     * space.
+     */
+    public boolean isDiskHanging() {
+        return storageHealth.isDiskHanging();
+    }
+
     /** Returns the time on the server's clock. */
     public long nanoTime() {
         return nanoClock.getAsLong();

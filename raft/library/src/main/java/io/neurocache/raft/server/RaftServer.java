@@ -10,6 +10,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
 import io.neurocache.base.Check;
+import io.neurocache.base.Heartbeat;
 import io.neurocache.loops.Handlers;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
@@ -48,6 +49,7 @@ import org.slf4j.LoggerFactory;
 public final class RaftServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RaftServer.class);
     private static final int BACKLOG = 4096;
+    private static final int SNAPSHOT_PATIENCE_SECONDS = 600;
     private static final long TIMEOUT_SECONDS = 15;
     private static final long RETRY_LOAD_SECONDS = 2;
     private static final long RETRY_CHUNK_SECONDS = 1;
@@ -60,6 +62,8 @@ public final class RaftServer implements AutoCloseable {
     private final ExecutorService handshakes;
     private final StateMachine machine;
     private final PortPipelines pipelines;
+    private final Heartbeat filesHeartbeat =
+            new Heartbeat("raft-files", Heartbeat.Role.BACKGROUND, SNAPSHOT_PATIENCE_SECONDS);
     private volatile PortSecurity security;
     private @Nullable RaftStorage storage;
     private boolean isClosed;
@@ -215,7 +219,7 @@ public final class RaftServer implements AutoCloseable {
     private void onFiles(Runnable task) {
         files.execute(() -> {
             try {
-                task.run();
+                filesHeartbeat.run(task);
             } catch (RuntimeException | Error e) {
                 onLoop(() -> driver().crashed(e));
             }
@@ -300,6 +304,11 @@ public final class RaftServer implements AutoCloseable {
             log.warn("n{} cannot load a snapshot, will retry: {}", config.id(), e.getMessage());
             onLoopAfter(RETRY_LOAD_SECONDS, () -> onFiles(() -> load(snapshot)));
         }
+    }
+
+    /** Returns the heartbeat of the thread that takes and loads snapshots. */
+    public Heartbeat filesHeartbeat() {
+        return filesHeartbeat;
     }
 
     public RaftCounters counters() {

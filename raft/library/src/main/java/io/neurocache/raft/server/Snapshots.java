@@ -35,6 +35,8 @@ public final class Snapshots {
     private static final ErrorReply GONE =
             new ErrorReply(ErrorCode.NOT_FOUND, "the snapshot does not exist or was replaced");
 
+    private static final String SUPERSEDED = "a newer snapshot was received";
+
     /** The delay before the next attempt after a failure, or while the disk is full. */
     private static final long RETRY_NANOS = 10_000_000_000L;
 
@@ -55,6 +57,7 @@ public final class Snapshots {
     private long entriesSince;
     private long sinceNanos;
     private long notBeforeNanos;
+    private volatile String lastFailure = "";
 
     /**
      * Where work runs.
@@ -206,7 +209,7 @@ public final class Snapshots {
     private String write(StateMachine.Frozen frozen, SnapshotMeta meta) {
         try (SnapshotOutput out = store.create(meta)) {
             frozen.write(meta, out);
-            return out.commit() ? "" : "a newer snapshot was received";
+            return out.commit() ? "" : SUPERSEDED;
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         } catch (RuntimeException | InvariantViolation e) {
@@ -218,7 +221,15 @@ public final class Snapshots {
         }
     }
 
+    /**
+     * Returns why the last snapshot could not be written, or "" if it was. Safe from any thread.
+     */
+    public String lastFailure() {
+        return lastFailure;
+    }
+
     private void taken(SnapshotMeta meta) {
+        lastFailure = "";
         log.info(
                 "n{} took a snapshot at index {}, {} bytes",
                 config.id(),
@@ -229,6 +240,7 @@ public final class Snapshots {
     }
 
     private void failed(String failure) {
+        lastFailure = failure.equals(SUPERSEDED) ? "" : failure;
         log.warn("n{} snapshot failed: {}", config.id(), failure);
         ErrorReply reason = new ErrorReply(ErrorCode.INTERNAL, "snapshot failed: " + failure);
         waiting.forEach(request -> request.failed(reason));
@@ -246,6 +258,7 @@ public final class Snapshots {
 
     /** Resets the counters after the state machine was replaced. */
     void restored(long nowNanos) {
+        lastFailure = "";
         isRestoring = false;
         bytesSince = 0;
         entriesSince = 0;

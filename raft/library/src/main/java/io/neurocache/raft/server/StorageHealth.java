@@ -44,6 +44,11 @@ final class StorageHealth {
         return isStalled && !wasStalled;
     }
 
+    /** Returns whether log writes were stalled at the last tick although the disk has space. */
+    boolean isDiskHanging() {
+        return isStalled && !isDiskFull();
+    }
+
     /** Returns whether the disk has no space for the next segment of the log. */
     boolean isDiskFull() {
         return storage.status() instanceof StorageStatus.DiskFull;

@@ -1,0 +1,57 @@
+package io.neurocache.neurod.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.cluster.protocol.ModelNames;
+import io.neurocache.edge.testing.TaggedOrigin;
+import io.neurocache.raft.ByteString;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real nodes that have to carry on with less must say so. */
+class FallbacksSlowIT {
+    @TempDir Path folder;
+
+    @Test
+    void aNodeNamesEachFallbackUntilItEnds() throws Exception {
+        Path data = folder.resolve("data");
+        try (NeurodProcess first = NeurodProcess.start(data, "--slab-size", "16m")) {
+            first.stop();
+        }
+        Files.delete(data.resolve("events/archive.ndjson"));
+        // A directory that is not empty keeps even root from writing a file of that name.
+        Path obstacle = Files.createDirectories(data.resolve("events/archive.ndjson.tmp/obstacle"));
+        Files.createDirectories(data.resolve("metrics-history.tmp/obstacle"));
+        try (TaggedOrigin origin = TaggedOrigin.start();
+                NeurodProcess node =
+                        NeurodProcess.start(
+                                data,
+                                "--slab-size",
+                                "16m",
+                                "--origins",
+                                NeurodProcess.origins(
+                                                folder, origin.origin().address(), "shield: moon")
+                                        .toString());
+                RaftClient client = node.raftClient(Duration.ofSeconds(30))) {
+            assertThat(
+                            node.get("/health/probe?cluster=0000000000000001&member=1&fence=99")
+                                    .statusCode())
+                    .as("a probe without the token")
+                    .isEqualTo(401);
+            client.put(ModelNames.ACTIVE_KEY, ByteString.utf8("not a model"));
+            node.awaitText("/metrics.json", "models-failed");
+            node.awaitText("/metrics.json", "keeps its event archive only in memory");
+            node.awaitText("/metrics.json", "keeps its metrics history only in memory");
+            Files.delete(obstacle);
+            node.awaitText("/metrics", "kind=\"shield-missing\"");
+            node.awaitText("/metrics", "kind=\"save-failed\"} 1");
+            assertThat(node.neuroctl(data, 0, "status", "--timeout", "60s"))
+                    .contains("no node is in service in moon")
+                    .doesNotContain("event archive");
+        }
+    }
+}

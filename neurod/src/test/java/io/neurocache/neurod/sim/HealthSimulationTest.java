@@ -1,0 +1,240 @@
+package io.neurocache.neurod.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.sim.QuietLogs;
+import io.neurocache.cluster.sim.ServerLife;
+import io.neurocache.cluster.sim.SimHost;
+import io.neurocache.cluster.sim.World;
+import io.neurocache.neurod.health.Probe;
+import io.neurocache.neurod.health.Problem;
+import io.neurocache.testing.SeededTest;
+import io.neurocache.testing.Seeds;
+import io.neurocache.testing.TestSize;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Holds a fault for a minute in virtual time. Some node must name it, no node may report a fault
+ * that does not exist, and an operator who follows the hints must not break the purge guarantee.
+ */
+@ExtendWith(QuietLogs.class)
+class HealthSimulationTest {
+    private static final Pattern FENCE_HINT = Pattern.compile("cluster fence (\\d+)");
+
+    /** These are true of any node that a fault keeps from following the leader. */
+    private static final Set<String> CONSEQUENCES =
+            Set.of("no-leader", "lease-lost", "replica-lagging");
+
+    @TempDir Path folder;
+
+    /** A fault, with the kind of problem that names it and a part of that problem's text. */
+    enum Fault {
+        HANGING_DISK("disk-stalled", "does not complete writes"),
+        STUCK_LOOP("thread-stalled", "\"raft\""),
+        RAFT_PORT_BLOCKED("node-unreachable", "its Raft port"),
+        ONE_WAY_LINK("node-unreachable", "although other nodes can"),
+        UDP_BLOCKED("peer-unreachable", "drops UDP"),
+        EDGE_BLOCKED("peer-unreachable", "the right address"),
+        CLOCK_FAST("clock", "about 10 minutes ahead"),
+        CLOCK_SLOW("clock", "about 2 hours behind"),
+        KILLED("node-down", "is down"),
+        SWITCHED_OFF("node-down", "is down"),
+        PAUSED("node-down", "is down"),
+        ISOLATED("node-down", "is down");
+
+        final String kind;
+        final String text;
+
+        Fault(String kind, String text) {
+            this.kind = kind;
+            this.text = text;
+        }
+
+        void inject(WatchedNodes cluster, int victim) {
+            SimHost host = cluster.servers.host(victim);
+            switch (this) {
+                case HANGING_DISK -> host.hangDisk();
+                case STUCK_LOOP -> host.blockLoop();
+                case RAFT_PORT_BLOCKED -> cluster.servers.network().blockRaftPort(victim);
+                case ONE_WAY_LINK -> cluster.servers.network().cut(victim, neighbor(victim), true);
+                case UDP_BLOCKED -> cluster.firewalls.put(victim, Set.of(Probe.Transport.QUIC));
+                case EDGE_BLOCKED ->
+                        cluster.firewalls.put(victim, Set.of(Probe.Transport.values()));
+                case CLOCK_FAST -> host.setWallError(Duration.ofMinutes(10));
+                case CLOCK_SLOW -> host.setWallError(Duration.ofHours(-2));
+                case KILLED -> host.kill();
+                case SWITCHED_OFF -> host.losePower();
+                case PAUSED -> host.pause(3_600 * World.SECOND);
+                case ISOLATED -> cluster.servers.network().isolate(victim);
+            }
+        }
+
+        /**
+         * Returns whether a problem that a node reports is true while the victim has this fault.
+         */
+        boolean explains(Problem problem, int reporter, int victim) {
+            boolean isAboutVictim = problem.subject().startsWith("n" + victim);
+            if (CONSEQUENCES.contains(problem.kind())) {
+                return !Set.of(UDP_BLOCKED, EDGE_BLOCKED, CLOCK_FAST, CLOCK_SLOW).contains(this);
+            }
+            return switch (this) {
+                case STUCK_LOOP ->
+                        isAboutVictim && Set.of(kind, "node-unreachable").contains(problem.kind());
+                // Neither end of a broken link can know which of them is at fault.
+                case RAFT_PORT_BLOCKED, ISOLATED ->
+                        problem.kind().equals(kind) && (isAboutVictim || reporter == victim);
+                case ONE_WAY_LINK ->
+                        Set.of(kind, "peer-unreachable").contains(problem.kind())
+                                && (isAboutVictim || reporter == victim);
+                default -> problem.kind().equals(kind) && isAboutVictim;
+            };
+        }
+    }
+
+    private static int neighbor(int id) {
+        return id % 3 + 1;
+    }
+
+    private WatchedNodes start(long seed) {
+        return new WatchedNodes(seed, folder.resolve("seed" + seed));
+    }
+
+    /** Any 24 seeds in a row try each fault on the leader and on a follower. */
+    @SeededTest
+    @Tag("long")
+    void everyLastingFaultIsNamedAndItsHintsAreSafe(Seeds seeds) {
+        Fault[] faults = Fault.values();
+        seeds.forEach(
+                TestSize.of(faults.length, 2 * faults.length),
+                seed -> {
+                    try (WatchedNodes cluster = start(seed)) {
+                        int leader = cluster.servers.leader();
+                        hold(
+                                cluster,
+                                faults[Math.floorMod(seed, faults.length)],
+                                seed / faults.length % 2 == 0 ? leader : neighbor(leader));
+                    }
+                    NodeLife.unchecked(() -> ServerLife.delete(folder.resolve("seed" + seed)));
+                });
+    }
+
+    private static void hold(WatchedNodes cluster, Fault fault, int victim) {
+        String what = fault + " of n" + victim;
+        cluster.run(10, () -> assertThat(cluster.problems()).as("before %s", what).isEmpty());
+        fault.inject(cluster, victim);
+        cluster.run(
+                60,
+                () -> {
+                    for (int id : WatchedNodes.IDS) {
+                        assertThat(cluster.problems(id))
+                                .as("n%d during %s", id, what)
+                                .allMatch(problem -> fault.explains(problem, id, victim));
+                    }
+                });
+        assertThat(cluster.problems())
+                .as(what)
+                .anyMatch(problem ->
+                        problem.id().startsWith(fault.kind + ":n" + victim)
+                                && (problem.message() + problem.hint()).contains(fault.text));
+
+        if (fault.kind.equals("node-down")) {
+            followHints(cluster);
+            assertThat(cluster.purge(cluster.servers.leader())).as(what).isEqualTo(200);
+        } else {
+            assertThat(cluster.problems())
+                    .as(what)
+                    .noneMatch(problem -> FENCE_HINT.matcher(problem.hint()).find());
+            assertThat(cluster.fence(victim, false).toString()).as(what).contains("still responds");
+            assertThat(cluster.purge(cluster.servers.leader())).as(what).isIn(200, 202);
+        }
+
+        cluster.heal();
+        cluster.run(40, () -> {});
+        assertThat(cluster.problems()).as("after %s", what).isEmpty();
+        assertThat(WatchedNodes.IDS).allMatch(id -> cluster.health(id).raftState().equals("ok"));
+    }
+
+    /**
+     * Fences each node that a hint names. The operator switches its host off only if the hint
+     * requires that.
+     */
+    private static void followHints(WatchedNodes cluster) {
+        for (Problem problem : cluster.problems()) {
+            Matcher fence = FENCE_HINT.matcher(problem.hint());
+            if (fence.find()) {
+                int member = Integer.parseInt(fence.group(1));
+                if (problem.hint().contains("Only if its host is switched off")) {
+                    cluster.servers.host(member).losePower();
+                }
+                assertThat(cluster.fence(member, false)).isInstanceOf(Reply.Written.class);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HANGING_DISK", "STUCK_LOOP"})
+    void aStalledLeaderRejectsWritesAndObeysAForcedFence(Fault fault) {
+        try (WatchedNodes cluster = start(1)) {
+            int victim = cluster.servers.leader();
+            fault.inject(cluster, victim);
+            assertThat(cluster.purge(victim)).isIn(202, 503);
+            cluster.servers.await(
+                    "the stall is not noticed",
+                    12,
+                    () -> cluster.health(victim).raftState().equals("stalled"));
+            assertThat(cluster.purge(victim)).isEqualTo(503);
+            assertThat(cluster.purge(neighbor(victim))).isEqualTo(202);
+            assertThat(cluster.edge(victim).mayServe()).isTrue();
+
+            assertThat(cluster.fence(victim, true)).isInstanceOf(Reply.Written.class);
+            assertThat(cluster.edge(victim).mayServe()).isFalse();
+            assertThat(cluster.purge(neighbor(victim))).isEqualTo(200);
+
+            cluster.heal();
+            cluster.servers.await("the node does not rejoin", 20, cluster.edge(victim)::isLeased);
+        }
+    }
+
+    @Test
+    void aProbeForAnotherNodeOrClusterFencesNobody() {
+        try (WatchedNodes cluster = start(1)) {
+            long id = cluster.edge(1).server().status().clusterId();
+            assertThat(cluster.health(1).answer(new Probe(id, 2, 999)).addressee()).isFalse();
+            assertThat(cluster.health(1).answer(new Probe(id + 1, 1, 999)).addressee()).isFalse();
+            assertThat(cluster.edge(1).isLeased()).isTrue();
+        }
+    }
+
+    @Test
+    void aRestartedNodeIsNotOkBeforeItHasALease() {
+        try (WatchedNodes cluster = start(1)) {
+            int follower = neighbor(cluster.servers.leader());
+            SimHost host = cluster.servers.host(follower);
+            host.kill();
+            host.heal();
+            host.hangDisk();
+            cluster.servers.runFor(4);
+            assertThat(cluster.health(follower).raftState()).isEqualTo("no lease");
+            assertThat(cluster.health(follower).isCatchingUp()).isTrue();
+
+            host.heal();
+            cluster.servers.await(
+                    "the node gets no lease",
+                    10,
+                    () -> cluster.health(follower).raftState().equals("ok"));
+            assertThat(cluster.edge(follower).isLeased()).isTrue();
+            assertThat(cluster.health(follower).isCatchingUp()).isFalse();
+        }
+    }
+}

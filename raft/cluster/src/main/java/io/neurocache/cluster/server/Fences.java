@@ -1,0 +1,117 @@
+package io.neurocache.cluster.server;
+
+import io.neurocache.cluster.protocol.LeaseHolder;
+import io.neurocache.cluster.protocol.LeaseRequest;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.server.Driver;
+import io.neurocache.raft.wire.ErrorCode;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves requests to fence a node, and remembers which nodes are fenced.
+ *
+ * <p>No purge waits for a fenced node, so fencing one that still serves visitors would break the
+ * purge guarantee. The leader therefore probes the node first and refuses if it responds. A forced
+ * fence is committed first and probed afterwards, because the probe tells the node about its fence.
+ * A node within the leader's reach has thus stopped serving by the time the operator gets the
+ * reply.
+ *
+ * <p>The public methods are safe from any thread. The event loop calls the others.
+ */
+public final class Fences {
+    /** Finds out whether another node is running. */
+    @FunctionalInterface
+    public interface Prober {
+        /**
+         * Probes a node without blocking.
+         *
+         * @param responds is called once, on any thread, within a few seconds
+         */
+        void probe(int member, Consumer<Boolean> responds);
+    }
+
+    private final Driver driver;
+    private final Map<Integer, Long> indexes = new ConcurrentHashMap<>();
+    private volatile Set<Integer> holders = Set.of();
+    private volatile @Nullable Prober prober;
+
+    Fences(Driver driver) {
+        this.driver = driver;
+    }
+
+    /** Sets how nodes are probed. A server without a prober accepts every fence. */
+    public void probeWith(Prober nodes) {
+        prober = nodes;
+    }
+
+    /**
+     * Returns the log index of a node's fence, or 0 if this process has applied none or the node
+     * has registered again.
+     */
+    public long indexOf(int member) {
+        return indexes.getOrDefault(member, 0L);
+    }
+
+    /**
+     * Returns whether a node may still be serving from its cache, with the cluster's consent or
+     * despite a fence.
+     */
+    public boolean mayBeServing(int member) {
+        return holders.contains(member) || indexes.containsKey(member);
+    }
+
+    void serve(LeaseRequest.Fence fence, PendingRequest request) {
+        ByteString command = new LeaseRequest.Fence(fence.id(), fence.member()).encoded();
+        if (fence.force()) {
+            driver.propose(command, request);
+        } else if (driver.changes(request) != null) {
+            probe(
+                    fence.member(),
+                    responds -> {
+                        if (responds) {
+                            request.reject(
+                                    ErrorCode.INVALID_REQUEST,
+                                    "n%d still responds, so it could serve purged pages after a fence; stop neurod there first, or use --force"
+                                            .formatted(fence.member()));
+                        } else {
+                            driver.propose(command, request);
+                        }
+                    });
+        }
+    }
+
+    /**
+     * Records a fence that was applied, and replies to its request if that waits on this server.
+     */
+    void applied(int member, Reply reply, @Nullable PendingRequest own) {
+        if (reply instanceof Reply.Written(long index)) {
+            indexes.put(member, index);
+        }
+        if (own != null && own.request instanceof LeaseRequest.Fence fence && fence.force()) {
+            probe(member, _ -> own.reply(reply));
+        } else if (own != null) {
+            own.reply(reply);
+        }
+    }
+
+    void holdersChanged(List<LeaseHolder> all) {
+        holders = all.stream().map(LeaseHolder::member).collect(Collectors.toUnmodifiableSet());
+        indexes.keySet().removeAll(holders);
+    }
+
+    private void probe(int member, Consumer<Boolean> onLoop) {
+        Prober nodes = prober;
+        if (nodes == null) {
+            onLoop.accept(false);
+        } else {
+            nodes.probe(member, responds -> driver.execute(() -> onLoop.accept(responds)));
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.neurocache.cluster.server;
+
+import io.neurocache.base.Heartbeat;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.raft.wire.ErrorCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * The signs of life of a Raft server, and what the server does when a watchdog finds that it has
+ * stalled.
+ *
+ * <p>The server's own timeouts run on its event loop, so they fail together with it. Nothing in
+ * this class depends on that loop or on a disk. It is safe from any thread.
+ */
+public final class Vitals {
+    private static final int LOOP_PATIENCE_SECONDS = 5;
+    private static final int DISK_PATIENCE_SECONDS = 8;
+
+    final Heartbeat lease = new Heartbeat("raft-lease", Heartbeat.Role.DISK, DISK_PATIENCE_SECONDS);
+    private final Heartbeat log =
+            new Heartbeat("raft-log", Heartbeat.Role.DISK, DISK_PATIENCE_SECONDS);
+    private final Heartbeat loop =
+            new Heartbeat("raft", Heartbeat.Role.LOOP, LOOP_PATIENCE_SECONDS);
+    private final Heartbeat files;
+    private final Map<Integer, Long> messages = new ConcurrentHashMap<>();
+    private final Set<Write> writes = Collections.synchronizedSet(new LinkedHashSet<>());
+
+    private volatile List<Integer> members = List.of();
+
+    Vitals(Heartbeat files) {
+        this.files = files;
+    }
+
+    /**
+     * Returns the heartbeats of the server's threads. No stall is detected unless a watchdog checks
+     * them.
+     */
+    public List<Heartbeat> heartbeats() {
+        return List.of(loop, log, lease, files);
+    }
+
+    /**
+     * Returns whether the event loop is stuck, in which case the server's status is out of date.
+     */
+    public boolean isLoopStalled() {
+        return loop.isStalled();
+    }
+
+    /**
+     * Returns why the server cannot take part in its cluster, such as "its disk does not complete
+     * writes", or "" if it can.
+     */
+    public String stall() {
+        if (lease.isStalled() || log.isStalled()) {
+            return "its disk does not complete writes";
+        }
+        return isLoopStalled() ? "its Raft thread is stuck" : "";
+    }
+
+    /** Returns the IDs of all members of the cluster, as far as this server knows. */
+    public List<Integer> members() {
+        return members;
+    }
+
+    /**
+     * Returns how many side-channel messages have arrived from a member. The number grows while its
+     * Raft port works.
+     */
+    public long messagesFrom(int member) {
+        return messages.getOrDefault(member, 0L);
+    }
+
+    /**
+     * Fails the writes that wait for a reply if the server has stalled. The watchdog calls this
+     * after each check.
+     */
+    public void failStalledWrites() {
+        String reason = stall();
+        if (!reason.isEmpty()) {
+            Reply reply = new Reply.Failed(ErrorCode.TIMEOUT, "this node has stalled: " + reason);
+            new ArrayList<>(writes).forEach(write -> write.accept(reply));
+        }
+    }
+
+    /**
+     * Starts a write unless the server has stalled. The callback gets exactly one reply, even if
+     * the server stalls later.
+     */
+    void startWrite(Consumer<Reply> callback, Consumer<Consumer<Reply>> start) {
+        String reason = stall();
+        if (reason.isEmpty()) {
+            Write write = new Write(callback);
+            writes.add(write);
+            start.accept(write);
+        } else {
+            callback.accept(
+                    new Reply.Failed(
+                            ErrorCode.NO_LEADER,
+                            "this node accepts no writes because "
+                                    + reason
+                                    + "; use another node"));
+        }
+    }
+
+    boolean isLoopStalledFor(Duration time) {
+        return isLoopStalled() && loop.ageSeconds() > time.toSeconds();
+    }
+
+    void ticked(boolean isDiskHanging) {
+        loop.beat();
+        if (isDiskHanging) {
+            log.expect();
+        } else {
+            log.rest();
+        }
+    }
+
+    void membersChanged(Collection<Integer> all) {
+        members = List.copyOf(all);
+        messages.keySet().retainAll(all);
+    }
+
+    void received(int from) {
+        messages.merge(from, 1L, Long::sum);
+    }
+
+    private final class Write implements Consumer<Reply> {
+        private final Consumer<Reply> callback;
+
+        Write(Consumer<Reply> callback) {
+            this.callback = callback;
+        }
+
+        @Override
+        public void accept(Reply reply) {
+            if (writes.remove(this)) {
+                callback.accept(reply);
+            }
+        }
+    }
+}
