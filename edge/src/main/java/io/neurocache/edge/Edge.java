@@ -167,7 +167,8 @@ public final class Edge extends EdgeCore {
                 ServerLimits.of(config.limits()),
                 ServerTimeouts.of(config.limits()),
                 traffic(),
-                challenges);
+                challenges,
+                System::nanoTime);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.neurocache.edge.server;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * A token bucket for what one HTTP/2 or HTTP/3 connection does without waiting for a result, and
@@ -11,6 +12,7 @@ final class FrequencyLimit {
     static final int PER_SECOND = 50;
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
 
+    private final LongSupplier clock;
     private final Runnable onExcess;
 
     /** When the bucket is full again. */
@@ -19,12 +21,19 @@ final class FrequencyLimit {
     private boolean isExceeded;
 
     /** Creates a full bucket, with an action for the first event above the limit. */
-    FrequencyLimit(long nowNanos, Runnable onExcess) {
-        this.fullNanos = nowNanos;
+    FrequencyLimit(LongSupplier clock, Runnable onExcess) {
+        this.clock = clock;
+        this.fullNanos = clock.getAsLong();
         this.onExcess = onExcess;
     }
 
-    void count(long nowNanos) {
+    /** Returns the time by which this limit judges a client. */
+    long nowNanos() {
+        return clock.getAsLong();
+    }
+
+    void count() {
+        long nowNanos = nowNanos();
         fullNanos = (fullNanos - nowNanos < 0 ? nowNanos : fullNanos) + INTERVAL_NANOS;
         if (!isExceeded && fullNanos - nowNanos > BURST * INTERVAL_NANOS) {
             isExceeded = true;

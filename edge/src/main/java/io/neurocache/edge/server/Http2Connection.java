@@ -54,7 +54,7 @@ final class Http2Connection extends Http2ConnectionHandler {
     final ClientConnection client;
 
     /** Limits requests that are cancelled at once, and frames without a request. */
-    final FrequencyLimit waste = new FrequencyLimit(System.nanoTime(), this::endExcess);
+    final FrequencyLimit waste;
 
     private final ServerContext serverContext;
 
@@ -76,6 +76,7 @@ final class Http2Connection extends Http2ConnectionHandler {
         super(decoder, encoder, settings);
         this.client = client;
         this.serverContext = client.server();
+        this.waste = new FrequencyLimit(serverContext.options.floodClock(), this::endExcess);
         this.channel = client.channel();
         this.turns = TcpGuard.of(channel.pipeline()).turns;
         this.flush = new FlushConsolidator(channel, client.share());
@@ -226,7 +227,7 @@ final class Http2Connection extends Http2ConnectionHandler {
         public void onPingRead(ChannelHandlerContext ctx, long data) {
             // gRPC clients respond to data with a ping, to measure the bandwidth.
             if (!hasSentData) {
-                waste.count(System.nanoTime());
+                waste.count();
             }
             hasSentData = false;
         }
@@ -238,7 +239,7 @@ final class Http2Connection extends Http2ConnectionHandler {
 
         @Override
         public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings) {
-            waste.count(System.nanoTime());
+            waste.count();
         }
     }
 

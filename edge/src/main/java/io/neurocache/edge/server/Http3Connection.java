@@ -47,7 +47,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private final QuicChannel channel;
     private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::sweep);
     private final ClientConnection client;
-    private final FrequencyLimit waste = new FrequencyLimit(System.nanoTime(), this::endExcess);
+    private final FrequencyLimit waste;
     private final QuicBuffers buffers;
     private final QuicStreamCredit credit;
     private long lastBusyNanos = System.nanoTime();
@@ -59,6 +59,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     /** Sets up a connection, for which a client is charged until its handshake is complete. */
     Http3Connection(ServerContext serverContext, QuicChannel channel, Object charged) {
         this.serverContext = serverContext;
+        this.waste = new FrequencyLimit(serverContext.options.floodClock(), this::endExcess);
         this.channel = channel;
         this.credit = new QuicStreamCredit(channel);
         var address = (InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress());
@@ -129,7 +130,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object frame) {
             ReferenceCountUtil.release(frame);
-            waste.count(System.nanoTime());
+            waste.count();
         }
 
         /** Only counts the error: the codec has already closed the connection. */
@@ -171,7 +172,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object msg) {
         if (msg instanceof QuicStreamChannel stream
                 && stream.type() == QuicStreamType.UNIDIRECTIONAL) {
-            waste.count(System.nanoTime());
+            waste.count();
         }
         ctx.fireChannelRead(msg);
     }

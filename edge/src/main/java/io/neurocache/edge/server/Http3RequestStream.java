@@ -243,7 +243,7 @@ final class Http3RequestStream extends RequestStream {
         /** The first one is free: clients end a request with an empty DATA frame, or grease it. */
         private void countEmptyFrame() {
             if (hadEmptyFrame) {
-                waste.count(System.nanoTime());
+                waste.count();
             }
             hadEmptyFrame = true;
         }

@@ -288,10 +288,10 @@ abstract class RequestStream extends DeadlineCheck {
         boolean isWasted =
                 share.isOpen()
                         && !(exchange != null && exchange.isComplete())
-                        && System.nanoTime() - startNanos < MIN_WAIT_NANOS;
+                        && waste.nowNanos() - startNanos < MIN_WAIT_NANOS;
         closed();
         if (isWasted) {
-            waste.count(System.nanoTime());
+            waste.count();
         }
     }
 

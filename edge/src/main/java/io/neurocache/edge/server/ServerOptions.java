@@ -6,6 +6,7 @@ import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.server.limits.ServerTimeouts;
 import io.neurocache.edge.tls.ChallengeSource;
 import io.neurocache.edge.tls.ServerCertificates;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     only
  * @param responses receives the end of each response
  * @param challenges responds to TLS-ALPN-01 challenges of certificate authorities
+ * @param floodClock measures how fast a client cancels requests or sends useless frames; it returns
+ *     values of {@link System#nanoTime}, and may stand still
  */
 public record ServerOptions(
         Listener listener,
@@ -23,4 +26,5 @@ public record ServerOptions(
         ServerLimits limits,
         ServerTimeouts timeouts,
         ResponseListener responses,
-        ChallengeSource challenges) {}
+        ChallengeSource challenges,
+        LongSupplier floodClock) {}

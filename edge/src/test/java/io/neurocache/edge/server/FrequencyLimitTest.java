@@ -7,30 +7,27 @@ import org.junit.jupiter.api.Test;
 final class FrequencyLimitTest {
     private static final long SECOND = 1_000_000_000;
 
+    private long nowNanos;
     private int excesses;
-    private final FrequencyLimit limit = new FrequencyLimit(0, () -> excesses++);
-
-    /** Returns the most events that a limit can have allowed since a time of the system clock. */
-    static long allowedSince(long startNanos) {
-        return FrequencyLimit.BURST
-                + (System.nanoTime() - startNanos) * FrequencyLimit.PER_SECOND / SECOND;
-    }
+    private final FrequencyLimit limit = new FrequencyLimit(() -> nowNanos, () -> excesses++);
 
     @Test
     void aBurstIsLimitedHoweverLongTheConnectionWasQuiet() {
+        nowNanos = 3_600 * SECOND;
         for (int i = 0; i < FrequencyLimit.BURST; i++) {
-            limit.count(3_600 * SECOND);
+            limit.count();
         }
         assertEquals(0, excesses);
-        limit.count(3_600 * SECOND);
-        limit.count(3_600 * SECOND);
+        limit.count();
+        limit.count();
         assertEquals(1, excesses);
     }
 
     @Test
     void aSteadyRateIsAllowedForever() {
         for (long i = 0; i < 100_000; i++) {
-            limit.count(i * SECOND / FrequencyLimit.PER_SECOND);
+            nowNanos = i * SECOND / FrequencyLimit.PER_SECOND;
+            limit.count();
         }
         assertEquals(0, excesses);
     }
@@ -40,7 +37,7 @@ final class FrequencyLimitTest {
         for (int i = 0; i < 100_000; i++) {
             limit.credit();
             if (i % 10 == 0) {
-                limit.count(0);
+                limit.count();
             }
         }
         assertEquals(0, excesses);

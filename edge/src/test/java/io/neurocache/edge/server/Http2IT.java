@@ -317,13 +317,13 @@ final class Http2IT {
 
     @Test
     void rapidResetsCloseTheConnection() throws IOException {
-        long startNanos = System.nanoTime();
+        server.stopFloodClock();
         client.cork();
         for (int i = 0; i < 1_000; i++) {
             client.headers(2 * i + 1, true, get("/held")).reset(2 * i + 1);
         }
         assertEquals(ENHANCE_YOUR_CALM, client.await(Http2Frames.GOAWAY).errorCode());
-        assertTrue(server.handler.handled.get() <= FrequencyLimitTest.allowedSince(startNanos) + 2);
+        assertThat(server.handler.handled).hasValueLessThanOrEqualTo(FrequencyLimit.BURST + 2);
     }
 
     @Test
@@ -378,6 +378,7 @@ final class Http2IT {
 
     @Test
     void pingFloodsCloseTheConnection() throws IOException {
+        server.stopFloodClock();
         client.cork();
         for (int i = 0; i < 600; i++) {
             client.send(Http2Frames.PING, 0, 0, new byte[8]);
@@ -387,6 +388,7 @@ final class Http2IT {
 
     @Test
     void settingsFloodsCloseTheConnection() throws IOException {
+        server.stopFloodClock();
         client.cork();
         for (int i = 0; i < 600; i++) {
             client.send(Http2Frames.SETTINGS, 0, 0, new byte[0]);

@@ -62,15 +62,14 @@ final class Http3LimitsIT {
     void rapidCancellationsCloseTheConnection() throws Exception {
         try (TestServer server = server();
                 Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
-            long startNanos = System.nanoTime();
+            server.stopFloodClock();
             cancelRequests(client, FrequencyLimit.BURST / 2);
             assertThat(client.get("/still")).as("half the limit is allowed").endsWith("/still");
 
             cancelRequests(client, FLOOD);
             TestServer.await("the end", () -> !client.connection.isActive());
             int handled = server.handler.handled.get();
-            long most =
-                    FrequencyLimitTest.allowedSince(startNanos) + TestOptions.LIMITS.streams() + 1;
+            int most = FrequencyLimit.BURST + TestOptions.LIMITS.streams() + 1;
             assertTrue(handled <= most, handled + " requests reached the handler");
             assertEquals(1, server.server.counters().rejected.of(RejectReason.MALFORMED));
         }
@@ -181,6 +180,7 @@ final class Http3LimitsIT {
                 Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
             QuicStreamChannel stream = Objects.requireNonNull(client.request("/held"));
             assertFlooded(
+                    server,
                     client,
                     () ->
                             stream.writeAndFlush(new DefaultHttp3DataFrame(Unpooled.buffer(0, 0)))
@@ -205,7 +205,9 @@ final class Http3LimitsIT {
             client.get("/first");
             Channel control = Http3.getLocalControlStream(client.connection);
             assertFlooded(
-                    client, () -> control.writeAndFlush(new DefaultHttp3MaxPushIdFrame(1)).await());
+                    server,
+                    client,
+                    () -> control.writeAndFlush(new DefaultHttp3MaxPushIdFrame(1)).await());
         }
     }
 
@@ -213,7 +215,7 @@ final class Http3LimitsIT {
     void unidirectionalStreamFloodsCloseTheConnection() throws Exception {
         try (TestServer server = server();
                 Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
-            assertFlooded(client, client::openAndEndUnidirectional);
+            assertFlooded(server, client, client::openAndEndUnidirectional);
         }
     }
 
@@ -222,7 +224,9 @@ final class Http3LimitsIT {
         void run() throws Exception;
     }
 
-    private static void assertFlooded(Http3RawClient client, Action annoyance) throws Exception {
+    private static void assertFlooded(TestServer server, Http3RawClient client, Action annoyance)
+            throws Exception {
+        server.stopFloodClock();
         for (int i = 0; i < FLOOD && client.connection.isActive(); i++) {
             annoyance.run();
         }

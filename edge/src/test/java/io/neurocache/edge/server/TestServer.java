@@ -9,6 +9,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /** A server on a free port with an {@link EchoHandler}. */
@@ -16,6 +17,7 @@ public final class TestServer implements AutoCloseable {
     public final EchoHandler handler = new EchoHandler();
     final IoThreads threads;
     public final HttpServer server;
+    private volatile LongSupplier floodClock = System::nanoTime;
 
     /** Starts a server. */
     public TestServer(UnaryOperator<TestOptions> change) throws IOException {
@@ -25,7 +27,8 @@ public final class TestServer implements AutoCloseable {
     TestServer(IoThreads threads, UnaryOperator<TestOptions> change) throws IOException {
         this.threads = threads;
         HostPort any = new HostPort("127.0.0.1", 0);
-        this.server = HttpServer.start(change.apply(TestOptions.on(any)).build(), threads, handler);
+        TestOptions options = TestOptions.on(any).withFloodClock(() -> floodClock.getAsLong());
+        this.server = HttpServer.start(change.apply(options).build(), threads, handler);
     }
 
     /** Returns a listener without HTTP/3, for connections from these proxies if there are any. */
@@ -36,6 +39,15 @@ public final class TestServer implements AutoCloseable {
 
     static TestServer plain() throws IOException {
         return new TestServer(UnaryOperator.identity());
+    }
+
+    /**
+     * Makes the server treat everything that clients do from now on as one burst. Otherwise, a
+     * client on a busy machine may be too slow to exceed a {@link FrequencyLimit}.
+     */
+    void stopFloodClock() {
+        long nowNanos = System.nanoTime();
+        floodClock = () -> nowNanos;
     }
 
     /** Returns an https URI of this server. */

@@ -12,6 +12,7 @@ import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the options of a server from those of a plaintext one with the default limits. */
@@ -25,6 +26,7 @@ public final class TestOptions {
     private ServerTimeouts timeouts = TIMEOUTS;
     private ResponseListener responses = Unobserved.RESPONSES;
     private ChallengeSource challenges = ChallengeSource.NONE;
+    private LongSupplier floodClock = System::nanoTime;
 
     private TestOptions(Listener listener) {
         this.listener = listener;
@@ -78,7 +80,13 @@ public final class TestOptions {
         return this;
     }
 
+    public TestOptions withFloodClock(LongSupplier other) {
+        floodClock = other;
+        return this;
+    }
+
     public ServerOptions build() {
-        return new ServerOptions(listener, certificates, limits, timeouts, responses, challenges);
+        return new ServerOptions(
+                listener, certificates, limits, timeouts, responses, challenges, floodClock);
     }
 }
