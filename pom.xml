@@ -130,8 +130,9 @@
     <lint.strictness>-Werror</lint.strictness>
     <lint.phase>validate</lint.phase>
     <!-- A build only replays the saved inputs of fuzz tests, so Jazzer must not instrument any class. It still attaches
-         to its own JVM to extend the boot class path. The other options allow that without a helper process or a warning. -->
-    <jazzer.argLine>-Djazzer.hooks=false -Djdk.attach.allowAttachSelf=true -XX:+EnableDynamicAgentLoading -XX:-PrintWarnings</jazzer.argLine>
+         to its own JVM to extend the boot class path. The other options allow that without a helper process or a warning,
+         and without waiting for the attach listener to start, which the JDK gives up after ten seconds. -->
+    <jazzer.argLine>-Djazzer.hooks=false -Djdk.attach.allowAttachSelf=true -XX:+StartAttachListener -XX:+EnableDynamicAgentLoading -XX:-PrintWarnings</jazzer.argLine>
     <!-- At the level "paranoid", Netty logs each leaked buffer and where it was allocated. Integration tests always
          run at that level. Unit tests do so with -Pfull and in .ci/run, which searches their logs for leaks.
          -Dleak.records=4 adds where the buffer was last used. -->
