@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.inject.Named;
 import javax.inject.Singleton;
+import org.apache.maven.BuildFailureException;
 import org.apache.maven.cli.event.ExecutionEventLogger;
 import org.apache.maven.eventspy.AbstractEventSpy;
 import org.apache.maven.execution.ExecutionEvent;
 import org.apache.maven.execution.MavenExecutionRequest;
+import org.apache.maven.execution.MavenSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,15 +50,10 @@ public final class ReportExtension extends AbstractEventSpy {
     /** Prints the last lines of the build. */
     @Override
     public void close() throws IOException {
-        // The reports are read again, because neurod runs the browser tests after web has finished.
-        List<TestReport.Result> results = new ArrayList<>();
-        for (Path directory : finishedModules) {
-            results.addAll(read(directory).results());
-        }
-        if (results.isEmpty()) {
+        TestReport all = readAll();
+        if (all.results().isEmpty()) {
             return;
         }
-        TestReport all = new TestReport(results);
         Files.createDirectories(PROJECT.resolve(SLOW_TESTS).getParent());
         Files.write(PROJECT.resolve(SLOW_TESTS), all.slowTests());
         if (!all.slowTests().isEmpty()) {
@@ -77,6 +74,15 @@ public final class ReportExtension extends AbstractEventSpy {
         }
     }
 
+    /** Reads the reports again, because neurod runs the browser tests after web has finished. */
+    private TestReport readAll() {
+        List<TestReport.Result> results = new ArrayList<>();
+        for (Path directory : finishedModules) {
+            results.addAll(read(directory).results());
+        }
+        return new TestReport(results);
+    }
+
     private TestReport read(Path directory) {
         try {
             String module = PROJECT.toRealPath().relativize(directory.toRealPath()).toString();
@@ -92,6 +98,19 @@ public final class ReportExtension extends AbstractEventSpy {
         @Override
         public void sessionStarted(ExecutionEvent event) {
             // The list of modules is left out here, because Maven prints it again at the end.
+        }
+
+        @Override
+        public void sessionEnded(ExecutionEvent event) {
+            MavenSession session = event.getSession();
+            if (!session.getResult().hasExceptions()) {
+                readAll()
+                        .unmatchedChoice(session.getUserProperties())
+                        .map(BuildFailureException::new)
+                        .ifPresent(session.getResult()::addException);
+            }
+            hasFailed = session.getResult().hasExceptions();
+            super.sessionEnded(event);
         }
 
         @Override
@@ -111,7 +130,6 @@ public final class ReportExtension extends AbstractEventSpy {
 
         @Override
         public void projectFailed(ExecutionEvent event) {
-            hasFailed = true;
             reportTests(event);
         }
 

@@ -9,6 +9,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -29,6 +32,9 @@ import org.xml.sax.SAXException;
 public record TestReport(List<Result> results) {
     private static final Pattern SEED = Pattern.compile("-Dseed=\\d+");
     private static final Pattern METHOD = Pattern.compile("(\\w+)([(\\[{].*)?", Pattern.DOTALL);
+
+    /** Surefire reports a failure before or after all tests of a class under these names. */
+    private static final Set<String> WHOLE_CLASS = Set.of("initializationError", "executionError");
 
     /** How a test ended. Except for the first, these are the names of elements in a report. */
     public enum Outcome {
@@ -118,6 +124,25 @@ public record TestReport(List<Result> results) {
                 with(Outcome.SKIPPED).size());
     }
 
+    /**
+     * Returns an error message if the command line chose tests and none of them ran. Surefire can
+     * only check this for each module, and most modules of a build contain none of the chosen
+     * tests.
+     *
+     * @param options the properties that were set with {@code -D}
+     */
+    public Optional<String> unmatchedChoice(Map<?, ?> options) {
+        boolean isIntegration = options.containsKey("it.test");
+        String option = isIntegration ? "it.test" : "test";
+        boolean hasRun = results.stream().anyMatch(test -> test.isIntegration() || !isIntegration);
+        if (hasRun || !options.containsKey(option) || options.containsKey("skipTests")) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "No test has run for -D%s=%s. Check the name, the modules (-pl) and the phase (%s)."
+                        .formatted(option, options.get(option), isIntegration ? "verify" : "test"));
+    }
+
     /** Returns the tests that have one of the outcomes. */
     public List<Result> with(Outcome... outcomes) {
         return results.stream().filter(test -> List.of(outcomes).contains(test.outcome())).toList();
@@ -162,12 +187,13 @@ public record TestReport(List<Result> results) {
                 message = element.getAttribute("message");
             }
         }
+        String name = test.getAttribute("name");
         String time = test.getAttribute("time");
         return new Result(
                 module,
                 isIntegration,
                 test.getAttribute("classname"),
-                test.getAttribute("name"),
+                WHOLE_CLASS.contains(name) ? "" : name,
                 time.isEmpty() ? 0 : Double.parseDouble(time),
                 outcome,
                 message);

@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +30,8 @@ class TestReportTest {
         write(
                 target.resolve("failsafe-reports/TEST-b.xml"),
                 """
-                <testcase classname="a.PeersIT" name="" time="2.0"><error/></testcase>
+                <testcase classname="a.PeersIT" name="initializationError"><error/></testcase>
+                <testcase classname="a.PeersIT" name="executionError"><error/></testcase>
                 <testcase classname="a.PeersIT" name="waits" time="6.0"/>
                 """);
         Path old = target.resolve("surefire-reports/TEST-old.xml");
@@ -39,7 +42,7 @@ class TestReportTest {
 
     @Test
     void countsOnlyTheTestsOfThisBuild() {
-        assertThat(report.counts()).isEqualTo("Tests run: 5, Failures: 1, Errors: 1, Skipped: 1");
+        assertThat(report.counts()).isEqualTo("Tests run: 6, Failures: 1, Errors: 2, Skipped: 1");
     }
 
     @Test
@@ -50,8 +53,29 @@ class TestReportTest {
 
     @Test
     void aClassThatFailedAsAWholeIsRepeatedAsAWhole() {
-        assertThat(report.with(Outcome.ERROR).getFirst().command(true))
-                .endsWith("-Pfull -pl edge -am verify -Dtest=None -Dit.test='a.PeersIT'");
+        assertThat(report.with(Outcome.ERROR))
+                .extracting(test -> test.command(true))
+                .containsOnly(
+                        "./mvnw -Dquick -Pfull -pl edge -am verify -Dtest=None"
+                                + " -Dit.test='a.PeersIT'");
+    }
+
+    @Test
+    void aPatternThatMatchesNoTestIsAnError() {
+        TestReport empty = new TestReport(List.of());
+
+        assertThat(empty.unmatchedChoice(Map.of("test", "Typo")).orElseThrow())
+                .startsWith("No test has run for -Dtest=Typo.");
+        assertThat(empty.unmatchedChoice(Map.of())).isEmpty();
+        assertThat(report.unmatchedChoice(Map.of("test", "GlobTest"))).isEmpty();
+    }
+
+    @Test
+    void unitTestsDoNotHideThatNoIntegrationTestMatches() {
+        TestReport oneUnitTest = new TestReport(report.with(Outcome.FAILURE));
+
+        assertThat(oneUnitTest.unmatchedChoice(Map.of("it.test", "PeersIT"))).isPresent();
+        assertThat(report.unmatchedChoice(Map.of("test", "None", "it.test", "PeersIT"))).isEmpty();
     }
 
     @Test
