@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsServer;
 import io.neurocache.base.x509.CertificateIssuer;
 import io.neurocache.neuroctl.command.Io;
+import io.neurocache.testing.Patience;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -78,7 +79,7 @@ public class EdgeClientIT {
                     });
             Thread.ofVirtual().start(serving);
             int code = run((line + " --edge 127.0.0.1:" + server.getLocalPort()).split(" "));
-            serving.get(20, TimeUnit.SECONDS);
+            serving.get(Patience.SECONDS, TimeUnit.SECONDS);
             return code;
         }
     }

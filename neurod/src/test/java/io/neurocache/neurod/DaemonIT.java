@@ -34,6 +34,7 @@ import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.config.TestSettings;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.BindException;
@@ -83,7 +84,7 @@ import org.slf4j.LoggerFactory;
 /** The life of a node in this process: its start, reloads, the cluster's configuration, its end. */
 @Order(1)
 @ResourceLock(DaemonIT.NODES_IN_THIS_JVM)
-@Timeout(120)
+@Timeout(Patience.TEST_SECONDS)
 final class DaemonIT {
     /**
      * Classes that start nodes in this JVM take turns, because they inspect its log and its

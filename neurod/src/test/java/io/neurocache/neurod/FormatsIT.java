@@ -15,6 +15,7 @@ import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.config.TestSettings;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.server.VersionRange;
+import io.neurocache.testing.Patience;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +56,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * upload, and lacks secrets and {@code raft/state/}.
  */
 @ResourceLock(DaemonIT.NODES_IN_THIS_JVM)
-@Timeout(120)
+@Timeout(Patience.TEST_SECONDS)
 final class FormatsIT {
     private static final Path PROJECT = Path.of("..");
 

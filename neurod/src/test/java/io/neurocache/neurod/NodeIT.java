@@ -20,6 +20,7 @@ import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.config.TestSettings;
 import io.neurocache.raft.auth.TestAuthority;
 import io.neurocache.raft.auth.TlsFiles;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The order in which a node starts and closes its parts. */
 @Order(1)
 @ResourceLock(DaemonIT.NODES_IN_THIS_JVM)
-@Timeout(120)
+@Timeout(Patience.TEST_SECONDS)
 class NodeIT {
     private static final List<String> PARTS =
             List.of(
@@ -70,14 +70,15 @@ class NodeIT {
                     "watchdog",
                     "backups");
 
-    private static final long DEADLINE_NANOS = 20_000_000_000L;
+    /** These threads belong to the JVM rather than to a node, and any test may start them. */
+    private static final Set<String> SHARED_THREADS = Set.of("raft-spare", "raft-client-timer");
 
     @TempDir Path folder;
 
     private final Map<String, List<String>> options = new LinkedHashMap<>();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final Logger logger = (Logger) org.slf4j.LoggerFactory.getLogger(Closers.class);
-    private Set<String> threads = Set.of();
+    private Set<Thread> earlierThreads = Set.of();
 
     @BeforeEach
     void prepare() throws IOException {
@@ -89,7 +90,7 @@ class NodeIT {
         set("--slab-size", "8m");
         set("--edge-listen", "127.0.0.1:0");
         set("--raft-listen", "127.0.0.1:0");
-        threads = threads();
+        earlierThreads = Thread.getAllStackTraces().keySet();
     }
 
     @AfterEach
@@ -127,24 +128,23 @@ class NodeIT {
                 .toList();
     }
 
-    /** Returns the names of the threads that a node starts. */
-    private static Set<String> threads() {
-        Set<String> names = new TreeSet<>();
-        for (Thread thread : Thread.getAllStackTraces().keySet()) {
-            if (thread.getName()
-                    .matches("(edge|raft|predict|models|wire|training|watchdog|files).*")) {
-                names.add(thread.getName());
-            }
-        }
-        return names;
+    /** Returns the names of the live threads that a node has started during this test. */
+    private List<String> newThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !earlierThreads.contains(thread))
+                .map(Thread::getName)
+                .filter(name ->
+                        name.matches("(edge|raft|predict|models|wire|training|watchdog|files).*"))
+                .filter(name -> !SHARED_THREADS.contains(name))
+                .toList();
     }
 
     private void assertNothingIsLeft() {
-        long end = System.nanoTime() + DEADLINE_NANOS;
-        while (!threads().equals(threads) && System.nanoTime() - end < 0) {
+        long end = System.nanoTime() + Patience.WAIT.toNanos();
+        while (!newThreads().isEmpty() && System.nanoTime() - end < 0) {
             LockSupport.parkNanos(10_000_000);
         }
-        assertEquals(threads, threads());
+        assertThat(newThreads()).as("threads that the node left behind").isEmpty();
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bugs of Netty that the loops work around. */
-@Timeout(60)
+@Timeout(Patience.TEST_SECONDS)
 class EventLoopsIT {
     private final Bootstrap sockets = new Bootstrap();
     private final ServerSocket server = new ServerSocket(0, 4, InetAddress.getLoopbackAddress());

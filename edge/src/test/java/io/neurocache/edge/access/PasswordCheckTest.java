@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.neurocache.edge.access.PasswordCheck.Result;
 import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.testing.Patience;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -59,7 +60,7 @@ final class PasswordCheckTest {
     }
 
     private String next() throws InterruptedException {
-        return results.poll(20, TimeUnit.SECONDS);
+        return results.poll(Patience.SECONDS, TimeUnit.SECONDS);
     }
 
     /** Keeps the thread busy with a guess until {@link #proceed} is complete. */
@@ -92,7 +93,7 @@ final class PasswordCheckTest {
     void hashesTheRightPasswordOnceAndNeverOnTheCallersThread() throws Exception {
         CompletableFuture<Thread> first = new CompletableFuture<>();
         check("a", "ali:sesame", _ -> first.complete(Thread.currentThread()));
-        assertNotEquals(Thread.currentThread(), first.get(20, TimeUnit.SECONDS));
+        assertNotEquals(Thread.currentThread(), first.get(Patience.SECONDS, TimeUnit.SECONDS));
         occupy("other");
 
         check("a", "ali:sesame");

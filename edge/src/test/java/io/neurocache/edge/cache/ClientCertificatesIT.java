@@ -25,6 +25,7 @@ import io.neurocache.edge.tls.ChallengeSource;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.edge.tls.TestClients;
+import io.neurocache.testing.Patience;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -133,7 +134,7 @@ class ClientCertificatesIT {
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setServerNames(List.of(new SNIHostName(name)));
             socket.setSSLParameters(parameters);
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout(Patience.MILLIS);
             socket.getOutputStream().write(request(host));
             return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
         }

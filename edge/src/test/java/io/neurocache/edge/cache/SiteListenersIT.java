@@ -20,6 +20,7 @@ import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -101,7 +102,7 @@ class SiteListenersIT {
                         + "\r\nConnection: close\r\n"
                         + String.join("", List.of(fields).stream().map(f -> f + "\r\n").toList())
                         + "\r\n";
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(Patience.MILLIS);
         socket.getOutputStream().write(head.getBytes(StandardCharsets.ISO_8859_1));
         return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
     }

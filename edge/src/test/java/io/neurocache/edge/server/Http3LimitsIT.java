@@ -18,6 +18,7 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.TestOptions;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -153,8 +154,9 @@ final class Http3LimitsIT {
     void aRefusedUploadDoesNotDelayTheDrain() throws Exception {
         try (TestServer server = server();
                 Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
-            assertThat(client.upload("/unread").get(20, TimeUnit.SECONDS)).endsWith("/unread");
-            assertTrue(server.server.drain(Duration.ofSeconds(10)));
+            assertThat(client.upload("/unread").get(Patience.SECONDS, TimeUnit.SECONDS))
+                    .endsWith("/unread");
+            assertTrue(server.server.drain(Patience.WAIT));
         }
     }
 
@@ -248,7 +250,7 @@ final class Http3LimitsIT {
                 AutoCloseable _ = Http3RawClient.connectRejected(server.secure("/"), "P-521")) {
             TestServer.await(
                     "its end", () -> server.server.counters().rejected.of(RejectReason.TLS) == 1);
-            assertTrue(server.server.drain(Duration.ofSeconds(10)));
+            assertTrue(server.server.drain(Patience.WAIT));
         }
     }
 
@@ -256,7 +258,7 @@ final class Http3LimitsIT {
     void aStalledHandshakeDoesNotDelayTheDrain() throws Exception {
         try (TestServer server = server();
                 AutoCloseable _ = Http3RawClient.connectHalfway(server.secure("/"))) {
-            assertTrue(server.server.drain(Duration.ofSeconds(5)));
+            assertTrue(server.server.drain(Patience.WAIT));
         }
     }
 

@@ -32,6 +32,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -53,7 +54,6 @@ import org.jspecify.annotations.Nullable;
  * one. A writer whose buffer is full then waits forever.
  */
 final class Http3RawClient implements AutoCloseable {
-    private static final int DEADLINE_SECONDS = 30;
     private static final int CHUNK_BYTES = 64 << 10;
 
     /** Larger packets are lost, as on a path with an MTU of 1280. */
@@ -113,7 +113,7 @@ final class Http3RawClient implements AutoCloseable {
     static AutoCloseable connectHalfway(URI uri) throws Exception {
         PacketFilter filter = new PacketFilter(0);
         AutoCloseable connecting = connectRejected(uri, filter, "X25519");
-        filter.begun.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+        filter.begun.get(Patience.SECONDS, TimeUnit.SECONDS);
         return connecting;
     }
 
@@ -151,7 +151,7 @@ final class Http3RawClient implements AutoCloseable {
                                                         Http3.supportedApplicationProtocols())
                                                 .option(BoringSSLContextOption.GROUPS, groups)
                                                 .build())
-                                .maxIdleTimeout(DEADLINE_SECONDS, TimeUnit.SECONDS)
+                                .maxIdleTimeout(Patience.NEVER.toSeconds(), TimeUnit.SECONDS)
                                 .initialMaxData(1 << 20)
                                 .initialMaxStreamDataBidirectionalLocal(1 << 20)
                                 .initialMaxStreamsUnidirectional(8)
@@ -179,7 +179,7 @@ final class Http3RawClient implements AutoCloseable {
                 type == QuicStreamType.BIDIRECTIONAL
                         ? Http3.newRequestStream(connection, response)
                         : connection.createStream(type, new ChannelInboundHandlerAdapter());
-        opening.await(DEADLINE_SECONDS, TimeUnit.SECONDS);
+        opening.await(Patience.SECONDS, TimeUnit.SECONDS);
         return opening.isSuccess() ? opening.getNow() : null;
     }
 
@@ -246,7 +246,7 @@ final class Http3RawClient implements AutoCloseable {
             return response(stream, response);
         }
         var _ = writeLast(stream, frame(trailers));
-        return response.text.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+        return response.text.get(Patience.SECONDS, TimeUnit.SECONDS);
     }
 
     private static Http3HeadersFrame frame(String[] section) {
@@ -286,7 +286,7 @@ final class Http3RawClient implements AutoCloseable {
 
     private String response(QuicStreamChannel stream, Answer response) throws Exception {
         var _ = writeLast(stream, new DefaultHttp3DataFrame(Unpooled.EMPTY_BUFFER));
-        return response.text.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+        return response.text.get(Patience.SECONDS, TimeUnit.SECONDS);
     }
 
     /**
@@ -347,7 +347,7 @@ final class Http3RawClient implements AutoCloseable {
         if (stream != null) {
             Http3HeadersFrame head = new DefaultHttp3HeadersFrame();
             head.headers().method(method).scheme("https").authority(uri.getAuthority()).path(path);
-            stream.writeAndFlush(head).await(DEADLINE_SECONDS, TimeUnit.SECONDS);
+            stream.writeAndFlush(head).await(Patience.SECONDS, TimeUnit.SECONDS);
         }
         return stream;
     }
@@ -358,12 +358,12 @@ final class Http3RawClient implements AutoCloseable {
         if (stream != null) {
             stream.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {0x21}))
                     .addListener(QuicStreamChannel.SHUTDOWN_OUTPUT)
-                    .await(DEADLINE_SECONDS, TimeUnit.SECONDS);
+                    .await(Patience.SECONDS, TimeUnit.SECONDS);
         }
     }
 
     private static <T> T done(Future<T> future) throws Exception {
-        return future.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+        return future.get(Patience.SECONDS, TimeUnit.SECONDS);
     }
 
     /** Closes the socket first, whose handlers release their buffers then. */

@@ -12,6 +12,7 @@ import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.edge.testing.Http3Clients;
 import io.neurocache.edge.testing.TestOptions;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -79,8 +80,7 @@ final class LifecycleIT {
             busy.send("GET /held HTTP/1.1\r\nHost: a\r\n\r\n");
             TestServer.await("the request", () -> server.handler.heldCount() == 1);
             CompletableFuture<Boolean> drained =
-                    CompletableFuture.supplyAsync(
-                            () -> server.server.drain(Duration.ofSeconds(10)));
+                    CompletableFuture.supplyAsync(() -> server.server.drain(Patience.WAIT));
             assertEquals("", idle.readToEnd());
             assertThrows(ConnectException.class, server::connect);
             assertFalse(drained.isDone());
@@ -99,8 +99,7 @@ final class LifecycleIT {
             busy.send("GET /begun HTTP/1.1\r\nHost: a\r\n\r\n").readUntil("begun");
             TestServer.await("the request", () -> server.handler.heldCount() == 1);
             CompletableFuture<Boolean> drained =
-                    CompletableFuture.supplyAsync(
-                            () -> server.server.drain(Duration.ofSeconds(10)));
+                    CompletableFuture.supplyAsync(() -> server.server.drain(Patience.WAIT));
             TestServer.await("the drain", () -> !canConnect(server));
             server.handler.release();
             assertEquals("\r\n0\r\n\r\n", busy.readToEnd());
@@ -181,8 +180,7 @@ final class LifecycleIT {
                     "a");
             TestServer.await("the request", () -> server.handler.heldCount() == 1);
             CompletableFuture<Boolean> drained =
-                    CompletableFuture.supplyAsync(
-                            () -> server.server.drain(Duration.ofSeconds(10)));
+                    CompletableFuture.supplyAsync(() -> server.server.drain(Patience.WAIT));
             assertEquals(0, client.await(Http2Frames.GOAWAY).errorCode());
             server.handler.release();
             assertEquals("released", client.await(Http2Frames.DATA).text());
@@ -201,8 +199,7 @@ final class LifecycleIT {
                     client.sendAsync(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
             TestServer.await("the request", () -> server.handler.heldCount() == 1);
             CompletableFuture<Boolean> drained =
-                    CompletableFuture.supplyAsync(
-                            () -> server.server.drain(Duration.ofSeconds(10)));
+                    CompletableFuture.supplyAsync(() -> server.server.drain(Patience.WAIT));
             TestServer.await("the drain", () -> !drained.isDone());
             server.handler.release();
             assertEquals("released", response.get().body());

@@ -16,6 +16,7 @@ import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.edge.testing.Rules;
+import io.neurocache.testing.Patience;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -437,7 +438,7 @@ class PassThroughIT {
     private static Message http1(int port, Case sent) throws IOException {
         Message request = sent.request();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout(Patience.MILLIS);
             String head =
                     request.start()
                             + " HTTP/1.1\r\n"

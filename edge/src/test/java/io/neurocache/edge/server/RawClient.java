@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import io.neurocache.testing.Patience;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 
 /** A TCP client that sends exactly the given bytes. Confined to one thread. */
 final class RawClient implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 10_000;
     private final Socket socket = new Socket();
 
     RawClient(InetSocketAddress server) throws IOException {
@@ -21,8 +21,8 @@ final class RawClient implements AutoCloseable {
         if (receiveBuffer > 0) {
             socket.setReceiveBufferSize(receiveBuffer);
         }
-        socket.setSoTimeout(TIMEOUT_MILLIS);
-        socket.connect(server, TIMEOUT_MILLIS);
+        socket.setSoTimeout(Patience.MILLIS);
+        socket.connect(server, Patience.MILLIS);
         socket.setTcpNoDelay(true);
     }
 

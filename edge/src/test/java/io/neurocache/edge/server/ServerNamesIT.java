@@ -37,6 +37,7 @@ import io.neurocache.edge.testing.TestOptions;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.edge.tls.TestClients;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -135,7 +136,7 @@ final class ServerNamesIT {
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setServerNames(name.isEmpty() ? List.of() : List.of(new SNIHostName(name)));
         socket.setSSLParameters(parameters);
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout(Patience.MILLIS);
         return socket;
     }
 
@@ -165,7 +166,8 @@ final class ServerNamesIT {
                                                         ? context.newEngine(channel.alloc())
                                                         : context.newEngine(
                                                                 channel.alloc(), name, port))
-                                        .maxIdleTimeout(5, TimeUnit.SECONDS)
+                                        .maxIdleTimeout(
+                                                Patience.NEVER.toSeconds(), TimeUnit.SECONDS)
                                         .initialMaxData(1 << 20)
                                         .initialMaxStreamsUnidirectional(8)
                                         .initialMaxStreamDataUnidirectional(1 << 14)
@@ -180,7 +182,7 @@ final class ServerNamesIT {
                             .remoteAddress(
                                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                             .connect()
-                            .get(10, TimeUnit.SECONDS);
+                            .get(Patience.SECONDS, TimeUnit.SECONDS);
             X509Certificate certificate =
                     (X509Certificate)
                             Objects.requireNonNull(connection.sslEngine())
@@ -296,7 +298,8 @@ final class ServerNamesIT {
                         .connect(server.server.address())
                         .sync()
                         .channel();
-        Certificate[] chain = done.get(10, TimeUnit.SECONDS).getSession().getPeerCertificates();
+        Certificate[] chain =
+                done.get(Patience.SECONDS, TimeUnit.SECONDS).getSession().getPeerCertificates();
         assertEquals("a.example", firstName((X509Certificate) chain[0]));
         client.close().sync();
     }

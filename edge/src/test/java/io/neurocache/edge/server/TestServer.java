@@ -4,9 +4,9 @@ import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.testing.TestOptions;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -67,7 +67,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(15).toNanos();
+        long deadline = System.nanoTime() + Patience.WAIT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("timed out waiting for " + what);

@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerTimeouts;
 import io.neurocache.edge.testing.Http2Frames;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Order(5)
 final class TimeoutsIT {
     private static final Duration SHORT = Duration.ofMillis(300);
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration LONG = Patience.NEVER;
 
     // Each test starts its own server with its own timeouts.
     @SuppressWarnings("NullAway.Init")

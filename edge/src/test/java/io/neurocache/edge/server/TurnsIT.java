@@ -14,6 +14,7 @@ import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.edge.testing.TestOptions;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
  * One address gives an event loop a lot of work, and then a bystander sends a request. The tests
  * count how much of that work goes first, so they do not depend on the speed of the machine.
  */
-@Timeout(60)
+@Timeout(Patience.TEST_SECONDS)
 final class TurnsIT {
     private static final int PIECES = 90;
     private static final String REQUEST = "GET /costly HTTP/1.1\r\nHost: a\r\n\r\n";
@@ -155,7 +156,7 @@ final class TurnsIT {
             isSent.complete(true);
         }
 
-        int before = beforeBystander.get(30, TimeUnit.SECONDS);
+        int before = beforeBystander.get(Patience.SECONDS, TimeUnit.SECONDS);
         assertTrue(before <= PIECES / 6, before + " pieces of work went first");
         TestServer.await("the rest of the work", () -> finished.get() == PIECES);
     }

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 
 /** Waits for a condition with a deadline. */
 public final class Await {
+    /** Shorter than the default response timeout, whose expiry could make a condition true. */
     private static final Duration DEADLINE = Duration.ofSeconds(20);
 
     private Await() {}

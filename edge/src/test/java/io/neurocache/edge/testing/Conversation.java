@@ -1,5 +1,6 @@
 package io.neurocache.edge.testing;
 
+import io.neurocache.testing.Patience;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -137,7 +138,7 @@ public final class Conversation {
         boolean isOpen =
                 socket instanceof MemoryChannel.FarEnd inMemory
                         ? inMemory.time().until(() -> latch.getCount() == 0, latch::toString)
-                        : latch.await(20, TimeUnit.SECONDS);
+                        : latch.await(Patience.SECONDS, TimeUnit.SECONDS);
         if (!isOpen) {
             throw new AssertionError("the test did not release the origin");
         }

@@ -3,6 +3,7 @@ package io.neurocache.edge.testing;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.testing.Patience;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -108,7 +109,7 @@ public final class FakeCluster implements Cluster {
 
     /** Returns the next purge that is held. */
     public Held nextHeld() throws InterruptedException {
-        Held next = held.poll(20, TimeUnit.SECONDS);
+        Held next = held.poll(Patience.SECONDS, TimeUnit.SECONDS);
         if (next == null) {
             throw new AssertionError("no purge was submitted");
         }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.testing;
 
+import io.neurocache.testing.Patience;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -17,7 +18,6 @@ import java.util.Set;
  */
 public final class Http2Frames implements AutoCloseable {
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-    private static final int TIMEOUT_MILLIS = 10_000;
 
     public static final int DATA = 0;
     public static final int HEADERS = 1;
@@ -52,7 +52,7 @@ public final class Http2Frames implements AutoCloseable {
     }
 
     private Http2Frames(Socket socket) throws IOException {
-        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setSoTimeout(Patience.MILLIS);
         socket.setTcpNoDelay(true);
         this.socket = socket;
         this.input = new DataInputStream(socket.getInputStream());

@@ -1,16 +1,15 @@
 package io.neurocache.edge.testing;
 
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import tech.kwik.flupke.Http3Client;
 
 /** Connects Flupke. Stateless: safe from any thread. */
 public final class Http3Clients {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     // kwik 0.10.8 asserts what two of its threads may see otherwise (a packet sent while an
     // acknowledgement is looked at); the error ends the thread that receives, and its connection
@@ -30,9 +29,9 @@ public final class Http3Clients {
     public static HttpClient connected(URI first) throws IOException, InterruptedException {
         HttpClient client =
                 Http3Client.newBuilder()
-                        .logger(new KwikHandshakeGate(CONNECT_TIMEOUT))
+                        .logger(new KwikHandshakeGate(Patience.WAIT))
                         .disableCertificateCheck()
-                        .connectTimeout(CONNECT_TIMEOUT)
+                        .connectTimeout(Patience.WAIT)
                         .build();
         client.send(HttpRequest.newBuilder(first).build(), BodyHandlers.discarding());
         return client;

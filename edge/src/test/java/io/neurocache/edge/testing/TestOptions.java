@@ -1,6 +1,7 @@
 package io.neurocache.edge.testing;
 
 import io.neurocache.edge.address.HostPort;
+import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.exchange.ResponseListener;
@@ -10,15 +11,28 @@ import io.neurocache.edge.server.limits.ServerTimeouts;
 import io.neurocache.edge.tls.ChallengeSource;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
+import io.neurocache.testing.Patience;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the options of a server from those of a plaintext one with the default limits. */
 public final class TestOptions {
     public static final ServerLimits LIMITS = ServerLimits.of(Limits.DEFAULTS);
-    public static final ServerTimeouts TIMEOUTS = ServerTimeouts.of(Limits.DEFAULTS);
+
+    /**
+     * A client on a busy machine may need longer for its handshake or head than the default allows.
+     */
+    public static final ServerTimeouts TIMEOUTS =
+            ServerTimeouts.of(
+                    new Limits(
+                            Map.of(
+                                    Limit.HEADER_TIMEOUT,
+                                    Patience.NEVER.toMillis(),
+                                    Limit.IDLE_TIMEOUT,
+                                    Patience.NEVER.toMillis())));
 
     private Listener listener;
     private @Nullable ServerCertificates certificates;
@@ -36,7 +50,7 @@ public final class TestOptions {
         return new TestOptions(new Listener(address, Listener.Scheme.HTTPS, 0, List.of(), true));
     }
 
-    /** Returns the default timeouts with another one for request heads. */
+    /** Returns {@link #TIMEOUTS} with another one for request heads. */
     public static ServerTimeouts headerWithin(Duration header) {
         return new ServerTimeouts(
                 header,

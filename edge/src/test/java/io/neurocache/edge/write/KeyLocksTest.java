@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.write.KeyLocks.Mode;
+import io.neurocache.testing.Patience;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -137,7 +138,9 @@ class KeyLocksTest {
                         };
                 loops.execute(() -> many.lock("k", mode, loops, write));
             }
-            assertTrue(done.await(20, TimeUnit.SECONDS), () -> "left: " + done.getCount());
+            assertTrue(
+                    done.await(Patience.SECONDS, TimeUnit.SECONDS),
+                    () -> "left: " + done.getCount());
         }
         assertEquals(0, wrong.get());
     }

@@ -15,6 +15,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.testing.EndedResponse;
 import io.neurocache.neurod.config.AccessLogSettings;
 import io.neurocache.neurod.config.AccessLogSettings.Format;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +96,7 @@ class AccessLogTest {
     }
 
     @Test
-    @Timeout(30)
+    @Timeout(Patience.TEST_SECONDS)
     void reopensARenamedFile() throws IOException {
         Path renamed = directory.resolve("access.log.1");
         try (AccessLog log = open(Format.COMBINED)) {

@@ -16,6 +16,7 @@ import io.neurocache.neurod.config.Acme;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.testing.Patience;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +106,7 @@ final class CertificateManagerTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long end = System.nanoTime() + Patience.WAIT.toNanos();
         while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() - end < 0, "timeout");
             LockSupport.parkNanos(Duration.ofMillis(5).toNanos());

@@ -29,6 +29,7 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.RaftServerConfig;
 import io.neurocache.raft.wire.JsonRecords;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -45,9 +46,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a complete event bus with an edge that does not listen and a simulated peer. */
-@Timeout(30)
+@Timeout(Patience.TEST_SECONDS)
 class NodeEventsTest {
-    private static final long DEADLINE_NANOS = 10_000_000_000L;
 
     @TempDir Path folder;
 
@@ -158,7 +158,7 @@ class NodeEventsTest {
                             "stats",
                             "slab",
                             "policy");
-            long end = System.nanoTime() + DEADLINE_NANOS;
+            long end = System.nanoTime() + Patience.WAIT.toNanos();
             while (!types(lines).containsAll(expected)) {
                 if (System.nanoTime() > end) {
                     fail("missing events, found only: " + types(lines));

@@ -14,9 +14,9 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.testing.Patience;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * on its event loop, the others on the test's thread.
  */
 public final class FakeExchange implements Exchange {
-    private static final Duration DEADLINE = Duration.ofSeconds(10);
 
     private final RequestHead request;
     private final EventLoop loop;
@@ -106,7 +105,7 @@ public final class FakeExchange implements Exchange {
     }
 
     public FakeExchange await(BooleanSupplier condition, String what) {
-        long end = System.nanoTime() + DEADLINE.toNanos();
+        long end = System.nanoTime() + Patience.WAIT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
                 fail("not " + what + " in: " + head + "\n" + body());

@@ -16,6 +16,7 @@ import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.raft.testing.Subprocess;
+import io.neurocache.testing.Patience;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -75,7 +76,7 @@ final class NeurodProcess implements AutoCloseable {
     private final HttpClient client =
             HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(Duration.ofSeconds(10))
+                    .connectTimeout(Patience.WAIT)
                     .build();
     private volatile String host = "";
     private volatile int port;
@@ -343,13 +344,17 @@ final class NeurodProcess implements AutoCloseable {
     /** Kills the process with SIGKILL and waits for its end. */
     void kill() throws InterruptedException {
         process.destroyForcibly();
-        assertTrue(process.waitFor(10, TimeUnit.SECONDS), "a killed process did not end");
+        assertTrue(
+                process.waitFor(Patience.SECONDS, TimeUnit.SECONDS),
+                "a killed process did not end");
     }
 
     /** Sends a signal by name, such as {@code TERM}. */
     void signal(String name) throws IOException, InterruptedException {
         Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start();
-        assertTrue(kill.waitFor(10, TimeUnit.SECONDS) && kill.exitValue() == 0, "kill failed");
+        assertTrue(
+                kill.waitFor(Patience.SECONDS, TimeUnit.SECONDS) && kill.exitValue() == 0,
+                "kill failed");
     }
 
     /** Waits for the end of the process and its log; returns the exit code. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -232,7 +233,7 @@ class SitesIT {
     }
 
     private static String get(Socket socket, String host, String path) throws IOException {
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(Patience.MILLIS);
         String head =
                 "GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
         socket.getOutputStream().write(head.getBytes(ISO_8859_1));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.neurocache.testing.Patience;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -19,7 +20,6 @@ import java.util.function.Predicate;
  * after a dropped connection. For one thread.
  */
 final class WireReader implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 30_000;
     private static final int MAX_EVENTS = 100_000;
 
     private final InetSocketAddress address;
@@ -47,7 +47,7 @@ final class WireReader implements AutoCloseable {
 
     private void connect() throws IOException {
         socket = new Socket();
-        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setSoTimeout(Patience.MILLIS);
         socket.connect(address);
         String resumes = lastId < 0 ? "" : "Last-Event-ID: " + lastId + "\r\n";
         String request =

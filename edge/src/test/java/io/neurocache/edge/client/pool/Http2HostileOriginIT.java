@@ -16,6 +16,7 @@ import io.neurocache.edge.http.ResponseCheck;
 import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http2Frames;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -72,7 +73,7 @@ class Http2HostileOriginIT {
     private static OriginGroup group(FakeOrigin origin, Duration timeout) {
         return new OriginGroup(
                 List.of(origin.address()),
-                Duration.ofSeconds(5),
+                Patience.NEVER,
                 timeout,
                 "",
                 OriginRig.rules(OriginRules.Balance.LEAST_REQUESTS, Http2.ON),
@@ -80,7 +81,7 @@ class Http2HostileOriginIT {
     }
 
     private RecordedCall get(FakeOrigin origin) {
-        return rig.send(group(origin, Duration.ofSeconds(10)), OriginRig.get("/")).await();
+        return rig.send(group(origin, Patience.NEVER), OriginRig.get("/")).await();
     }
 
     /** Creates an origin that responds to each request with a status and nothing else. */
@@ -313,7 +314,7 @@ class Http2HostileOriginIT {
                         client.headers(stream, true, OK);
                     }
                 })) {
-            OriginGroup group = group(origin, Duration.ofSeconds(10));
+            OriginGroup group = group(origin, Patience.NEVER);
             RecordedCall post = rig.send(group, OriginRig.request("POST", "/"), 0).await();
             assertEquals(200, post.status(), post::toString);
             assertEquals(2, origin.connections());
@@ -336,7 +337,7 @@ class Http2HostileOriginIT {
                         client.send(Http2Frames.RST_STREAM, 0, stream, number(REFUSED_STREAM));
                     }
                 })) {
-            OriginGroup group = group(origin, Duration.ofSeconds(10));
+            OriginGroup group = group(origin, Patience.NEVER);
             RecordedCall call = rig.send(group, OriginRig.request("POST", "/"), 5);
             assertEquals("12345", call.sendAll("12345").await().text());
         }
@@ -351,7 +352,7 @@ class Http2HostileOriginIT {
                                 .headers(stream, false, OK)
                                 .data(stream, true, "no")
                                 .send(Http2Frames.RST_STREAM, 0, stream, number(NO_ERROR)))) {
-            OriginGroup group = group(origin, Duration.ofSeconds(10));
+            OriginGroup group = group(origin, Patience.NEVER);
             RecordedCall call = rig.send(group, OriginRig.request("POST", "/"), -1).await();
             assertEquals("no", call.text());
             assertEquals("</a>", call.interims().getFirst().fields().first("link"));
@@ -373,7 +374,7 @@ class Http2HostileOriginIT {
                             .await(Http2Frames.PING);
                     hasReadReset.set(true);
                 })) {
-            OriginGroup group = group(origin, Duration.ofSeconds(10));
+            OriginGroup group = group(origin, Patience.NEVER);
             RecordedCall call = rig.send(group, OriginRig.request("POST", "/"), -1);
             call.with(OriginCall::pause).sendAll("x".repeat(100_000));
             OriginRig.await("the reset", hasReadReset::get);

@@ -23,6 +23,7 @@ import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.edge.tls.ServerCertificate;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,13 +71,13 @@ class Http2OriginIT {
     }
 
     private OriginGroup group(boolean tls, Http2 http2) {
-        return group(tls, http2, Duration.ofSeconds(5));
+        return group(tls, http2, Patience.NEVER);
     }
 
     private OriginGroup group(boolean tls, Http2 http2, Duration responseTimeout) {
         return new OriginGroup(
                 List.of(new OriginAddress(tls, "localhost", origin.server.address().getPort(), "")),
-                Duration.ofSeconds(5),
+                Patience.NEVER,
                 responseTimeout,
                 "",
                 OriginRig.rules(OriginRules.Balance.LEAST_REQUESTS, http2),
@@ -212,7 +213,7 @@ class Http2OriginIT {
         try (FakeOrigin measuring = FakeOrigin.start(script)) {
             RecordedCall call = grpc(rig, measuring);
             for (int i = 0; i < messages; i++) {
-                assertTrue(wanted.tryAcquire(20, TimeUnit.SECONDS), call::toString);
+                assertTrue(wanted.tryAcquire(Patience.SECONDS, TimeUnit.SECONDS), call::toString);
                 call.with(to -> to.sendBody(RecordedCall.buffer("x")));
             }
             assertEquals(200, call.await().status());
@@ -372,7 +373,7 @@ class Http2OriginIT {
             RecordedCall call = rig.call(OriginRig.group(deaf.address()));
             Semaphore writable = new Semaphore(0);
             call.onWritable(writable::release).send(head, -1);
-            assertTrue(closed.await(20, TimeUnit.SECONDS));
+            assertTrue(closed.await(Patience.SECONDS, TimeUnit.SECONDS));
             int[] parts = {0};
             call.with(to -> {
                 for (; to.isWritable(); parts[0]++) {
@@ -382,7 +383,7 @@ class Http2OriginIT {
             });
             open.countDown();
             assertEquals(64, parts[0]);
-            assertTrue(writable.tryAcquire(20, TimeUnit.SECONDS));
+            assertTrue(writable.tryAcquire(Patience.SECONDS, TimeUnit.SECONDS));
             call.with(OriginCall::cancel);
         }
     }

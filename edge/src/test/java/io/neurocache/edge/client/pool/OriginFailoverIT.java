@@ -23,6 +23,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -345,7 +346,7 @@ class OriginFailoverIT {
             RecordedCall call =
                     own.send(OriginRig.group(origin.address()), OriginRig.request("POST", "/"), 1);
             assertEquals(404, call.sendAll("x").await().status());
-            assertEquals("reset", end.get(20, TimeUnit.SECONDS));
+            assertEquals("reset", end.get(Patience.SECONDS, TimeUnit.SECONDS));
         }
     }
 
@@ -458,7 +459,7 @@ class OriginFailoverIT {
                 })
                 .sync();
 
-        assertEquals("no such name", detail.get(20, TimeUnit.SECONDS));
+        assertEquals("no such name", detail.get(Patience.SECONDS, TimeUnit.SECONDS));
     }
 
     @Test

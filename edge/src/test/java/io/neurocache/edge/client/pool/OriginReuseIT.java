@@ -11,6 +11,7 @@ import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.testing.Patience;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** When connections are reused, and how calls wait for one. */
 class OriginReuseIT {
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration LONG = Patience.NEVER;
 
     private static OriginRig rig(Pooling pooling) {
         return OriginRig.with(ClientOptions.with(OriginOptions.defaults(), pooling));

@@ -15,12 +15,12 @@ import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginSite;
-import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.TlsSettings;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.server.IoThreads;
 import io.neurocache.edge.server.IoThreads.Transport;
+import io.neurocache.testing.Patience;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +39,6 @@ final class OriginRig implements AutoCloseable {
     /** Tests wait for it to expire, yet an origin on a busy machine responds within it. */
     static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final long TIMEOUT_SECONDS = 20;
     private static final boolean EPOLL = Epoll.isAvailable();
 
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
@@ -108,11 +107,7 @@ final class OriginRig implements AutoCloseable {
 
     /** Creates such a group with the default timeouts and without health checks. */
     static OriginGroup group(OriginAddress... addresses) {
-        return group(
-                List.of(addresses),
-                RouteKey.CONNECT_TIMEOUT.defaultValue(),
-                RouteKey.RESPONSE_TIMEOUT.defaultValue(),
-                "");
+        return group(List.of(addresses), Patience.NEVER, Patience.NEVER, "");
     }
 
     /** Creates a group of a site, whose addresses share the requests. */
@@ -183,10 +178,10 @@ final class OriginRig implements AutoCloseable {
 
     /** Waits for a condition; fails with this text after a timeout. */
     static void await(String what, BooleanSupplier holds) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Patience.SECONDS);
         while (!holds.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("not within " + TIMEOUT_SECONDS + " s: " + what);
+                throw new AssertionError("not within " + Patience.SECONDS + " s: " + what);
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
         }
@@ -195,7 +190,7 @@ final class OriginRig implements AutoCloseable {
     @Override
     public void close() {
         pool.close();
-        group.shutdownGracefully(0, TIMEOUT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+        group.shutdownGracefully(0, Patience.SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
         if (usedBytes() != 0) {
             throw new AssertionError("buffers not released: " + allocator.metric());
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.testing.Patience;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.BindException;
@@ -186,7 +187,7 @@ final class DemoOriginIT {
 
     private HttpRequest.Builder request(String target) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + origin.port() + target))
-                .timeout(Duration.ofSeconds(10));
+                .timeout(Patience.WAIT);
     }
 
     private static String text(HttpResponse<byte[]> response) {

@@ -8,6 +8,7 @@ import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.neurocache.neurod.http.FakeExchange;
 import io.neurocache.neurod.http.RequestException;
+import io.neurocache.testing.Patience;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(30)
+@Timeout(Patience.TEST_SECONDS)
 class EventBusTest {
     private static final long NOW = 1_795_348_800_000L;
     private static final long FIRST = NOW * 1_000;
@@ -497,6 +498,6 @@ class EventBusTest {
         });
         inTick.add(ticked::countDown);
 
-        assertTrue(ticked.await(20, TimeUnit.SECONDS));
+        assertTrue(ticked.await(Patience.SECONDS, TimeUnit.SECONDS));
     }
 }

@@ -13,6 +13,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
@@ -46,7 +47,7 @@ class RaftClientIT {
     void followsRedirectsAndRemembersTheLeader() throws IOException {
         try (FakeServer leader = new FakeServer(RaftClientIT::written);
                 FakeServer follower = new FakeServer(_ -> redirect(leader));
-                RaftClient client = client(5_000, follower)) {
+                RaftClient client = client(Patience.MILLIS, follower)) {
             assertEquals(17, client.put(KEY, KEY));
             assertEquals(17, client.put(KEY, KEY));
             assertEquals(1, follower.requests().size());
@@ -62,7 +63,7 @@ class RaftClientIT {
                         new FakeServer(_ ->
                                 Optional.of(
                                         asked.incrementAndGet() < 3 ? late : new Reply.Done()));
-                RaftClient client = client(5_000, server)) {
+                RaftClient client = client(Patience.MILLIS, server)) {
             client.addVoter(4, "127.0.0.1:1", "");
             assertInstanceOf(MemberRequest.AddMember.class, server.requests().getFirst());
             assertInstanceOf(MemberRequest.PromoteMember.class, server.requests().getLast());
@@ -79,7 +80,7 @@ class RaftClientIT {
                 FakeServer next = chain.getLast();
                 chain.add(new FakeServer(_ -> redirect(next)));
             }
-            try (RaftClient client = client(30_000, chain.getLast())) {
+            try (RaftClient client = client(Patience.MILLIS, chain.getLast())) {
                 RaftClientException e =
                         assertThrows(RaftClientException.class, () -> client.put(KEY, KEY));
                 assertTrue(e.reason() == Reason.NO_LEADER, e.toString());
@@ -100,7 +101,7 @@ class RaftClientIT {
                                 count.getAndIncrement() == 0
                                         ? Optional.empty()
                                         : written(request));
-                RaftClient client = client(5_000, server)) {
+                RaftClient client = client(Patience.MILLIS, server)) {
             assertEquals(17, client.put(KEY, KEY));
             KvRequest.Put first = (KvRequest.Put) server.requests().get(0);
             KvRequest.Put second = (KvRequest.Put) server.requests().get(1);
@@ -112,7 +113,7 @@ class RaftClientIT {
     @Test
     void doesNotRetryClusterChangesThatMayHaveHappened() throws IOException {
         try (FakeServer server = new FakeServer(_ -> Optional.empty());
-                RaftClient client = client(5_000, server)) {
+                RaftClient client = client(Patience.MILLIS, server)) {
             RaftClientException e =
                     assertThrows(RaftClientException.class, () -> client.removeMember(3));
             assertTrue(e.mayHaveHappened());
@@ -169,7 +170,7 @@ class RaftClientIT {
                                         ? Optional.of(
                                                 new Reply.Failed(ErrorCode.TOO_LARGE, "too large"))
                                         : written(request));
-                RaftClient client = client(5_000, server)) {
+                RaftClient client = client(Patience.MILLIS, server)) {
             assertThrows(RaftClientException.class, () -> client.put(KEY, KEY));
             client.put(KEY, KEY);
             assertEquals(1, ((KvRequest.Put) server.requests().get(1)).writeId().seq());

@@ -2,6 +2,7 @@ package io.neurocache.cluster.client;
 
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.wire.Frames;
+import io.neurocache.testing.Patience;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,7 +13,6 @@ import java.util.Objects;
 
 /** Sends arbitrary frames over the client's TLS socket. For one thread. */
 public final class TestStream implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 30_000;
 
     private final Socket socket;
 
@@ -23,7 +23,7 @@ public final class TestStream implements AutoCloseable {
     /** Connects to a local port. */
     public static TestStream open(int port, PortSecurity security) throws IOException {
         Socket plain = new Socket(InetAddress.getLoopbackAddress(), port);
-        plain.setSoTimeout(TIMEOUT_MILLIS);
+        plain.setSoTimeout(Patience.MILLIS);
         return new TestStream(
                 Objects.requireNonNull(security.tls()).clientSocket(plain, "127.0.0.1"));
     }

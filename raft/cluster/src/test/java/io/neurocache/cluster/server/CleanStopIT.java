@@ -11,6 +11,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.raft.ByteString;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * A clean stop keeps the state machine, and the next start resumes it only if it matches the log.
  */
-@Timeout(120)
+@Timeout(Patience.TEST_SECONDS)
 class CleanStopIT {
     private static final int KEYS = 50;
     private static final WriteId FIRST = new WriteId("c1", 1);

@@ -9,6 +9,7 @@ import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.Frames;
+import io.neurocache.testing.Patience;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 
 /** A blocking client on an unencrypted socket. For one thread. */
 final class Client implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 30_000;
 
     private final Socket socket;
     private final DataInputStream in;
@@ -30,7 +30,7 @@ final class Client implements AutoCloseable {
     Client(int port) throws IOException {
         socket = new Socket();
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 5000);
-        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setSoTimeout(Patience.MILLIS);
         socket.setTcpNoDelay(true);
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     }

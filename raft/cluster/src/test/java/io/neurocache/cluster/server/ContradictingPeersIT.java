@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Peers that cannot both be right do not stop a server. */
-@Timeout(60)
+@Timeout(Patience.TEST_SECONDS)
 class ContradictingPeersIT {
     @TempDir Path directory;
 

@@ -13,6 +13,7 @@ import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.store.StorageException;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bytes of a server's files change. */
-@Timeout(120)
+@Timeout(Patience.TEST_SECONDS)
 class DamagedDiskIT {
     private static final int KEYS = 40;
 

@@ -15,6 +15,7 @@ import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.store.StorageException;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The initial members of a cluster cannot change until its log lists the members. */
-@Timeout(60)
+@Timeout(Patience.TEST_SECONDS)
 class FoundingIT {
     private static final ByteString KEY = ByteString.utf8("k");
 

@@ -13,6 +13,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.ByteString;
+import io.neurocache.testing.Patience;
 import io.neurocache.testing.TestSize;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** The Raft port with clients that are slow, busy or numerous. */
-@Timeout(90)
+@Timeout(Patience.TEST_SECONDS)
 @Isolated
 class RaftPortLoadIT {
     @TempDir Path directory;

@@ -12,6 +12,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
+import io.neurocache.testing.Patience;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The memory that clients of the Raft port share, which is 32 MiB here. */
-@Timeout(120)
+@Timeout(Patience.TEST_SECONDS)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
 class RaftPortMemoryIT {
     private static final int MIB = 1 << 20;
@@ -197,7 +198,7 @@ class RaftPortMemoryIT {
     @RepeatedTest(5)
     void aStopClosesAConnectionWithUnreadReplies() throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), servers.port(1))) {
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout(Patience.MILLIS);
             byte[] one = padded(64);
             ByteBuffer many = ByteBuffer.allocate(20 * one.length);
             while (many.hasRemaining()) {

@@ -16,6 +16,7 @@ import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.server.RaftServerConfig;
 import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A single server over real sockets and files. */
-@Timeout(60)
+@Timeout(Patience.TEST_SECONDS)
 class RaftServerIT {
     @TempDir Path directory;
 

@@ -11,6 +11,7 @@ import io.neurocache.raft.server.RaftServerConfig;
 import io.neurocache.raft.server.VersionRange;
 import io.neurocache.raft.store.StorageConfig;
 import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
@@ -37,7 +37,6 @@ final class Servers implements AutoCloseable {
     /** The lease time of caches. */
     static final Duration LEASE = Duration.ofSeconds(1);
 
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long POLL_NANOS = 2_000_000;
 
     private static final RaftConfig USUAL = RaftConfig.DEFAULT;
@@ -229,7 +228,7 @@ final class Servers implements AutoCloseable {
 
     /** Puts a key, with retries until a server acknowledges it. */
     void put(String key, String value) {
-        long deadline = System.nanoTime() + TIMEOUT_NANOS;
+        long deadline = System.nanoTime() + Patience.WAIT.toNanos();
         Object last = "no attempt";
         while (System.nanoTime() - deadline < 0) {
             try (Client client = client(leader())) {
@@ -294,7 +293,7 @@ final class Servers implements AutoCloseable {
     }
 
     static void await(BooleanSupplier condition, Supplier<String> otherwise) {
-        long deadline = System.nanoTime() + TIMEOUT_NANOS;
+        long deadline = System.nanoTime() + Patience.WAIT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) {
                 throw new AssertionError(otherwise.get());

@@ -17,6 +17,7 @@ import io.neurocache.raft.store.StorageStatus;
 import io.neurocache.raft.transport.LoopBuffers;
 import io.neurocache.raft.transport.PeerLink;
 import io.neurocache.raft.transport.PortPipelines;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -45,7 +45,6 @@ final class Shell implements StorageListener, AutoCloseable {
     /** Like in production, but with fewer entries before a snapshot. */
     private static final RaftConfig RAFT = RaftConfig.DEFAULT;
 
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long POLL_NANOS = 500_000;
 
     final FakeDisk disk = new FakeDisk();
@@ -159,7 +158,7 @@ final class Shell implements StorageListener, AutoCloseable {
 
     /** Advances the clock until a condition holds; fails after twenty real seconds. */
     void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + TIMEOUT_NANOS;
+        long end = System.nanoTime() + Patience.WAIT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
                 throw new AssertionError("timed out: " + driver.node().role() + ", " + failures);
@@ -171,7 +170,7 @@ final class Shell implements StorageListener, AutoCloseable {
 
     /** Like {@link #await}, but without advancing the clock. */
     void awaitWithoutTime(BooleanSupplier condition) {
-        long end = System.nanoTime() + TIMEOUT_NANOS;
+        long end = System.nanoTime() + Patience.WAIT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
                 throw new AssertionError("timed out: " + driver.node().role() + ", " + failures);

@@ -15,6 +15,7 @@ import io.neurocache.raft.HardState;
 import io.neurocache.raft.Payload;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.store.SnapshotStore.SnapshotOutput;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -284,7 +285,7 @@ class RaftStorageTest {
 
     private static boolean assertJoined(Thread thread) {
         try {
-            thread.join(10_000);
+            thread.join(Patience.MILLIS);
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

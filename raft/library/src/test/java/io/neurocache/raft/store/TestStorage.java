@@ -10,6 +10,7 @@ import io.neurocache.raft.HardState;
 import io.neurocache.raft.Payload;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.StableLog;
+import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +25,6 @@ import java.util.function.BooleanSupplier;
 final class TestStorage implements AutoCloseable {
     static final int SEGMENT_BYTES = 16 << 10;
     private static final long POLL_MILLIS = 5;
-    private static final long DEADLINE_NANOS = 10_000_000_000L;
 
     private final RaftStorage storage;
     private final RecordingListener listener;
@@ -67,7 +67,7 @@ final class TestStorage implements AutoCloseable {
 
         /** Waits until the condition holds; fails after ten seconds. */
         synchronized void await(BooleanSupplier condition) {
-            long end = System.nanoTime() + DEADLINE_NANOS;
+            long end = System.nanoTime() + Patience.WAIT.toNanos();
             while (!condition.getAsBoolean()) {
                 long left = (end - System.nanoTime()) / 1_000_000;
                 assertTrue(left > 0, "waited too long; persisted " + persisted + ", " + statuses);
