@@ -2,6 +2,7 @@ package io.neurocache.slab;
 
 import static io.neurocache.slab.TestSlab.body;
 import static io.neurocache.slab.TestSlab.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -58,7 +59,7 @@ class CorruptionTest {
     @Test
     void verificationDetectsEveryCorruptByte() throws IOException {
         List<Long> offsets = offsets(false);
-        assertTrue(offsets.size() > 30_000);
+        assertThat(offsets.size()).isGreaterThan(30_000);
         try (Slab slab = TestSlab.open(file);
                 RandomAccessFile raw = new RandomAccessFile(file.toFile(), "rw")) {
             ObjectStore store = TestSlab.store(slab);

@@ -2,6 +2,7 @@ package io.neurocache.slab;
 
 import static io.neurocache.slab.TestSlab.body;
 import static io.neurocache.slab.TestSlab.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -91,7 +92,7 @@ class LeakTest {
             failing = true;
             assertThrows(PolicyFailure.class, () -> writer.commit(bytes("meta")));
             failing = false;
-            assertTrue(slab.stats().usedBytes() < used);
+            assertThat(slab.stats().usedBytes()).isLessThan(used);
             assertEquals(0, slab.stats().usedBytes());
             writer.abort();
         }
@@ -104,7 +105,7 @@ class LeakTest {
         fillUp();
         long used = slab.stats().usedBytes();
         assertEquals(Slab.NONE, writer.commit(new byte[3000]));
-        assertTrue(slab.stats().usedBytes() < used - 300_000);
+        assertThat(slab.stats().usedBytes()).isLessThan(used - 300_000);
         assertFalse(slab.remove(bytes("other")));
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.slab;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -50,7 +51,7 @@ class SizeClassesTest {
         SizeClasses classes = new SizeClasses(pageBytes, 2048);
         for (int n = 0; n <= classes.capacity(classes.wholePage()); n++) {
             int sizeClass = classes.classFor(n);
-            assertTrue(classes.capacity(sizeClass) >= n);
+            assertThat(classes.capacity(sizeClass)).isGreaterThanOrEqualTo(n);
             assertTrue(sizeClass == SizeClasses.FIRST_DATA || classes.capacity(sizeClass - 1) < n);
         }
     }
@@ -69,7 +70,8 @@ class SizeClassesTest {
         for (int c = SizeClasses.FIRST_DATA; c < classes.count(); c++) {
             assertEquals(c, classes.classFor(classes.capacity(c)));
             assertEquals(c, classes.largestFilledBy(classes.capacity(c)));
-            assertTrue(classes.slots(c) * (long) classes.slotBytes(c) <= 512 * KIB);
+            assertThat(classes.slots(c) * (long) classes.slotBytes(c))
+                    .isLessThanOrEqualTo(512 * KIB);
             assertTrue(classes.slotBytes(c) % 16 == 0);
         }
         assertEquals(classes.wholePage(), classes.largestFilledBy(Long.MAX_VALUE));

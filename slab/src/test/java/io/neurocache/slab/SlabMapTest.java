@@ -2,6 +2,7 @@ package io.neurocache.slab;
 
 import static io.neurocache.slab.TestSlab.body;
 import static io.neurocache.slab.TestSlab.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,8 +42,8 @@ class SlabMapTest {
     @ValueSource(ints = {1, 2, 3, 7, 100, MANY_CELLS})
     void numberOfCellsIsLimitedByTheRequestAndThePages(int most) {
         SlabMap map = slab.map(most);
-        assertTrue(map.occupied().length >= 1 && map.occupied().length <= most);
-        assertTrue(map.occupied().length <= map.pages());
+        assertThat(map.occupied().length).isGreaterThanOrEqualTo(1).isLessThanOrEqualTo(most);
+        assertThat(map.occupied().length).isLessThanOrEqualTo(map.pages());
         assertEquals(map.occupied().length, map.slotBytes().length);
     }
 
@@ -64,7 +65,7 @@ class SlabMapTest {
             assertTrue(TestSlab.put(slab, "k" + i, body(i, 2_000)));
         }
         SlabMap map = slab.map(MANY_CELLS);
-        assertTrue(sum(map.occupied()) > 0);
+        assertThat(sum(map.occupied())).isPositive();
         for (int cell = 0; cell < map.occupied().length; cell++) {
             int occupied = map.occupied()[cell];
             assertTrue(occupied >= 0 && occupied <= 255, "a byte");
@@ -114,6 +115,6 @@ class SlabMapTest {
             assertTrue(each.pages() > 0, each::toString);
             last = each.slotBytes();
         }
-        assertTrue(last > 0);
+        assertThat(last).isPositive();
     }
 }

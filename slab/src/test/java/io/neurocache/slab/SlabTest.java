@@ -3,6 +3,7 @@ package io.neurocache.slab;
 import static io.neurocache.slab.TestSlab.body;
 import static io.neurocache.slab.TestSlab.bytes;
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -74,7 +75,7 @@ class SlabTest {
         assertEquals(4, slab.bodyLength(handle));
         assertTrue(slab.isInline(handle));
         assertEquals(TestSlab.metaOffset(slab, handle) + 4, slab.extentOffset(handle, 0));
-        assertTrue(slab.storedAtMillis(handle) > 1_700_000_000_000L);
+        assertThat(slab.storedAtMillis(handle)).isGreaterThan(1_700_000_000_000L);
         assertEquals(slab.storedAtMillis(handle) / 1000, slab.lastAccessSeconds(handle));
         slab.release(handle);
     }
@@ -88,7 +89,7 @@ class SlabTest {
         assertArrayEquals(body(1, 5000), TestSlab.read(slab, old));
         assertArrayEquals(body(2, 5000), TestSlab.get(slab, bytes("k")).orElseThrow());
         long current = slab.acquire(bytes("k"));
-        assertTrue(slab.sequence(current) > slab.sequence(old));
+        assertThat(slab.sequence(current)).isGreaterThan(slab.sequence(old));
         assertNotEquals(slab.id(current), slab.id(old));
         assertFalse(slab.remove(old), "an old object is not the current one");
         slab.release(current);
@@ -231,7 +232,7 @@ class SlabTest {
         TestSlab.put(slab, "k", body(1, 300_000));
         assertEquals(1_000, renew(1_000), "without a reader there is no limit");
         long read = slab.acquire(bytes("k"));
-        assertTrue(renew(1_000) < 300);
+        assertThat(renew(1_000)).isLessThan(300);
         slab.release(read);
         assertEquals(0, slab.stats().usedBytes());
     }
@@ -360,7 +361,7 @@ class SlabTest {
         do {
             int before = seen.size();
             from = slab.visit(from, 7, handle -> seen.add(new String(slab.key(handle), US_ASCII)));
-            assertTrue(seen.size() - before <= 7);
+            assertThat(seen.size() - before).isLessThanOrEqualTo(7);
         } while (from != 0);
         Collections.sort(keys);
         Collections.sort(seen);

@@ -2,6 +2,7 @@ package io.neurocache.slab;
 
 import static io.neurocache.slab.TestSlab.body;
 import static io.neurocache.slab.TestSlab.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -357,7 +358,7 @@ class VolumesTest {
             byte[] before = Files.readAllBytes(file);
             Files.setLastModifiedTime(file, FileTime.fromMillis(0));
             slab.volumes().forEach(Volume::check);
-            assertTrue(Files.getLastModifiedTime(file).toMillis() > 0);
+            assertThat(Files.getLastModifiedTime(file).toMillis()).isPositive();
             assertArrayEquals(before, Files.readAllBytes(file));
             assertEquals(Map.of(), slab.failures());
         }
@@ -448,7 +449,7 @@ class VolumesTest {
         Disk large = disk("a", 1L << 40);
         try (Slab slab = open(large)) {
             Geometry geometry = TestSlab.store(slab).geometry;
-            assertTrue(geometry.descriptorStates - geometry.index < 500 * MIB);
+            assertThat(geometry.descriptorStates - geometry.index).isLessThan(500 * MIB);
             // All pages but the last get a slot, which is never written.
             for (int i = geometry.reservedPages; i < geometry.pages - 1; i++) {
                 assertTrue(
@@ -461,7 +462,7 @@ class VolumesTest {
         try (Slab slab = open(large)) {
             assertEquals(1, found(slab, 1));
             long handle = slab.acquire(bytes("k0"));
-            assertTrue(TestSlab.metaOffset(slab, handle) > (1L << 40) - 4 * MIB);
+            assertThat(TestSlab.metaOffset(slab, handle)).isGreaterThan((1L << 40) - 4 * MIB);
             slab.release(handle);
         }
     }

@@ -3,7 +3,6 @@ package io.neurocache.edge.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.aayushatharva.brotli4j.Brotli4jLoader;
 import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
@@ -159,7 +158,7 @@ class CompressionTest {
             assertEquals("Accept-Encoding", field(brotli, "Vary"));
             assertEquals("", field(brotli, "Repr-Digest"));
             assertEquals(brotli.body().length + "", field(brotli, "Content-Length"));
-            assertTrue(brotli.body().length < SCRIPT.length() / 4);
+            assertThat(brotli.body().length).isLessThan(SCRIPT.length() / 4);
             assertThat(field(brotli, "Cache-Status")).contains("hit");
 
             HttpResponse<byte[]> gzip = get(rig, "/a.js", "gzip");

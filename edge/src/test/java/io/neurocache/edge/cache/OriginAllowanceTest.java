@@ -119,7 +119,7 @@ class OriginAllowanceTest {
         assertTrue(isStoredFor(201, "192.0.2.1"), "others are not affected");
         assertRange(SLICE - 5, (int) SLICE, "2001:db8::1");
         assertRange(202 * SLICE - 5, 10, "2001:db8::1");
-        assertTrue(rig.edge().counters().overAllowance.sum() > 60);
+        assertThat(rig.edge().counters().overAllowance.sum()).isGreaterThan(60);
 
         rig.pass(Duration.ofMinutes(1));
         assertTrue(isStoredFor(203, "2001:db8::1"));
@@ -190,7 +190,7 @@ class OriginAllowanceTest {
 
         Instant start = rig.now();
         assertRange(300 * SLICE, 10, "192.0.2.1");
-        assertTrue(Duration.between(start, rig.now()).toMillis() <= 2_000);
+        assertThat(Duration.between(start, rig.now()).toMillis()).isLessThanOrEqualTo(2_000);
     }
 
     @Test

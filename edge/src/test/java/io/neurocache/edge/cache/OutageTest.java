@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -57,7 +58,7 @@ class OutageTest {
             rig.pass(Duration.ofSeconds(1));
             assertEquals("0", body(rig, "/a"));
             version.set(1);
-            assertTrue(failing.get().statusCode() >= 502);
+            assertThat(failing.get().statusCode()).isGreaterThanOrEqualTo(502);
             assertEquals(502, rig.get("/dropped").statusCode());
             assertEquals("1", body(rig, "/a"));
         }

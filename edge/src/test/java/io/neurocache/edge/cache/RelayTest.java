@@ -271,7 +271,7 @@ class RelayTest {
         byte[] body = got.body();
         assertEquals(isCompressed, got.headers().firstValue("Content-Encoding").isPresent());
         if (isCompressed) {
-            assertTrue(body.length < PAGE.length() / 10);
+            assertThat(body.length).isLessThan(PAGE.length() / 10);
             assertThat(got.headers().firstValue("Vary").orElseThrow()).contains("Accept-Encoding");
             body = new GZIPInputStream(new ByteArrayInputStream(body)).readAllBytes();
         }

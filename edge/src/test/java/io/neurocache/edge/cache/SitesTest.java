@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.address.HostMap;
@@ -85,7 +84,7 @@ class SitesTest {
                                         List.of(
                                                 route("blog.example", blog),
                                                 route("bank.example", bank))))) {
-            assertTrue(status(rig.ask("GET", "blog.example", target)) >= 400);
+            assertThat(status(rig.ask("GET", "blog.example", target))).isGreaterThanOrEqualTo(400);
             assertEquals("bank", body(rig.ask("GET", "bank.example", "/login")));
             assertEquals("blog", body(rig.ask("GET", "blog.example", "/login")));
         }

@@ -577,7 +577,7 @@ class SlicesTest {
         assertEquals(before, requests());
         // The purge reaches other nodes' copies, so it also covers the head that has replaced it.
         get("Range", "bytes=-1", "Accept-Language", "xx");
-        assertTrue(requests() > before);
+        assertThat(requests()).isGreaterThan(before);
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.neurocache.edge.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.Map;
@@ -17,7 +17,9 @@ final class LimitsTest {
     @ParameterizedTest
     @EnumSource
     void everyDefaultIsInItsRange(Limit limit) {
-        assertTrue(limit.defaultValue() >= limit.min() && limit.defaultValue() <= limit.max());
+        assertThat(limit.defaultValue())
+                .isGreaterThanOrEqualTo(limit.min())
+                .isLessThanOrEqualTo(limit.max());
         assertSame(limit, Limit.ofKey(limit.key()));
         assertEquals(limit.defaultValue(), Limits.DEFAULTS.values().get(limit));
     }

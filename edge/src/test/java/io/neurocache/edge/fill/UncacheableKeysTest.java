@@ -1,5 +1,6 @@
 package io.neurocache.edge.fill;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -47,9 +48,11 @@ class UncacheableKeysTest {
     @Test
     void keysThatDifferOnlyAtTheEndRarelyDisplaceEachOther() {
         IntStream.range(0, 1000).forEach(page -> keys.add("/page/" + page, 200, NOW));
-        assertTrue(
-                IntStream.range(0, 1000).filter(page -> keys.contains("/page/" + page, NOW)).count()
-                        > 990);
+        assertThat(
+                        IntStream.range(0, 1000)
+                                .filter(page -> keys.contains("/page/" + page, NOW))
+                                .count())
+                .isGreaterThan(990);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.neurocache.edge.insight;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.Histogram;
 import io.neurocache.edge.address.OriginAddress;
@@ -118,6 +118,6 @@ class TrafficRecorderTest {
         assertEquals(4000, sum().durations().count());
         Histogram firstBytes = recorder.firstBytes(Outcome.HITS);
         assertEquals(4000, firstBytes.count());
-        assertTrue(firstBytes.quantileMillis(.5) > 1.7 && firstBytes.quantileMillis(.5) < 2.3);
+        assertThat(firstBytes.quantileMillis(.5)).isGreaterThan(1.7).isLessThan(2.3);
     }
 }

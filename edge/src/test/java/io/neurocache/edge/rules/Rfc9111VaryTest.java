@@ -1,5 +1,6 @@
 package io.neurocache.edge.rules;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -113,7 +114,7 @@ class Rfc9111VaryTest {
     void hashesLongValues() {
         String longValue = "x".repeat(10_000);
         VaryKey key = key("Foo", "Foo", longValue);
-        assertTrue(key.values().getFirst().length() < 100);
+        assertThat(key.values().getFirst().length()).isLessThan(100);
         assertTrue(matches(key, "Foo", longValue));
         assertFalse(matches(key, "Foo", longValue + "y"));
     }

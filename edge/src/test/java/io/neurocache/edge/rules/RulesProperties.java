@@ -182,7 +182,7 @@ class RulesProperties {
                         32 << 10);
         if (result instanceof RequestCheck.Accepted(RequestHead head, long _)) {
             assertTrue(head.target().startsWith("/") || head.target().equals("*"));
-            assertTrue(head.fields().count("Host") <= 1);
+            assertThat(head.fields().count("Host")).isLessThanOrEqualTo(1);
         }
         assertNotNull(ResponseCheck.check(httpVersion, 200, fields));
     }
@@ -206,7 +206,8 @@ class RulesProperties {
         Freshness freshness =
                 Messages.freshness("Cache-Control", "max-age=" + maxAge, "Age", "" + age);
         long later = Messages.after(elapsed);
-        assertTrue(freshness.currentAgeMillis(later) >= freshness.currentAgeMillis(NOW));
+        assertThat(freshness.currentAgeMillis(later))
+                .isGreaterThanOrEqualTo(freshness.currentAgeMillis(NOW));
         assertFalse(freshness.isFresh(later) && !freshness.isFresh(NOW));
     }
 
@@ -236,7 +237,7 @@ class RulesProperties {
             Variant match = set.match(1, request);
             assertNotNull(match);
             assertEquals(i, match.variantId());
-            assertTrue(set.variants().size() <= VariantSet.MAX_VARIANTS);
+            assertThat(set.variants().size()).isLessThanOrEqualTo(VariantSet.MAX_VARIANTS);
         }
         assertEquals(set, VariantSet.decode(set.encode()));
     }
@@ -271,7 +272,7 @@ class RulesProperties {
             }
         }
         assertEquals(given.cardinality(), bytes, "no byte is sent twice");
-        assertTrue(given.length() <= length);
+        assertThat(given.length()).isLessThanOrEqualTo(length);
         BitSet missing = (BitSet) wanted.clone();
         missing.andNot(given);
         assertTrue(missing.isEmpty());
@@ -282,7 +283,7 @@ class RulesProperties {
         int extra = 0;
         for (int i = 0; i < given.length(); i++) {
             extra = given.get(i) && !wanted.get(i) ? extra + 1 : 0;
-            assertTrue(extra <= ByteRanges.MERGE_GAP_BYTES);
+            assertThat(extra).isLessThanOrEqualTo(ByteRanges.MERGE_GAP_BYTES);
         }
     }
 

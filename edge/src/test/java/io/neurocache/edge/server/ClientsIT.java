@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -223,7 +224,8 @@ final class ClientsIT {
                                         .build(),
                                 BodyHandlers.ofString());
         assertEquals(200, response.statusCode());
-        assertTrue(response.headers().firstValueAsLong("content-length").orElse(0) > 20);
+        assertThat(response.headers().firstValueAsLong("content-length").orElse(0))
+                .isGreaterThan(20);
         assertEquals("", response.body());
     }
 

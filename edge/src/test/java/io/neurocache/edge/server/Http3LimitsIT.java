@@ -271,7 +271,7 @@ final class Http3LimitsIT {
             TestServer.await(
                     "its end",
                     () -> server.server.counters().rejected.of(RejectReason.TOO_SLOW) > 0);
-            assertFalse(server.server.counters().connectionsOpen.sum() > 0);
+            assertThat(server.server.counters().connectionsOpen.sum()).isZero();
         }
     }
 }

@@ -2,7 +2,6 @@ package io.neurocache.edge.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.server.limits.RejectReason;
@@ -95,7 +94,7 @@ final class MemoryBudgetIT {
             connectFrom("192.0.2.2").send("GET / HTTP/1.1\r\nCookie: " + "x".repeat(10_000));
         }
         awaitLosers(50);
-        assertTrue(usedBytes() <= BUDGET_BYTES);
+        assertThat(usedBytes()).isLessThanOrEqualTo(BUDGET_BYTES);
         server.handler.release();
         visitor.readUntil("released");
     }

@@ -2,7 +2,6 @@ package io.neurocache.edge.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.bootstrap.Bootstrap;
@@ -78,7 +77,7 @@ final class QuicListenerIT {
                     server.threads.epoll()
                             && EpollDatagramChannel.isSegmentedDatagramPacketSupported());
             get(server.secure("/"));
-            assertTrue(segments.get(1, TimeUnit.MINUTES) > 1);
+            assertThat(segments.get(1, TimeUnit.MINUTES)).isGreaterThan(1);
         }
     }
 

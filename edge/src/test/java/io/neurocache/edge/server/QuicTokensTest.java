@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -39,7 +40,7 @@ final class QuicTokensTest {
     private ByteBuf issue() {
         ByteBuf token = Unpooled.buffer();
         assertTrue(tokens.writeToken(token, clientId.duplicate(), client));
-        assertTrue(token.readableBytes() <= tokens.maxTokenLength());
+        assertThat(token.readableBytes()).isLessThanOrEqualTo(tokens.maxTokenLength());
         return token;
     }
 

@@ -216,7 +216,8 @@ final class ServerNamesIT {
         TestServer.await(
                 "the end of both connections",
                 () -> server.server.counters().connectionsOpen.sum() == 0);
-        assertTrue(server.server.counters().rejected.of(RejectReason.TLS) >= 2);
+        assertThat(server.server.counters().rejected.of(RejectReason.TLS))
+                .isGreaterThanOrEqualTo(2);
     }
 
     @Test

@@ -168,7 +168,7 @@ final class TimeoutsIT {
             long end = System.nanoTime() + SHORT.toNanos();
             TestServer.await("some time to pass", () -> System.nanoTime() > end);
             assertTrue(sender.isAlive(), "20 MB must not fit anywhere");
-            assertTrue(server.server.counters().bodyBytesReceived.sum() < 1 << 20);
+            assertThat(server.server.counters().bodyBytesReceived.sum()).isLessThan(1 << 20);
             server.handler.release();
             client.readUntil(Pattern.sum(body) + " " + body.length);
             sender.join();

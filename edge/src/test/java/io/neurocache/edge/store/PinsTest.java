@@ -1,5 +1,6 @@
 package io.neurocache.edge.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -76,6 +77,6 @@ class PinsTest {
             pin("client " + client, client, 80 * MIB / 1000);
         }
         assertTrue(makeRoom("visitor", 10_000));
-        assertTrue(pins.pinnedBytes() < 70 * MIB);
+        assertThat(pins.pinnedBytes()).isLessThan(70 * MIB);
     }
 }

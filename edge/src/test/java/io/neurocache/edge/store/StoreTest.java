@@ -1,7 +1,7 @@
 package io.neurocache.edge.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Routes;
@@ -134,7 +134,7 @@ class StoreTest {
         int at =
                 new String(all, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf(text)
                         + text.length();
-        assertTrue(at > text.length());
+        assertThat(at).isGreaterThan(text.length());
         try (RandomAccessFile slab = new RandomAccessFile(file.toFile(), "rw")) {
             slab.seek(at);
             slab.write(all[at] ^ 1);
@@ -151,7 +151,7 @@ class StoreTest {
             }
             assertEquals(404, rig.get("/cache/1").statusCode());
             assertEquals(200, rig.get("/cache/199").statusCode());
-            assertTrue(rig.edge().counters().evictions.sum() > 100);
+            assertThat(rig.edge().counters().evictions.sum()).isGreaterThan(100);
         }
     }
 

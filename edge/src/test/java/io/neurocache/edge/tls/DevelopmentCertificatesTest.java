@@ -84,7 +84,7 @@ final class DevelopmentCertificatesTest {
         assertEquals(-1, leaf.getBasicConstraints());
         assertTrue(leaf.getKeyUsage()[0]);
         assertEquals(3, leaf.getVersion());
-        assertTrue(leaf.getSerialNumber().signum() > 0);
+        assertThat(leaf.getSerialNumber().signum()).isPositive();
     }
 
     @Test

@@ -261,7 +261,7 @@ class CacheUpdatesTest {
                 node.purge("'tags':[" + tags + "]");
                 assertFalse(node.cluster.activePurges().isFull());
             }
-            assertTrue(node.cluster.activePurges().droppedIndex() > 2);
+            assertThat(node.cluster.activePurges().droppedIndex()).isGreaterThan(2);
             assertFalse(node.serves("first"));
             assertFalse(node.serves("soft"));
             assertTrue(node.serves("unrelated"));

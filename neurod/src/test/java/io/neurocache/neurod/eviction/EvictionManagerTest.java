@@ -1,5 +1,6 @@
 package io.neurocache.neurod.eviction;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -80,10 +81,10 @@ class EvictionManagerTest {
      */
     @Test
     void keepsWhatTheObjectiveSaves() {
-        assertTrue(slowObjectsKept(Objective.TIME) > 90);
+        assertThat(slowObjectsKept(Objective.TIME)).isGreaterThan(90);
         int withoutCosts = slowObjectsKept(Objective.HITS);
         assertTrue(withoutCosts > 30 && withoutCosts < 70, withoutCosts + " slow objects");
-        assertTrue(slowObjectsKept(Objective.MONEY) < 10);
+        assertThat(slowObjectsKept(Objective.MONEY)).isLessThan(10);
     }
 
     /** The odd objects are from an origin that is busy from three to five. */

@@ -1,8 +1,8 @@
 package io.neurocache.neurod.http;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
@@ -54,6 +54,6 @@ class StreamedResponseTest {
         client.stopReading();
         send(Duration.ZERO);
 
-        assertTrue(client.awaitEnd().body().length() < TEXT.length());
+        assertThat(client.awaitEnd().body().length()).isLessThan(TEXT.length());
     }
 }

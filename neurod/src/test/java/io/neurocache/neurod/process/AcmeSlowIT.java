@@ -110,7 +110,7 @@ class AcmeSlowIT {
             node.await(() -> isServed(node, trusting), "the certificate is in use");
             assertEquals(2, node.metric("acme_issued"));
             assertEquals(0, node.metric("acme_failed"));
-            assertTrue(node.metric(HOST) > Duration.ofDays(30).toSeconds());
+            assertThat(node.metric(HOST)).isGreaterThan(Duration.ofDays(30).toSeconds());
             Path stored = data.resolve("tls/acme/" + HOST + ".pem");
             assertEquals(
                     PosixFilePermissions.fromString("rw-------"),

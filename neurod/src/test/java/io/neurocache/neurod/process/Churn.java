@@ -1,5 +1,6 @@
 package io.neurocache.neurod.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -99,7 +100,7 @@ final class Churn {
                 megabytes(anonymousAtHalf.get()),
                 megabytes(anonymousAtEnd),
                 megabytes(node.metric("resident_memory_bytes")));
-        assertTrue(node.metric("evictions") > 0);
+        assertThat(node.metric("evictions")).isPositive();
         assertEquals(0, node.metric("corrupted"));
         assertTrue(anonymousAtEnd - anonymousAtHalf.get() < MAX_GROWTH_BYTES, "memory leak");
     }

@@ -58,7 +58,7 @@ class ClusterConfigSlowIT {
             }
             isOver.set(true);
             for (Future<Integer> each : running) {
-                assertTrue(each.get() > 0);
+                assertThat(each.get()).isPositive();
             }
 
             String conflict = apply(cluster.node(0), file(blue), 1, 412);

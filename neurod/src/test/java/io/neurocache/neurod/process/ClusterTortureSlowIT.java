@@ -1,7 +1,7 @@
 package io.neurocache.neurod.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.client.RaftClientException;
@@ -129,7 +129,7 @@ class ClusterTortureSlowIT {
         System.out.printf(
                 "torture: seed %d, %d s, %s%n%s%n%d calls failed%n",
                 seed, seconds, faults.report(), histories.counts(), failed);
-        assertTrue(histories.acknowledgedCount() > 0);
+        assertThat(histories.acknowledgedCount()).isPositive();
     }
 
     /**

@@ -95,7 +95,7 @@ class DashboardIT {
             HttpResponse<byte[]> small =
                     send(request(node, script.group(1)).header("Accept-Encoding", encoding));
             assertEquals(encoding, field(small, "content-encoding"));
-            assertTrue(small.body().length < plain.body().length / 2);
+            assertThat(small.body().length).isLessThan(plain.body().length / 2);
         }
         Matcher styles = STYLES.matcher(text(page));
         assertTrue(styles.find(), () -> text(page));

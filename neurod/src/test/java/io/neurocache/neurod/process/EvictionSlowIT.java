@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -140,7 +141,7 @@ class EvictionSlowIT {
     private static void overfill(Path data, String policy) throws Exception {
         try (NeurodProcess node = start(data, policy)) {
             fill(node, 0, OBJECTS);
-            assertTrue(node.metric("evictions") > OBJECTS / 8);
+            assertThat(node.metric("evictions")).isGreaterThan(OBJECTS / 8);
             long there = node.metric("objects");
             assertTrue(there > 60, there + " objects");
             node.stop();

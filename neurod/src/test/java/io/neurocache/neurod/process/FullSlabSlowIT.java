@@ -1,9 +1,9 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -64,7 +64,7 @@ class FullSlabSlowIT {
                 for (int i = 0; i < NEW_OBJECTS; i++) {
                     assertEquals(BODY, text(node, "/cache/new" + i));
                 }
-                assertTrue(node.metric("evictions") > 0);
+                assertThat(node.metric("evictions")).isPositive();
                 assertMemory(node, objects);
                 node.stop();
                 assertEquals(List.of(), node.complaints());
@@ -84,7 +84,7 @@ class FullSlabSlowIT {
                 node.metric("memory_heap_bytes") >> 20,
                 node.metric("eviction_bytes") >> 20,
                 anonymous >> 20);
-        assertTrue(anonymous < MAX_BASE_BYTES + MAX_BYTES_PER_OBJECT * objects);
+        assertThat(anonymous).isLessThan(MAX_BASE_BYTES + MAX_BYTES_PER_OBJECT * objects);
     }
 
     /**

@@ -31,7 +31,7 @@ final class IdleConnections {
                     one.send("HEAD /health HTTP/1.1", "Host: localhost", "");
                     assertThat(one.readHead()).startsWith("HTTP/1.1 200");
                 }
-                assertTrue(node.metric("connections") >= count);
+                assertThat(node.metric("connections")).isGreaterThanOrEqualTo(count);
                 assertEquals(201, node.put("/cache/k", new byte[100_000]).statusCode());
                 assertEquals(100_000, node.get("/cache/k").body().length);
                 long during = node.metric("memory_anonymous_bytes");

@@ -272,7 +272,8 @@ class TrafficSamplerTest {
             }
             sampler.advance(MINUTES.toNanos(minute));
         }
-        assertTrue(read(Window.DAY).requests().size() <= 16 * TrafficSampler.PERIOD_REQUESTS);
+        assertThat(read(Window.DAY).requests().size())
+                .isLessThanOrEqualTo(16 * TrafficSampler.PERIOD_REQUESTS);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.neurocache.predict.eviction;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,7 +27,7 @@ class OpenSamplesTest {
     @Test
     void aRequestWithinTheFirstIntervalRaisesTheValue() {
         samples.requested(HASH, 50);
-        assertTrue(model.value(0, 0, false) > UNTRAINED);
+        assertThat(model.value(0, 0, false)).isNotNaN().isGreaterThan(UNTRAINED);
     }
 
     @Test
@@ -42,14 +43,14 @@ class OpenSamplesTest {
     @Test
     void theFirstIntervalTrainsWithoutWaitingForTheSecond() {
         samples.expire(51);
-        assertTrue(model.value(0, 0, false) < UNTRAINED);
+        assertThat(model.value(0, 0, false)).isLessThan(UNTRAINED);
     }
 
     @Test
     void nothingIsLearnedAfterBothIntervals() {
         samples.expire(201);
         float value = model.value(0, 0, true);
-        assertTrue(value < UNTRAINED_BOTH);
+        assertThat(value).isLessThan(UNTRAINED_BOTH);
         samples.requested(HASH, 201);
         samples.expire(1_000);
         assertEquals(value, model.value(0, 0, true));

@@ -1,5 +1,6 @@
 package io.neurocache.predict.eviction;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,7 +33,9 @@ class SurvivalModelTest {
             model.train(0, ONCE, 0, false);
             model.train(1, ONCE, 0, true);
         }
-        assertTrue(model.value(ONCE, 0, true) > model.value(ONCE, 0, false) + 3);
+        assertThat(model.value(ONCE, 0, true))
+                .isNotNaN()
+                .isGreaterThan(model.value(ONCE, 0, false) + 3);
     }
 
     @Test

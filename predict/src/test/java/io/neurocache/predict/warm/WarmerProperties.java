@@ -1,5 +1,6 @@
 package io.neurocache.predict.warm;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,9 +28,8 @@ class WarmerProperties {
                 pause = lifetime * Math.pow(10, random.nextDouble(-4, 0));
             }
             request(random, pause, warm, cold);
-            assertTrue(
-                    (double) warm.originRequests
-                            <= cold.originRequests * (1 + percent / 100.0) + 1e-6);
+            assertThat((double) warm.originRequests)
+                    .isLessThanOrEqualTo(cold.originRequests * (1 + percent / 100.0) + 1e-6);
         }
         assertEquals(warm.originRequests, warm.stats().with().originRequests());
         assertEquals(cold.originRequests, warm.stats().without().originRequests());
@@ -61,12 +61,11 @@ class WarmerProperties {
                 cluster.pass(seconds);
                 cluster.get(request, variant);
             }
-            assertTrue(
-                    (double) warm.originRequests
-                            <= cold.originRequests * (1 + percent / 100.0) + 1e-6);
+            assertThat((double) warm.originRequests)
+                    .isLessThanOrEqualTo(cold.originRequests * (1 + percent / 100.0) + 1e-6);
         }
         assertEquals(warm.originRequests, warm.stats().with().originRequests());
-        assertTrue(warm.waits <= cold.waits);
+        assertThat(warm.waits).isLessThanOrEqualTo(cold.waits);
     }
 
     @Property(tries = 1)
@@ -91,7 +90,7 @@ class WarmerProperties {
         assertTrue(
                 extra <= (nodes == 1 ? .275 : .25) && extra >= (nodes == 1 ? .225 : .1),
                 "" + extra);
-        assertTrue(warm.waits < cold.waits * 9 / 10);
+        assertThat(warm.waits).isLessThan(cold.waits * 9 / 10);
     }
 
     @Property(tries = 10)
@@ -111,7 +110,7 @@ class WarmerProperties {
                 }
             }
         }
-        assertTrue(warm.stats().purgeFetches() > 0);
+        assertThat(warm.stats().purgeFetches()).isPositive();
         assertTrue(
                 warm.stats().without().originRequests() <= cold.originRequests,
                 warm.stats() + " against " + cold.originRequests);

@@ -1,8 +1,8 @@
 package io.neurocache.raft;
 
 import static io.neurocache.raft.Driver.only;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ class PeerMessageLimitsTest {
         }
         cluster.propose(1, "x");
         cluster.tick(5);
-        assertTrue(cluster.leader().node.currentTerm() > 3 * ADVANCE);
+        assertThat(cluster.leader().node.currentTerm()).isGreaterThan(3 * ADVANCE);
         cluster.drivers.values().forEach(each -> assertEquals(List.of("x"), each.commands()));
     }
 

@@ -2,6 +2,7 @@ package io.neurocache.raft;
 
 import static io.neurocache.raft.Driver.only;
 import static io.neurocache.raft.Driver.sent;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -66,7 +67,7 @@ class RaftPaperLogTest {
         List<Effect> effects = leader.propose(7, "x");
         int persist = effects.indexOf(only(Effect.Persist.class, effects).get(0));
         int send = effects.indexOf(only(Effect.Send.class, effects).get(0));
-        assertTrue(persist < send);
+        assertThat(persist).isLessThan(send);
     }
 
     @ParameterizedTest

@@ -2,8 +2,8 @@ package io.neurocache.raft;
 
 import static io.neurocache.raft.Driver.only;
 import static io.neurocache.raft.Driver.sent;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -322,6 +322,6 @@ class RaftPaperTest {
         cluster.heal();
         cluster.tick(5 * ELECTION_TICKS);
         assertTrue(leader.node.role() instanceof Leader);
-        assertFalse(leader.node.currentTerm() > term);
+        assertThat(leader.node.currentTerm()).isLessThanOrEqualTo(term);
     }
 }

@@ -2,9 +2,9 @@ package io.neurocache.raft;
 
 import static io.neurocache.raft.Driver.only;
 import static io.neurocache.raft.Driver.sent;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -109,7 +109,7 @@ class RaftSnapshotTest {
         lagging.cluster.send(lagging.leader.takeSnapshot(95));
         assertEquals(41, lagging.leader.log.snapshot().lastIncludedIndex());
         // Entry 22, the first one after the snapshot in transfer, still exists.
-        assertTrue(lagging.leader.node.compactedIndex() <= 21);
+        assertThat(lagging.leader.node.compactedIndex()).isLessThanOrEqualTo(21);
         lagging.cluster.heal();
         lagging.cluster.tick(4 * Driver.CONFIG.electionTimeoutTicks());
         assertEquals(41, lagging.laggingFollower.node.lastApplied());

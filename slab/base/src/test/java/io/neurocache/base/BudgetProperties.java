@@ -1,5 +1,6 @@
 package io.neurocache.base;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -61,7 +62,7 @@ class BudgetProperties {
                 default -> charge(user, random.nextInt(60));
             }
             assertEquals(sum(), budget.used());
-            assertTrue(budget.used() <= CAPACITY);
+            assertThat(budget.used()).isLessThanOrEqualTo(CAPACITY);
         }
         users.forEach(user -> user.account.close());
         users.clear();

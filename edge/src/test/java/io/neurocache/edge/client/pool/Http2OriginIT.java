@@ -103,7 +103,7 @@ class Http2OriginIT {
             var head = new RequestHead("GET", "https", host, "/x", Fields.EMPTY);
             assertEquals(200, rig.send(group(true, Http2.ON), head).await().status());
         }
-        assertTrue(rig.counters().connects.sum() >= 2);
+        assertThat(rig.counters().connects.sum()).isGreaterThanOrEqualTo(2);
     }
 
     @Test
@@ -235,7 +235,7 @@ class Http2OriginIT {
             calls.add(call.send(OriginRig.get("/bytes/" + MANY), 0));
             OriginRig.await("its fast start", () -> left.get() < 0);
         }
-        assertTrue(rig.pool().readAhead.availablePermits() > 1 << 20);
+        assertThat(rig.pool().readAhead.availablePermits()).isGreaterThan(1 << 20);
         calls.forEach(call -> call.with(OriginCall::cancel));
     }
 
@@ -349,7 +349,7 @@ class Http2OriginIT {
                     .execute(call.call()::resume);
         });
         call.send(OriginRig.get("/bytes/" + MANY), 0).await();
-        assertTrue(least.get() < before);
+        assertThat(least.get()).isLessThan(before);
     }
 
     /** An upload that the origin does not read is held back, too. */

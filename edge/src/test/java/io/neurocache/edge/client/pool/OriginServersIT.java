@@ -108,8 +108,8 @@ class OriginServersIT {
         all.get(0).responded(0);
         all.get(1).failed("refused", false, 2);
         all.get(2).failed("refused", false, 1);
-        assertTrue(all.get(2).rank(3) < all.get(1).rank(3));
-        assertTrue(all.get(1).rank(3) < all.get(0).rank(3));
+        assertThat(all.get(2).rank(3)).isLessThan(all.get(1).rank(3));
+        assertThat(all.get(1).rank(3)).isLessThan(all.get(0).rank(3));
         assertFalse(rig.pool().isFailing(group), "one of them responds");
         all.get(0).failed("refused", false, 3);
         assertTrue(rig.pool().isFailing(group));
@@ -154,7 +154,7 @@ class OriginServersIT {
             server.bind(UnixDomainSocketAddress.of(file));
             RecordedCall call = own.send(OriginRig.group(address), OriginRig.get("/"));
             try (SocketChannel accepted = server.accept()) {
-                assertTrue(accepted.read(ByteBuffer.allocate(1024)) > 0);
+                assertThat(accepted.read(ByteBuffer.allocate(1024))).isPositive();
                 String ok = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
                 accepted.write(StandardCharsets.US_ASCII.encode(ok));
                 assertEquals("ok", call.await().text());

@@ -1,5 +1,6 @@
 package io.neurocache.edge.server.limits;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -22,7 +23,7 @@ final class NativeHeapTest {
         table.putInt(0, 0, 1);
         long growth = NativeHeap.usedBytes() - before;
 
-        assertTrue(OffHeapTable.totalBytes() >= TABLE_BYTES);
+        assertThat(OffHeapTable.totalBytes()).isGreaterThanOrEqualTo(TABLE_BYTES);
         assertTrue(growth < TABLE_BYTES / 2, growth + " bytes");
         assertEquals(1, table.getInt(0, 0));
     }

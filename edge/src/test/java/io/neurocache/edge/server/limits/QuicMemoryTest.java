@@ -1,5 +1,6 @@
 package io.neurocache.edge.server.limits;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -82,7 +83,7 @@ final class QuicMemoryTest {
         var moved = new Connection();
         int written = moved.writeUntilPaused();
         assertTrue(written <= MIB, written + " bytes");
-        assertTrue(memory.usedBytes() >= written);
+        assertThat(memory.usedBytes()).isGreaterThanOrEqualTo(written);
 
         pass(1);
         assertEquals(0, writabilityEvents);
@@ -101,7 +102,7 @@ final class QuicMemoryTest {
 
         client.buffers.canceled(written);
 
-        assertTrue(memory.usedBytes() < before);
+        assertThat(memory.usedBytes()).isLessThan(before);
     }
 
     @Test
@@ -115,7 +116,7 @@ final class QuicMemoryTest {
         }
 
         assertTrue(canceled.buffers.mayWrite(stream));
-        assertTrue(memory.usedBytes() >= written);
+        assertThat(memory.usedBytes()).isGreaterThanOrEqualTo(written);
     }
 
     @Test

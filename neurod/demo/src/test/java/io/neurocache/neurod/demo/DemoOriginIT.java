@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.testing.Patience;
 import java.io.ByteArrayInputStream;
@@ -135,7 +134,8 @@ final class DemoOriginIT {
     void delaysASlowResponse() throws Exception {
         long begin = System.nanoTime();
         assertEquals(200, get("/slow?ms=150").statusCode());
-        assertTrue(System.nanoTime() - begin >= Duration.ofMillis(150).toNanos());
+        assertThat(System.nanoTime() - begin)
+                .isGreaterThanOrEqualTo(Duration.ofMillis(150).toNanos());
     }
 
     @ParameterizedTest
@@ -159,7 +159,7 @@ final class DemoOriginIT {
     void numbersEveryResponse() throws Exception {
         long first = Long.parseLong(header(get("/short"), "Demo-Request"));
         long second = Long.parseLong(header(get("/short"), "Demo-Request"));
-        assertTrue(second > first);
+        assertThat(second).isGreaterThan(first);
     }
 
     @Test

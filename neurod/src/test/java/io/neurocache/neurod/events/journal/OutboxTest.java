@@ -1,7 +1,7 @@
 package io.neurocache.neurod.events.journal;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +28,8 @@ class OutboxTest {
         List<Long> ids = new ArrayList<>();
         for (long after = 0; after < newest; ) {
             EventBus.EventBatch batch = outbox.after(after, isWatched, newest);
-            assertTrue(batch.lines().size() * LINE_CHARS <= Outbox.BATCH_CHARS);
-            assertTrue(batch.reached() > after);
+            assertThat(batch.lines().size() * LINE_CHARS).isLessThanOrEqualTo(Outbox.BATCH_CHARS);
+            assertThat(batch.reached()).isGreaterThan(after);
             batch.lines().forEach(line -> ids.add(Long.parseLong(line.strip())));
             after = batch.reached();
         }

@@ -1,11 +1,11 @@
 package io.neurocache.cluster.protocol;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.raft.wire.Mutation;
 import io.neurocache.raft.wire.WireException;
@@ -63,7 +63,7 @@ class RequestProperties {
     private static @Nullable Request general(byte[] frame) {
         try {
             Request request = RequestReader.parse(frame, 0, frame.length);
-            assertTrue(request.id() >= 0);
+            assertThat(request.id()).isNotNegative();
             return request;
         } catch (WireException e) {
             assertNotEquals("", e.getMessage());

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ServerRequest;
@@ -65,7 +64,7 @@ class ClusterRecoveryIT {
         try (Servers servers = new Servers(directory.resolve("new"), 1)) {
             servers.start(1);
             assertEquals(1, servers.leader());
-            assertTrue(servers.status(1).term() > lastTerm);
+            assertThat(servers.status(1).term()).isGreaterThan(lastTerm);
             try (Client client = servers.client(1)) {
                 for (int i = 0; i < KEYS; i++) {
                     Reply.Found found = assertInstanceOf(Reply.Found.class, client.get("k" + i));

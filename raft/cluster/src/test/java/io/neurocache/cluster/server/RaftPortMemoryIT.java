@@ -1,5 +1,6 @@
 package io.neurocache.cluster.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -205,11 +206,11 @@ class RaftPortMemoryIT {
                 many.put(one);
             }
             socket.getOutputStream().write(many.array());
-            assertTrue(socket.getInputStream().read() >= 0);
+            assertThat(socket.getInputStream().read()).isNotNegative();
 
             servers.stop(1);
 
-            assertTrue(socket.getInputStream().readAllBytes().length < 20 * MIB);
+            assertThat(socket.getInputStream().readAllBytes().length).isLessThan(20 * MIB);
         }
     }
 }

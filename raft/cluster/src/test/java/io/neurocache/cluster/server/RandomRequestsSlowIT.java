@@ -3,7 +3,6 @@ package io.neurocache.cluster.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.RandomRequests;
@@ -81,7 +80,7 @@ class RandomRequestsSlowIT {
                 client.send(new MemberRequest.AddMember(2, 4, "127.0.0.1:1", "", true));
                 client.send(new MemberRequest.AddMember(3, removed, "127.0.0.1:1", "", true));
                 for (int i = 0; i < 3; i++) {
-                    assertTrue(client.receiveFrame().id() > 0);
+                    assertThat(client.receiveFrame().id()).isPositive();
                 }
             }
             assertNoInternalErrors(servers, leader);

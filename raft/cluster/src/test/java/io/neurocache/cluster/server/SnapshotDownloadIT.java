@@ -1,5 +1,6 @@
 package io.neurocache.cluster.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -81,7 +82,7 @@ class SnapshotDownloadIT {
                             Duration.ofSeconds(30));
             try (RaftClient client = new RaftClient(config)) {
                 long index = client.snapshot();
-                assertTrue(client.readSnapshot(index, 0).data().length() > 0);
+                assertThat(client.readSnapshot(index, 0).data().length()).isPositive();
                 Servers.await(
                         () -> servers.status(servers.leader()).snapshot() == index,
                         servers::states);

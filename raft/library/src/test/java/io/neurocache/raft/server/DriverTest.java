@@ -1,5 +1,6 @@
 package io.neurocache.raft.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -126,7 +127,7 @@ class DriverTest {
         shell.setWorkerPaused(true);
         Outcome outcome = outcomeOf(shell.put(LONG_VALUE));
         while (outcome.isSuccess()) {
-            assertTrue(shell.disk.usedBytes() < 18 * SEGMENT_BYTES);
+            assertThat(shell.disk.usedBytes()).isLessThan(18 * SEGMENT_BYTES);
             outcome = outcomeOf(shell.put(LONG_VALUE));
         }
         outcome.assertFailed(ErrorCode.OVERLOADED, "the log is at its limit");

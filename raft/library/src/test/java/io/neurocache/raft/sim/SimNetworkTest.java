@@ -1,5 +1,6 @@
 package io.neurocache.raft.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -98,7 +99,7 @@ class SimNetworkTest {
         chaos.clog(1, 2, 1_000_000);
         assertEquals(1_000_000, chaos.fate(1, 2, 0));
         assertEquals(999_000, chaos.fate(1, 2, 1_000));
-        assertTrue(chaos.fate(2, 1, 0) < 1_000_000);
+        assertThat(chaos.fate(2, 1, 0)).isLessThan(1_000_000);
     }
 
     @Test
@@ -121,7 +122,8 @@ class SimNetworkTest {
         TimeController time = new TimeController(50, new SimRandom(3));
         assertEquals(TimeController.TICK_MICROS, time.tickMicros(1));
         time.skew(100);
-        assertTrue(IntStream.rangeClosed(1, 50).mapToLong(time::tickMicros).distinct().count() > 9);
+        assertThat(IntStream.rangeClosed(1, 50).mapToLong(time::tickMicros).distinct().count())
+                .isGreaterThan(9);
         assertTrue(
                 IntStream.rangeClosed(1, 50)
                         .mapToLong(time::tickMicros)

@@ -1,5 +1,6 @@
 package io.neurocache.raft.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -110,7 +111,9 @@ class SimStorageTest {
             hardStateAlone += one.lastIndex() == 2 && isKept ? 1 : 0;
             assertTrue(isKept || one.lastIndex() == 2, "the hard state comes first");
         }
-        assertTrue(torn > 20 && everything > 20 && hardStateAlone > 20);
+        assertThat(torn).isGreaterThan(20);
+        assertThat(everything).isGreaterThan(20);
+        assertThat(hardStateAlone).isGreaterThan(20);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.neurocache.raft.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -47,7 +48,7 @@ class TestClusterTest {
         long before = cluster.node(old).commitIndex;
         cluster.run(3_000);
         assertEquals(before, cluster.node(old).commitIndex);
-        assertTrue(cluster.committed().lastIndex() > before);
+        assertThat(cluster.committed().lastIndex()).isGreaterThan(before);
         cluster.heal();
         assertTrue(
                 cluster.runUntil(
@@ -66,7 +67,7 @@ class TestClusterTest {
     @Test
     void waitingForAConditionTimesOut() {
         assertFalse(cluster.runUntil(() -> false, 1_000_000));
-        assertTrue(cluster.network.nowMicros() < 1_200_000);
+        assertThat(cluster.network.nowMicros()).isLessThan(1_200_000);
     }
 
     @Test
@@ -85,7 +86,7 @@ class TestClusterTest {
             memory.sample();
         }
         assertTrue(memory.most("events") > 3, memory.toString());
-        assertTrue(MemoryTracker.rssAnonBytes() >= 0);
+        assertThat(MemoryTracker.rssAnonBytes()).isNotNegative();
         memory.watch("too much", () -> 2, 1);
         assertThrows(AssertionError.class, memory::sample);
     }

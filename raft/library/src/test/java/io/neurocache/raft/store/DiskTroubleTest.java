@@ -2,6 +2,7 @@ package io.neurocache.raft.store;
 
 import static io.neurocache.raft.store.TestStorage.SEGMENT_BYTES;
 import static io.neurocache.raft.store.TestStorage.entries;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -149,7 +150,7 @@ class DiskTroubleTest {
             long ticket = storage.submit(entries(1, 2, 3, 10));
             long before = storage.storage().oldestWaitNanos();
             storage.submit(entries(1, 4, 5, 10));
-            assertTrue(before > 0);
+            assertThat(before).isPositive();
             assertTrue(storage.storage().oldestWaitNanos() > before, "the oldest counts");
             assertEquals(entries(1, 1, 1, 10), storage.entries(), "reading still works");
             disk.setSilent(false);
