@@ -153,13 +153,13 @@ class FairSharesIT {
     }
 
     private void awaitInUse(Predicate<InUse> condition) {
-        Await.until(
+        Await.promptly(
                 () -> condition.test(rig.edge().inspector().inUse()),
                 () -> rig.edge().inspector().inUse().toString());
     }
 
     private void awaitHeads(int count) {
-        Await.until(() -> heads.get() >= count, () -> "at the origin: " + heads);
+        Await.promptly(() -> heads.get() >= count, () -> "at the origin: " + heads);
     }
 
     @Test
@@ -364,7 +364,7 @@ class FairSharesIT {
         String smuggled = "GET /mine.js HTTP/1.1\r\nX-Rest: ";
         String rest = "Content-Length: " + smuggled.length() + "\r\n\r\n" + smuggled;
         readHead(send(connect(0), method + " /empty", rest));
-        Await.until(() -> rig.edge().originCounters().holding.sum() == 0, () -> "still running");
+        Await.promptly(() -> rig.edge().originCounters().holding.sum() == 0, () -> "still running");
 
         assertEquals("content of /app.js", rig.get("/app.js").body());
     }

@@ -173,7 +173,7 @@ class GrpcIT {
                 edge -> {
                     edge.await(Http2Frames.HEADERS);
                     edge.reset(1);
-                    Await.until(() -> cancelled.getCount() == 0, () -> "no RST_STREAM");
+                    Await.promptly(() -> cancelled.getCount() == 0, () -> "no RST_STREAM");
                 });
     }
 

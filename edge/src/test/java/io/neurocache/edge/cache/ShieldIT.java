@@ -388,7 +388,7 @@ class ShieldIT {
             assertEquals('H', visitor.getInputStream().read());
         }
 
-        Await.until(() -> hasStreamEnded, () -> "the origin's connection is open");
+        Await.promptly(() -> hasStreamEnded, () -> "the origin's connection is open");
     }
 
     @Test

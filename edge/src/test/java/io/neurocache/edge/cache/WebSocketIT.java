@@ -117,7 +117,7 @@ class WebSocketIT {
         try (FakeOrigin origin = FakeOrigin.start(WebSocketIT::echo);
                 EdgeRig rig = EdgeRig.start(folder, origin)) {
             echoOverTls(rig);
-            Await.until(() -> origin.openConnections() == 0, () -> "still open at the origin");
+            Await.promptly(() -> origin.openConnections() == 0, () -> "still open at the origin");
         }
     }
 

@@ -200,7 +200,8 @@ final class LifecycleIT {
             TestServer.await("the request", () -> server.handler.heldCount() == 1);
             CompletableFuture<Boolean> drained =
                     CompletableFuture.supplyAsync(() -> server.server.drain(Patience.WAIT));
-            TestServer.await("the drain", () -> !drained.isDone());
+            TestServer.await("the drain", () -> !canConnect(server));
+            assertFalse(drained.isDone());
             server.handler.release();
             assertEquals("released", response.get().body());
             assertTrue(drained.get());

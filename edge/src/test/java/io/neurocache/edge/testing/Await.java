@@ -2,6 +2,7 @@ package io.neurocache.edge.testing;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.neurocache.testing.Patience;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -9,17 +10,28 @@ import java.util.function.Supplier;
 
 /** Waits for a condition with a deadline. */
 public final class Await {
-    /** Shorter than the default response timeout, whose expiry could make a condition true. */
-    private static final Duration DEADLINE = Duration.ofSeconds(20);
+    private static final Duration BEFORE_RESPONSE_TIMEOUT = Duration.ofSeconds(20);
 
     private Await() {}
 
     /** Waits until the condition holds, or fails with the state. */
     public static void until(BooleanSupplier condition, Supplier<String> state) {
-        long end = System.nanoTime() + DEADLINE.toNanos();
+        within(Patience.WAIT, condition, state);
+    }
+
+    /**
+     * Waits for a condition that the default response timeout would also make true, such as a
+     * closed connection to the origin. It fails before that timeout can expire.
+     */
+    public static void promptly(BooleanSupplier condition, Supplier<String> state) {
+        within(BEFORE_RESPONSE_TIMEOUT, condition, state);
+    }
+
+    private static void within(Duration limit, BooleanSupplier condition, Supplier<String> state) {
+        long end = System.nanoTime() + limit.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                fail("not within " + DEADLINE + "; " + state.get());
+                fail("not within " + limit + "; " + state.get());
             }
             LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
         }

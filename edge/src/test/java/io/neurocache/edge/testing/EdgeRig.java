@@ -332,10 +332,10 @@ public final class EdgeRig implements AutoCloseable {
     public void close() throws IOException {
         client.close();
         try {
-            Await.until(
+            Await.promptly(
                     () -> edge.inspector().inUse().equals(CacheInspector.InUse.NOTHING),
                     () -> "left over: " + edge.inspector().inUse());
-            Await.until(
+            Await.promptly(
                     () -> edge.originCounters().holding.sum() == 0,
                     () -> "calls to origins left over: " + edge.originCounters().holding.sum());
         } finally {
