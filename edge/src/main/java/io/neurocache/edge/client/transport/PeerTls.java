@@ -11,6 +11,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -29,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * resumed session would skip the check of a key that has since been revoked.
  */
 public final class PeerTls {
+
+    /** How far the clocks of two nodes may differ. The Raft port tolerates the same. */
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofDays(1);
+
     /** The accepted keys of a peer, and why it was rejected. */
     public static final class Handshake {
         private final Set<KeyFingerprint> accepted;
@@ -95,10 +100,10 @@ public final class PeerTls {
         // The library derives the TLS alert from the type of the exception.
         Instant start = leaf.getNotBefore().toInstant();
         Instant end = leaf.getNotAfter().toInstant();
-        if (clock.instant().isAfter(end)) {
+        if (clock.instant().isAfter(end.plus(MAX_CLOCK_SKEW))) {
             throw new CertificateExpiredException("its certificate expired at " + end);
         }
-        if (clock.instant().isBefore(start)) {
+        if (clock.instant().isBefore(start.minus(MAX_CLOCK_SKEW))) {
             throw new CertificateNotYetValidException(
                     "its certificate is not valid before " + start);
         }

@@ -77,6 +77,14 @@ class PeerTlsIT {
     }
 
     @Test
+    void aNodeWhoseClockIsADaySlowAcceptsANewCertificate() {
+        InstantSource slow = InstantSource.offset(InstantSource.system(), Duration.ofDays(-1));
+        try (PeerRig rig = new PeerRig(PeerRig.patient(), slow, IoThreads.Transport.BEST)) {
+            assertThat(rig.fetch(peer.address()).get("/bytes/1").await().status()).isEqualTo(200);
+        }
+    }
+
+    @Test
     void closesConnectionsToRemovedPeers() {
         try (PeerRig rig = PeerRig.usual()) {
             PeerAddress address = peer.address();
