@@ -1,6 +1,7 @@
 package io.neurocache.neurod.metrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,7 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.JsonRecords;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -223,5 +225,16 @@ class MetricsHistoryTest {
                 JsonReader.objects(read(history, ""), "nodes").stream()
                         .map(each -> each.get("node"))
                         .toList());
+    }
+
+    @Test
+    void theHistoryIsStillThereAfterTheClockWasMonthsAhead() throws Exception {
+        MetricsHistory history = open();
+        run(history, START, 60, 2);
+        List<Long> before = first(read(history, ""), "nodes");
+
+        run(history, START + 60 + Duration.ofDays(90).toSeconds(), 30, 2);
+
+        assertThat(first(read(history, ""), "nodes")).isNotEmpty().isEqualTo(before);
     }
 }

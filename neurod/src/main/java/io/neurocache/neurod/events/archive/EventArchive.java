@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /**
@@ -66,9 +67,16 @@ public final class EventArchive {
 
     /** Reads the archive in a directory, and ends the incidents that the last process left open. */
     public EventArchive(Path directory, int self, InstantSource clock) throws IOException {
+        this(directory, self, clock, System::nanoTime);
+    }
+
+    EventArchive(Path directory, int self, InstantSource clock, LongSupplier nanoClock)
+            throws IOException {
         this.self = self;
         this.clock = clock;
-        this.store = new ReportStore(directory, self);
+        var retention =
+                new RetentionClock(directory.resolve("retention"), nanoClock, clock.millis());
+        this.store = new ReportStore(directory, self, retention);
         for (Report report : store.of(Kind.INCIDENT.text())) {
             if (report.node() == self && report.entry().open()) {
                 store.report(report.entry().ended(report.entry().until()), clock.millis());

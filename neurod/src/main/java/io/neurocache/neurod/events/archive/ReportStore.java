@@ -52,6 +52,7 @@ public final class ReportStore {
 
     private final Path file;
     private final int self;
+    private final RetentionClock retention;
     private final Map<String, NavigableSet<Report>> byKind = new HashMap<>();
     private final Map<Integer, Long> revisions = new HashMap<>();
     private final List<Report> unsaved = new ArrayList<>();
@@ -61,9 +62,10 @@ public final class ReportStore {
     private volatile String failure = "";
 
     /** Reads the reports of earlier processes, except for damaged ones. */
-    ReportStore(Path directory, int self) throws IOException {
+    ReportStore(Path directory, int self, RetentionClock retention) throws IOException {
         this.file = Files.createDirectories(directory).resolve("archive.ndjson");
         this.self = self;
+        this.retention = retention;
         String text = Files.exists(file) ? new String(Files.readAllBytes(file), UTF_8) : "";
         boolean isDamaged = false;
         for (String line : text.lines().toList()) {
@@ -146,7 +148,7 @@ public final class ReportStore {
     }
 
     synchronized void expire(long nowMillis) {
-        long oldest = nowMillis - KEPT.toMillis();
+        long oldest = retention.advance(nowMillis) - KEPT.toMillis();
         byKind.values().forEach(reports -> reports.removeIf(each -> each.entry().until() < oldest));
     }
 
@@ -178,6 +180,7 @@ public final class ReportStore {
                 Files.write(file, out.toByteArray(), StandardOpenOption.APPEND);
             }
             lines = (isAll ? 0 : lines) + due.size();
+            retention.save();
             failure = "";
         } catch (IOException e) {
             if (failure.isEmpty()) {

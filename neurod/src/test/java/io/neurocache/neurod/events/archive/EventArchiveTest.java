@@ -2,6 +2,7 @@ package io.neurocache.neurod.events.archive;
 
 import static io.neurocache.neurod.events.archive.Nodes.ORIGIN;
 import static io.neurocache.neurod.events.archive.Nodes.START;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -136,6 +137,8 @@ class EventArchiveTest {
         nodes.kill(1);
         nodes.kill(2);
         nodes.now = START + Duration.ofDays(90).toMillis();
+        // The node runs during these days. Downtime would look like a clock that has jumped.
+        nodes.run(2);
         nodes.start(3);
         assertEquals(before, nodes.find(3, ""));
         assertEquals(START, nodes.of(3).oldestMillis());
@@ -292,5 +295,17 @@ class EventArchiveTest {
 
         assertEquals(ReportStore.MAX_PER_KIND, store.of("incident").size());
         assertEquals(outage, store.of("incident").getFirst());
+    }
+
+    @Test
+    void aClockThatIsMonthsAheadDeletesNothingEvenAfterARestart() throws Exception {
+        outage(3);
+        nodes.wallErrorMillis = Duration.ofDays(100).toMillis();
+        nodes.run(30);
+        nodes.start(1);
+        nodes.run(30);
+
+        assertThat(texts(1, "")).containsExactly("It fails.");
+        assertThat(texts(2, "")).containsExactly("It fails.");
     }
 }

@@ -21,6 +21,9 @@ final class Nodes {
 
     long now = START;
 
+    /** How far the wall clocks are ahead of {@link #now}. */
+    long wallErrorMillis;
+
     /** Runs for each node in each second. */
     IntConsumer everySecond = _ -> {};
 
@@ -41,7 +44,11 @@ final class Nodes {
     void start(int id) throws IOException {
         running.put(
                 id,
-                new EventArchive(folder.resolve("n" + id), id, () -> Instant.ofEpochMilli(now)));
+                new EventArchive(
+                        folder.resolve("n" + id),
+                        id,
+                        () -> Instant.ofEpochMilli(now + wallErrorMillis),
+                        () -> now * 1_000_000));
         problems.put(id, new LinkedHashMap<>());
     }
 
