@@ -107,7 +107,8 @@ public final class CacheInspector {
                 head.isUpload(),
                 verdict == Verdict.CURRENT && head.freshness().isServable(now),
                 store.slab().storedAtMillis(handle),
-                Math.max(0, now + head.freshness().ttlSeconds(now) * 1000));
+                Math.max(
+                        0, context.clock().wallMillis() + head.freshness().ttlSeconds(now) * 1000));
     }
 
     /** Returns whether the catalog may list an upload of a key that is staged here. */
@@ -217,13 +218,14 @@ public final class CacheInspector {
             key = copy == null ? key : other;
         }
         KeyHistory known = cache.history().find(key);
+        long toWall = context.clock().wallMillis() - context.clock().millis();
         return new UrlReport(
                 request.head(),
                 key,
                 site,
                 request.route(),
-                copy == null ? known : known.with(copy),
-                copy);
+                (copy == null ? known : known.with(copy)).shiftedBy(toWall),
+                copy == null ? null : copy.shiftedBy(toWall));
     }
 
     private @Nullable StoredCopy copy(String key, long route) {

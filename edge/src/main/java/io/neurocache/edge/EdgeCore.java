@@ -47,6 +47,7 @@ import io.neurocache.slab.SlabMap;
 import io.neurocache.slab.SlabStats;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -123,9 +124,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         this.outside = outside;
         Limits limits = config.limits();
         EdgeClock clock = environment.clock();
-        EdgeContext context =
-                new EdgeContext(
-                        environment, limits, cluster, objectCatalog, counters, observers.cache());
 
         accessControl =
                 new AccessControl(new AccessTokens(config.token()), config.isLoopbackOnly(), clock);
@@ -139,6 +137,15 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         counters,
                         limits.getInt(Limit.MAX_VARIANTS),
                         environment);
+        EdgeContext context =
+                new EdgeContext(
+                        environment,
+                        objects.clock(),
+                        limits,
+                        cluster,
+                        objectCatalog,
+                        counters,
+                        observers.cache());
         keyRules = new KeyRuleFile(Path.of(storage.slab().home() + ".keys"));
         SyntheticResponses responses = new SyntheticResponses(clock);
         upstreams = new UpstreamSelector(context, outside.origins(), outside.peers());
@@ -171,8 +178,14 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
         objects.scrubber().start();
         resolver.start();
+        updateClock();
         isServing = true;
         return handler(accessControl, operations);
+    }
+
+    private void updateClock() {
+        objects.clock().update();
+        var _ = inspections.schedule(this::updateClock, Duration.ofSeconds(1).toNanos());
     }
 
     EdgeHandler handler(AccessControl accessControl, ExchangeHandler operations) {

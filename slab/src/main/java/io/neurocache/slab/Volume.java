@@ -152,7 +152,12 @@ public final class Volume {
         marks.accumulateAndGet(number, value, Math::max);
     }
 
-    /** Writes the marks that were raised. Blocks. */
+    /** Like {@link #raiseMark}, but the new value may also be lower than the old one. */
+    public void setMarkLazily(int number, long value) {
+        marks.set(number, value);
+    }
+
+    /** Writes the marks that were raised or set lazily. Blocks. */
     public void writeMarks() {
         for (int i = 0; i < MARKS; i++) {
             if (marks.get(i) != writtenMarks.get(i)) {

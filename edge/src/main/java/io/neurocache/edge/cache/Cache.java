@@ -13,8 +13,8 @@ import io.neurocache.edge.compression.Compressor;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
+import io.neurocache.edge.environment.SteadyClock;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Visitor;
@@ -135,7 +135,7 @@ public final class Cache {
     static final String ORIGIN_FAILED = "The origin has failed.";
 
     // The parts that the other classes of this package work with.
-    final EdgeClock clock;
+    final SteadyClock clock;
     final Cluster cluster;
     final ObjectCatalog catalog;
     final EdgeCounters counters;
@@ -181,7 +181,7 @@ public final class Cache {
         this.fills = new ActiveFills(context, objects, upstreams, history, compressor);
         this.invalidator = new Invalidator(this);
 
-        this.responses = new SyntheticResponses(clock);
+        this.responses = new SyntheticResponses(context.environment().clock());
         this.softPurgeMillis = clock.millis();
     }
 

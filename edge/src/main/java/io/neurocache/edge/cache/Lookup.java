@@ -96,6 +96,9 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     /** Replaces both limits while this node has no lease. These attempts take less than 1 s. */
     private static final int MAX_UNLEASED_ATTEMPTS = 10;
 
+    /** How many times a request asks the holders for an upload that seems to have expired. */
+    private static final int MAX_EXPIRED_ATTEMPTS = 3;
+
     // Every hit allocates these fields.
     private final Cache cache;
     private final Exchange exchange;
@@ -572,7 +575,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             if (isClosed) {
                 return;
             }
-            if (!found.isEmpty() && found.getFirst().isUpload(cache.clock.millis())) {
+            if (!found.isEmpty() && isWorthAsking(found.getFirst())) {
                 Known known = found.getFirst();
                 staged = cache.stagedPuts.acquire(known.key(), known.version());
                 if (staged == Slab.NONE) {
@@ -588,6 +591,12 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             } else if (!pause(attempts, MAX_UPLOAD_ATTEMPTS, next(attempts + 1)::start)) {
                 cache.responses.partitioned(exchange);
             }
+        }
+
+        private boolean isWorthAsking(Known known) {
+            return known.isUpload()
+                    && (attempts < MAX_EXPIRED_ATTEMPTS
+                            || !known.seemsExpired(cache.clock.wallMillis()));
         }
 
         private void askHolders() {

@@ -270,7 +270,11 @@ final class Relay implements OriginListener {
         RequestHead head = request.head();
         RequestHead asGet = head.method().equals("HEAD") ? head.withMethod("GET") : head;
         long now = cache.clock.millis();
-        if (Storability.decide(asGet, response, new ResponseTimes(now, now), request.storePolicy())
+        if (Storability.decide(
+                        asGet,
+                        response,
+                        new ResponseTimes(now, now, cache.clock.wallMillis()),
+                        request.storePolicy())
                 instanceof Storability.DoNotStore(Storability.Reason why)) {
             boolean isAsked = why == Storability.Reason.PARTIAL && head.fields().contains("Range");
             return isAsked ? Storability.Reason.ONE_REQUEST : why;
@@ -291,7 +295,9 @@ final class Relay implements OriginListener {
                     default -> true;
                 };
         long now = cache.clock.millis();
-        ResponseTimes times = new ResponseTimes(now - cache.millisSince(startNanos), now);
+        ResponseTimes times =
+                new ResponseTimes(
+                        now - cache.millisSince(startNanos), now, cache.clock.wallMillis());
         var last =
                 OriginResponse.notStored(times, upstream, why, request.unkeyedFields(), response);
         cache.history.responded(request.key(), last, isTypical);
@@ -303,7 +309,7 @@ final class Relay implements OriginListener {
                         .remove(PeerRequestInfo.NAME)
                         .remove(TagHashes.FIELD);
         if (!fromOrigin.fields().contains("Date")) {
-            fields.add("Date", HttpDate.format(cache.clock.millis()));
+            fields.add("Date", HttpDate.format(cache.clock.wallMillis()));
         }
         CacheStatus status =
                 new CacheStatus.Forwarded(

@@ -598,7 +598,7 @@ final class SlicedBody implements BodyReader {
             return Storability.decide(
                             sent.ofSlice(slice).head(),
                             new ResponseHead(200, response.fields()),
-                            new ResponseTimes(now, now),
+                            new ResponseTimes(now, now, cache.clock.wallMillis()),
                             request.storePolicy())
                     instanceof Storability.Store;
         }

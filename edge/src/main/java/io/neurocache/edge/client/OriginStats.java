@@ -16,6 +16,7 @@ public final class OriginStats {
     private final Tally<Result> results = new Tally<>(Result.class);
 
     private final Histogram latencies = new Histogram();
+    private final OriginClock clock = new OriginClock();
 
     /** By the site's use of the address that has failed. */
     private final Map<Object, Outage> outages = new ConcurrentHashMap<>();
@@ -85,6 +86,11 @@ public final class OriginStats {
     public record Outage(long sinceMillis, String reason) {}
 
     public OriginStats() {}
+
+    /** Returns what the responses have revealed about the origin's clock. */
+    public OriginClock clock() {
+        return clock;
+    }
 
     public void ended(Result result) {
         results.count(result);

@@ -49,13 +49,18 @@ public interface ObjectCatalog {
      */
     record Known(String key, long expires, List<Integer> holders, long putIndex, long version) {
 
+        /** Returns whether it is an upload that has holders. */
+        public boolean isUpload() {
+            return putIndex > 0 && !holders.isEmpty();
+        }
+
         /**
-         * Returns whether it is an upload that has holders and has not expired. No origin replaces
-         * it.
+         * Returns whether it has expired by this node's wall clock. That clock or the uploading
+         * node's may be wrong, so ask the holders first: they know its age.
          */
-        public boolean isUpload(long nowMillis) {
+        public boolean seemsExpired(long wallMillis) {
             // The expiry is rounded down twice.
-            return putIndex > 0 && !holders.isEmpty() && nowMillis / 1000 <= expires + 1;
+            return wallMillis / 1000 > expires + 1;
         }
     }
 }

@@ -14,13 +14,9 @@ import io.neurocache.edge.insight.EdgeCounters;
  */
 public record EdgeContext(
         EdgeEnvironment environment,
+        SteadyClock clock,
         Limits limits,
         Cluster cluster,
         ObjectCatalog catalog,
         EdgeCounters counters,
-        CacheObserver observer) {
-
-    public EdgeClock clock() {
-        return environment.clock();
-    }
-}
+        CacheObserver observer) {}

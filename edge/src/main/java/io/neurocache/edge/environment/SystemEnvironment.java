@@ -4,6 +4,10 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import io.neurocache.base.CFunction;
 import io.neurocache.base.Check;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
@@ -23,6 +27,18 @@ enum SystemEnvironment implements EdgeEnvironment, EdgeClock {
     private static final int PRIO_PROCESS = 0;
     private static final int CURRENT_THREAD = 0;
     private static final int NICE = 10;
+    private static final Path UPTIME = Path.of("/proc/uptime");
+    private static final long BOOT_ID = readBootId();
+
+    private static long readBootId() {
+        try {
+            String text = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
+            return UUID.fromString(text.strip()).getLeastSignificantBits();
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.debug("this host has no boot ID: {}", e.toString());
+            return 0;
+        }
+    }
 
     @Override
     public EdgeClock clock() {
@@ -37,6 +53,28 @@ enum SystemEnvironment implements EdgeEnvironment, EdgeClock {
     @Override
     public long millis() {
         return System.currentTimeMillis();
+    }
+
+    @Override
+    public long bootId() {
+        return BOOT_ID;
+    }
+
+    @Override
+    public long uptimeMillis() {
+        if (BOOT_ID == 0) {
+            return millis();
+        }
+        // On Linux this also counts from the boot, but it stops while the host is suspended.
+        long awakeMillis = TimeUnit.NANOSECONDS.toMillis(nanoTime());
+        try {
+            double seconds = Double.parseDouble(Files.readString(UPTIME).split(" ", 2)[0]);
+            // Some containers replace the file with their own, shorter uptime.
+            return Math.max(awakeMillis, (long) (seconds * 1000));
+        } catch (IOException | NumberFormatException e) {
+            LOG.debug("cannot read the uptime: {}", e.toString());
+            return awakeMillis;
+        }
     }
 
     @Override

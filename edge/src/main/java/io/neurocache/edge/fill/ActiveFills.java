@@ -8,8 +8,8 @@ import io.neurocache.edge.compression.Compressor;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
+import io.neurocache.edge.environment.SteadyClock;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
@@ -70,7 +70,7 @@ public final class ActiveFills {
     final Compressor compressor;
     final EdgeContext context;
     final EdgeCounters counters;
-    final EdgeClock clock;
+    final SteadyClock clock;
     final RecentFills recent = new RecentFills();
     final GuestChecks guestChecks = new GuestChecks(this);
     final AtomicInteger running = new AtomicInteger();
@@ -118,7 +118,7 @@ public final class ActiveFills {
         this.context = context;
         this.counters = context.counters();
         this.clock = context.clock();
-        this.allowance = new OriginAllowance(clock);
+        this.allowance = new OriginAllowance(context.environment().clock());
     }
 
     /** Joins a running fill or starts one. Called on the request's event loop. */
@@ -364,7 +364,7 @@ public final class ActiveFills {
     void reportForwarded(FillRequest request, long startMillis, boolean isCacheable) {
         Route route = request.client().route();
         if (route != null && !request.isPrefetch()) {
-            long tookMillis = Math.max(0, clock.millis() - startMillis);
+            long tookMillis = clock.millis() - startMillis;
             if (request.firstHop() == Hop.OWNER) {
                 context.observer().forwarded(request.key(), route, tookMillis, isCacheable);
             } else {
@@ -419,7 +419,7 @@ public final class ActiveFills {
             Storability.Reason reason,
             String upstream,
             long startMillis) {
-        ResponseTimes times = new ResponseTimes(startMillis, Math.max(startMillis, clock.millis()));
+        ResponseTimes times = new ResponseTimes(startMillis, clock.millis(), clock.wallMillis());
         Fields fields = request.unkeyedFields();
         history.responded(
                 request.key(),

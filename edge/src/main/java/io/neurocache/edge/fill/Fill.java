@@ -483,7 +483,7 @@ final class Fill implements OriginListener {
     @Override
     public void head(ResponseHead received, long bodyLength) {
         ResponseHead head = peerInfo() == null ? Slicing.withoutField(received) : received;
-        long now = Math.max(startMillis, fills.clock.millis());
+        long now = fills.clock.millis();
 
         charge.responded(source(), bodyLength);
         Validation stale = validation;
@@ -491,7 +491,8 @@ final class Fill implements OriginListener {
         PeerResponseInfo peer = peerInfo();
         // The Age of a copy includes the wait for the origin, which each hop would add again.
         boolean isCopy = peer != null && peer.asOfIndex() != PeerResponseInfo.NOW;
-        ResponseTimes responseTimes = new ResponseTimes(isCopy ? now : startMillis, now);
+        ResponseTimes responseTimes =
+                new ResponseTimes(isCopy ? now : startMillis, now, fills.clock.wallMillis());
         if (peer != null) {
             fills.counters.peerFills.increment();
             if (isCopy) {

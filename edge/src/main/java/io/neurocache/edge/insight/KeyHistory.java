@@ -41,4 +41,18 @@ public record KeyHistory(
                 error != null && error.timeMillis() >= time ? error : null,
                 outcomes);
     }
+
+    /** Returns the same history for a clock that is this far ahead of the one that recorded it. */
+    public KeyHistory shiftedBy(long millis) {
+        return new KeyHistory(
+                response == null ? null : response.shiftedBy(millis),
+                error == null
+                        ? null
+                        : new OriginError(
+                                error.timeMillis() + millis,
+                                error.upstream(),
+                                error.detail(),
+                                error.stage()),
+                outcomes);
+    }
 }

@@ -3,7 +3,8 @@ package io.neurocache.edge.insight;
 /**
  * The last request for a URL whose origin sent no complete response.
  *
- * @param timeMillis when it failed, in milliseconds since 1970
+ * @param timeMillis when it failed, by the edge's steady clock; in a {@link UrlReport}, by the wall
+ *     clock
  * @param upstream the address that was tried last
  */
 public record OriginError(long timeMillis, String upstream, String detail, Stage stage) {

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The last response for a URL from its origin, and whether it may be stored.
  *
- * @param timeMillis when it arrived, in milliseconds since 1970
+ * @param timeMillis when it arrived, by the edge's steady clock; in a {@link UrlReport}, by the
+ *     wall clock
  * @param status 304 if it confirmed a stored response
  * @param tookMillis since the request was sent; {@link #UNKNOWN} if the response was stored before
  *     this edge started, or without a request of a client
@@ -57,6 +58,11 @@ public record OriginResponse(
                 reason,
                 shown(head),
                 cut(Storability.requestField(reason, request, head.fields())));
+    }
+
+    OriginResponse shiftedBy(long millis) {
+        return new OriginResponse(
+                timeMillis + millis, status, tookMillis, upstream, reason, fields, requestField);
     }
 
     OriginResponse withReason(Storability.Reason other) {

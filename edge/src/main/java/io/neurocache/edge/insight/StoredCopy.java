@@ -18,4 +18,11 @@ public record StoredCopy(
         Freshness freshness,
         boolean isUpload,
         long bytes,
-        int variants) {}
+        int variants) {
+
+    /** Returns the same copy for a clock that is this far ahead of the one that dated it. */
+    public StoredCopy shiftedBy(long millis) {
+        return new StoredCopy(
+                status, fields, freshness.shiftedBy(millis), isUpload, bytes, variants);
+    }
+}

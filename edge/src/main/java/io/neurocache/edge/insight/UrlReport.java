@@ -6,7 +6,7 @@ import io.neurocache.edge.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this edge knows of a URL.
+ * What this edge knows of a URL. All times in it are those of the wall clock.
  *
  * @param request for the URL, by a visitor without cookies or other special fields
  * @param key under which responses are stored, without the parts of the URL that do not count

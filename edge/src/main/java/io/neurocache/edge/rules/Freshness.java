@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * How long a stored response is fresh, and how long it may be served stale (RFC 9111 §4.2).
  * Computed once when the response is stored, so that a hit only needs the current time.
  *
- * @param responseTimeMillis when the head of the response arrived, in milliseconds since the epoch
+ * @param responseTimeMillis when the head of the response arrived, by the edge's steady clock. The
+ *     times that the methods take must come from the same clock
  * @param correctedInitialAgeMillis its age at that time (§4.2.3)
  * @param freshnessLifetimeMillis the age at which it becomes stale (§4.2.1)
  * @param staleWhileRevalidateSeconds how long after that it may be served while it is revalidated
@@ -138,7 +139,7 @@ public record Freshness(
             ResponseTimes responseTimes,
             StorePolicy policy) {
         Fields fields = response.fields();
-        long now = responseTimes.responseTimeMillis();
+        long now = responseTimes.wallMillis();
         long receivedDate = HttpDate.parse(fields, "Date", now);
         // A recipient with a clock uses its own time if Date is missing (RFC 9110 §6.6.1).
         long dateValue = receivedDate == HttpDate.INVALID ? wholeSecond(now) : receivedDate;
@@ -164,8 +165,8 @@ public record Freshness(
             whileRevalidate = policy.staleWhileRevalidateSeconds();
         }
         return new Freshness(
-                now,
-                correctedInitialAge(fields, dateValue, responseTimes),
+                responseTimes.responseTimeMillis(),
+                correctedInitialAge(fields, responseTimes),
                 lifetime.millis(),
                 explicitlyForbidden ? 0 : whileRevalidate,
                 explicitlyForbidden ? 0 : directives.staleIfError(),
@@ -239,15 +240,13 @@ public record Freshness(
     }
 
     /**
-     * Computes the initial age with the names of §4.2.3. Date has whole seconds, so apparent_age
-     * does, too.
+     * Uses corrected_age_value as the initial age, which section 4.2.3 permits. The alternative,
+     * apparent_age, compares the clocks of two hosts, so one wrong clock would expire every
+     * response on arrival. Caches upstream, including peers, report their share in Age.
      */
-    private static long correctedInitialAge(
-            Fields fields, long dateValue, ResponseTimes responseTimes) {
-        long apparentAge = Math.max(0, wholeSecond(responseTimes.responseTimeMillis()) - dateValue);
+    private static long correctedInitialAge(Fields fields, ResponseTimes responseTimes) {
         long responseDelay = responseTimes.responseTimeMillis() - responseTimes.requestTimeMillis();
-        long correctedAgeValue = ageValue(fields) * 1000 + responseDelay;
-        return Math.max(apparentAge, correctedAgeValue);
+        return ageValue(fields) * 1000 + responseDelay;
     }
 
     /** Returns the first value of the first line; ignores anything but digits (§5.1). */
@@ -307,6 +306,19 @@ public record Freshness(
     /** Returns a copy that is stale from a time on, as after a soft purge. */
     public Freshness staleFrom(long millis) {
         return with(Math.min(freshnessLifetimeMillis, currentAgeMillis(millis)), alwaysValidate);
+    }
+
+    /** Returns the same freshness for a clock that is this far ahead of the current one. */
+    public Freshness shiftedBy(long millis) {
+        return new Freshness(
+                responseTimeMillis + millis,
+                correctedInitialAgeMillis,
+                freshnessLifetimeMillis,
+                staleWhileRevalidateSeconds,
+                staleIfErrorSeconds,
+                alwaysValidate,
+                staleForbidden,
+                source);
     }
 
     private Freshness with(long lifetimeMillis, boolean validates) {

@@ -318,7 +318,7 @@ public final class Storability {
         if (policy.setCookie() == StorePolicy.SetCookie.STRIP) {
             kept.remove("Set-Cookie");
         }
-        long now = responseTimes.responseTimeMillis();
+        long now = responseTimes.wallMillis();
         if (HttpDate.parse(response.fields(), "Date", now) == HttpDate.INVALID) {
             kept.set("Date", HttpDate.format(now));
         }

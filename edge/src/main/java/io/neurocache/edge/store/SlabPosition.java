@@ -32,6 +32,8 @@ final class SlabPosition {
     /** The last purge that needs a sweep. */
     private static final int DEFERRED = 3;
 
+    // The remaining marks belong to SteadyClock.
+
     private final Slab slab;
     private final List<Volume> volumes;
 

@@ -4,6 +4,7 @@ import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.LocalCache;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.environment.SteadyClock;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.slab.Slab;
@@ -29,6 +30,7 @@ public final class StoredObjects implements AutoCloseable {
     private final List<PurgeSweeper> sweepers = new CopyOnWriteArrayList<>();
 
     private final Scrubber scrubber;
+    private final SteadyClock clock;
     private final EdgeEnvironment environment;
 
     /**
@@ -43,6 +45,7 @@ public final class StoredObjects implements AutoCloseable {
             int maxVariants,
             EdgeEnvironment environment) {
         this.store = store;
+        this.clock = new SteadyClock(environment.clock(), store.slab().volumes());
         store.startDiskThreads(environment);
         this.environment = environment;
         this.counters = counters;
@@ -74,6 +77,11 @@ public final class StoredObjects implements AutoCloseable {
 
     public ResponseStore store() {
         return store;
+    }
+
+    /** Returns the clock by which these objects age. */
+    public SteadyClock clock() {
+        return clock;
     }
 
     public Scrubber scrubber() {
@@ -118,7 +126,7 @@ public final class StoredObjects implements AutoCloseable {
      * @return the number of keys found; 0 if the purge does not name keys
      */
     public int apply(long index, Purge purge) {
-        activePurges.apply(index, purge, environment.clock().millis());
+        activePurges.apply(index, purge, clock.millis());
         counters.purgesApplied.increment();
         if (!purge.isImmediate()) {
             position.deferred(index);
@@ -160,5 +168,6 @@ public final class StoredObjects implements AutoCloseable {
     public void close() {
         sweepers.reversed().forEach(PurgeSweeper::close);
         scrubber.close();
+        clock.update();
     }
 }

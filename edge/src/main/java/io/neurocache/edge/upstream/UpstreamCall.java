@@ -7,6 +7,7 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.coherence.ObjectCatalog.Known;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -81,13 +82,18 @@ public final class UpstreamCall extends ForwardingCall {
     }
 
     private void located(@Nullable Known known) {
-        if (!over) {
-            isForUpload = known != null && known.isUpload(selector.clock.millis());
-            start(
-                    known != null && isForUpload
-                            ? selector.holdersOf(this, known)
-                            : selector.sources(this));
+        if (over) {
+            return;
         }
+        List<Upstream> sources = new ArrayList<>();
+        if (known != null && known.isUpload()) {
+            isForUpload = !known.seemsExpired(selector.clock.wallMillis());
+            sources.addAll(selector.holdersOf(this, known));
+        }
+        if (!isForUpload) {
+            sources.addAll(selector.sources(this));
+        }
+        start(sources);
     }
 
     void start(List<Upstream> sources) {

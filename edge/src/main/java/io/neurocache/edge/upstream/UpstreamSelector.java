@@ -14,8 +14,8 @@ import io.neurocache.edge.coherence.ObjectCatalog.Known;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
+import io.neurocache.edge.environment.SteadyClock;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -66,7 +66,7 @@ public final class UpstreamSelector {
     final ObjectCatalog objects;
     private final Cluster cluster;
     final EdgeCounters counters;
-    final EdgeClock clock;
+    final SteadyClock clock;
     private volatile PeerSet peerSet = PeerSet.ALONE;
 
     /** The name of the cluster in CDN-Loop. It is the same on all edges. */

@@ -12,9 +12,9 @@ import io.neurocache.edge.coherence.Purge.Target;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
 import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.environment.SteadyClock;
 import io.neurocache.edge.exchange.BodyAggregator;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
@@ -77,7 +77,7 @@ public final class ObjectApi {
     final CacheObserver observer;
     final EdgeCounters counters;
     final EdgeEnvironment environment;
-    final EdgeClock clock;
+    final SteadyClock clock;
 
     final long maxBodyBytes;
 
@@ -216,7 +216,7 @@ public final class ObjectApi {
             }
             store.slab().release(handle);
         }
-        return Conditional.evaluate(request, stored, Conditional.Role.ORIGIN, clock.millis())
+        return Conditional.evaluate(request, stored, Conditional.Role.ORIGIN, clock.wallMillis())
                 == Conditional.Outcome.PROCEED;
     }
 
@@ -431,7 +431,7 @@ public final class ObjectApi {
     }
 
     private String json(long index, List<Cluster.PendingNode> pending) {
-        long now = clock.millis();
+        long now = clock.wallMillis();
         var nodes = pending.stream().map(each -> PurgeReply.Node.of(each, now)).toList();
         return new PurgeReply(index, null, nodes).toJson();
     }

@@ -123,7 +123,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     }
 
     private Fields storedFields(Fields sent, String key) {
-        long now = api.clock.millis();
+        long now = api.clock.wallMillis();
         Fields endToEnd = HopByHop.endToEnd(sent);
         Fields.Builder storedFields = Fields.builder();
         for (String name : KEPT) {
@@ -190,7 +190,8 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         long now = api.clock.millis();
         Freshness freshness =
                 Freshness.ofUpload(
-                        new ResponseHead(200, storedFields), new ResponseTimes(now, now));
+                        new ResponseHead(200, storedFields),
+                        new ResponseTimes(now, now, api.clock.wallMillis()));
         boolean isAllowed = api.meetsPreconditions(exchange, key);
         if (!isAllowed || !freshness.isServable(now)) {
             api.keyLocks.unlock(key);
@@ -212,7 +213,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                         api.cluster.appliedIndex(),
                         storedFields,
                         TagHashes.of(storedFields));
-        long expires = Math.max(0, now / 1000 + freshness.ttlSeconds(now));
+        long expires = Math.max(0, api.clock.wallMillis() / 1000 + freshness.ttlSeconds(now));
         whenWritten = () -> copy(expires);
         writer.finish(object -> api.stagedPuts.stage(key, version, object, meta));
         written();

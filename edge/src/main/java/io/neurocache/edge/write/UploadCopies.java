@@ -204,7 +204,9 @@ record UploadCopies(ObjectApi api, EventLoop loop, String key, long version) {
                 finish(FULL);
             } else {
                 long now = api.clock.millis();
-                Storability.Store store = Storability.ofUpload(head, new ResponseTimes(now, now));
+                Storability.Store store =
+                        Storability.ofUpload(
+                                head, new ResponseTimes(now, now, api.clock.wallMillis()));
                 Fields fields =
                         store.head().fields().toBuilder()
                                 .remove("Content-Length")

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.environment.Worker;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ public final class LoopEnvironment implements EdgeEnvironment, EdgeClock {
     private final List<Runnable> held = new ArrayList<>();
     private @Nullable String heldPrefix;
     private final RandomGenerator random;
-    private final long startMillis;
+    private long startMillis;
     private final long startNanos;
     private @Nullable Throwable failure;
 
@@ -46,6 +47,15 @@ public final class LoopEnvironment implements EdgeEnvironment, EdgeClock {
     @Override
     public long millis() {
         return startMillis + (nanoTime() - startNanos) / 1_000_000;
+    }
+
+    @Override
+    public long uptimeMillis() {
+        return nanoTime() / 1_000_000;
+    }
+
+    void stepWallClock(Duration step) {
+        startMillis += step.toMillis();
     }
 
     @Override

@@ -238,6 +238,11 @@ public final class VirtualEdge implements AutoCloseable {
         return environment.instant();
     }
 
+    /** Moves the wall clock forwards or backwards, while no time passes. */
+    public void stepWallClock(Duration step) {
+        environment.stepWallClock(step);
+    }
+
     /** See {@link EdgeRig#expectPeer}. */
     public String expectPeer(long routeIdentity) {
         return EdgeRig.expectPeer(edge, routeIdentity);

@@ -21,6 +21,7 @@ import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.environment.EdgeContext;
+import io.neurocache.edge.environment.SteadyClock;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
@@ -65,9 +66,11 @@ class FetchPathTest {
     private UpstreamSelector selector() {
         time.freezeTime();
         FakeCluster cluster = new FakeCluster((_, _) -> 0);
+        var environment = new LoopEnvironment(time.eventLoop(), Instant.EPOCH, new Random(0));
         EdgeContext context =
                 new EdgeContext(
-                        new LoopEnvironment(time.eventLoop(), Instant.EPOCH, new Random(0)),
+                        environment,
+                        new SteadyClock(environment, List.of()),
                         Limits.DEFAULTS,
                         cluster,
                         new SharedCatalog().of(1, cluster),

@@ -94,7 +94,7 @@ record Diagnosis(
         ESTIMATED(Verdict.CACHED, Decider.RESPONSE, "Last-Modified", "Served from cache"),
         QUERY(Verdict.NOT_CACHED, Decider.ROUTE, "", "Stored for this link only"),
         VARY_MANY(Verdict.NOT_CACHED, Decider.RESPONSE, "Vary", "Stored for few visitors"),
-        EXPIRED_ON_ARRIVAL(Verdict.NOT_CACHED, Decider.RESPONSE, "Date", CHECKED),
+        EXPIRED_ON_ARRIVAL(Verdict.NOT_CACHED, Decider.RESPONSE, "Age", CHECKED),
         NO_LIFETIME(Verdict.NOT_CACHED, Decider.RESPONSE, "", CHECKED),
         ORIGIN_FAILED(Verdict.FAILING, Decider.ORIGIN, "", "The origin does not respond"),
         TRUNCATED(Verdict.FAILING, Decider.ORIGIN, "", "The origin breaks off its response"),
@@ -214,17 +214,17 @@ record Diagnosis(
         };
     }
 
-    /** Explains a copy that was never fresh, such as when the clocks of the hosts differ. */
+    /** Explains a copy that was never fresh, because it had aged on its way here. */
     private static Diagnosis expiredOnArrival(Freshness freshness) {
         return Code.EXPIRED_ON_ARRIVAL.of(
-                "By its Date or Age, the response was already "
+                "By its Age and its time in transit, the response was already "
                         + duration(freshness.correctedInitialAgeMillis())
                         + " old when it arrived, but its lifetime is only "
                         + duration(freshness.freshnessLifetimeMillis())
                         + ". So the next request checks it with the origin.",
                 Change.of(
-                        "Compare the clocks of this node and the origin, and synchronize both with"
-                                + " NTP. If they agree, a cache at the origin sends old pages."));
+                        "A cache in front of the origin keeps pages beyond their lifetime, or the"
+                            + " origin is slow. Check both, or give the page a longer lifetime."));
     }
 
     private static Diagnosis error(int status, String lifetime) {

@@ -15,6 +15,7 @@ record Finding(
     enum Kind {
         VISITOR_ERRORS(Severity.ERROR, 1),
         ORIGIN_FAILING(Severity.ERROR, 1),
+        ORIGIN_CLOCK(Severity.WARNING, 5),
         NO_LEADER(Severity.ERROR, 3),
         NODE_DOWN(Severity.ERROR, 2),
         NODE_REJECTED(Severity.ERROR, 2),

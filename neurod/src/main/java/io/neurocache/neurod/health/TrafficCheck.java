@@ -2,6 +2,7 @@ package io.neurocache.neurod.health;
 
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.client.OriginClock;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Outcome;
@@ -16,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Finds errors that visitors get, and origins that fail. */
+/** Finds errors that visitors get, and origins that fail or have a wrong clock. */
 final class TrafficCheck {
     /** Visitors get errors if at least one in this many requests fails. */
     private static final int VISITORS_PER_ERROR = 50;
@@ -66,6 +67,9 @@ final class TrafficCheck {
         down.retainAll(active);
         for (OriginAddress address : active) {
             OriginStats stats = edge.originStats(address);
+            if (stats.clock().differs()) {
+                findings.add(wrongClock(address));
+            }
             RecentErrors recent = ofOrigins.computeIfAbsent(address, _ -> new RecentErrors());
             recent.add(stats.calls(), stats.errors());
             OriginStats.Outage outage = stats.outage();
@@ -93,6 +97,14 @@ final class TrafficCheck {
                         isReplaceable(routes, address) ? failing.as(Severity.WARNING) : failing);
             }
         }
+    }
+
+    private static Finding wrongClock(OriginAddress address) {
+        return Kind.ORIGIN_CLOCK.about(
+                address.toString(),
+                "The clocks of origin %s and this node differ by more than %d seconds."
+                        .formatted(address.hostAndPort(), OriginClock.TOLERANCE.toSeconds()),
+                "Check both clocks, and synchronize them with NTP.");
     }
 
     /** Returns whether each route of an origin has another one that responds. */

@@ -156,11 +156,7 @@ class ExplainTest {
                             "200\r\n" + FRESH,
                             "--limit max-body=1MiB"),
                     Case.of("max-age", "Cache-Control", "200\r\n" + FRESH, ""),
-                    Case.of(
-                            "expired-on-arrival",
-                            "Date",
-                            "200\r\nDate: Mon, 05 Jan 2015 10:00:00 GMT\r\n" + FRESH,
-                            ""),
+                    Case.of("expired-on-arrival", "Age", "200\r\nAge: 999999\r\n" + FRESH, ""),
                     Case.of(
                             "expires",
                             "Expires",

@@ -184,6 +184,24 @@ class MetricsIT {
         return JsonReader.object(new String(of.get("/metrics.json").body(), UTF_8));
     }
 
+    @Test
+    @Tag("long")
+    void anOriginWithAWrongClockBecomesAProblem() throws Exception {
+        String response = "HTTP/1.1 204 No Content\r\nDate: Wed, 01 Jan 2020 00:00:00 GMT\r\n\r\n";
+        try (FakeOrigin slow = FakeOrigin.start(FakeOrigin.always(response))) {
+            Path routes =
+                    NeurodProcess.origins(
+                            Files.createDirectory(folder.resolve("c")), slow.address());
+            try (NeurodProcess other =
+                    NeurodProcess.start(folder.resolve("c/data"), "--origins", routes.toString())) {
+                for (int i = 0; i < 3; i++) {
+                    other.get("/" + i);
+                }
+                other.await(() -> hasProblem(other, "origin-clock"), "the clock is a problem");
+            }
+        }
+    }
+
     /** An origin is killed: operators learn of it, and what visitors get. */
     @Test
     @Tag("long")

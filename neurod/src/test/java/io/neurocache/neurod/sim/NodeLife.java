@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -246,6 +247,9 @@ final class NodeLife implements Edges {
     @Override
     public void startClients() {
         traffic.start();
+        if (plan.hasWrongClocks()) {
+            traffic.every(1_000, this::stepAWallClock);
+        }
         if (signedIn != null) {
             signedIn.start();
         }
@@ -256,6 +260,12 @@ final class NodeLife implements Edges {
                         SimRandom.of(plan.seed(), TROUBLE_STREAM),
                         plan.focus().faults,
                         plan.faultMillis());
+    }
+
+    /** The clock stays wrong in the calm phase, where it must cost no hit and no extra fetch. */
+    private void stepAWallClock() {
+        Duration unit = random.nextBoolean() ? Duration.ofMinutes(1) : Duration.ofDays(1);
+        host(traffic.anyNode()).setWallError(unit.multipliedBy(random.between(-100, 100)));
     }
 
     private void backUpLater() {

@@ -175,6 +175,11 @@ record NodePlan(
         return seed % 8 == 6;
     }
 
+    /** Returns whether wall clocks are stepped, as in a third of the runs. */
+    boolean hasWrongClocks() {
+        return Math.floorMod(seed, 3) == 1;
+    }
+
     boolean hasSlowDisks() {
         return Math.floorMod(seed, 5) == 1;
     }

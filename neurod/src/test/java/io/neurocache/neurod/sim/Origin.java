@@ -102,6 +102,10 @@ final class Origin {
                         .add("Cache-Tag", key.tag() + "," + passingTag(version))
                         .add(ASKED_INDEX, String.valueOf(askedIndex))
                         .add(VERSION, String.valueOf(version));
+        if (key.number() % 2 == 0) {
+            // These pages come from a server whose clock is years behind.
+            fields.add("Date", "Wed, 01 Jan 2020 00:00:00 GMT");
+        }
         if (key.number() % 5 == 3) {
             fields.add("Vary", "Accept-Language");
         }

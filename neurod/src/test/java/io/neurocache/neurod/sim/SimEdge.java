@@ -60,7 +60,8 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     /** Where no lock is held, which the one real thread would pass through. */
     private static final Pattern MAY_STALL =
             Pattern.compile(
-                    "io\\.neurocache\\.(edge\\.(cache\\.|fill\\.|EdgeHandler)|neurod\\.sim\\.).*");
+                    "io\\.neurocache\\.(edge\\.(cache\\.|fill\\.|EdgeHandler"
+                            + "|environment\\.SteadyClock)|neurod\\.sim\\.).*");
 
     private final NodeLife life;
     private final int id;
@@ -367,17 +368,32 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
 
     @Override
     public long nanoTime() {
-        stallSometimes(false);
+        stallSometimes(
+                appliedIndex() > 0 && appliedIndex() < life.confirmedIndex() && isReadingAnAge());
         return host.nanoTime();
+    }
+
+    /** A lookup does that between finding a response and checking the lease. */
+    private static boolean isReadingAnAge() {
+        return StackWalker.getInstance()
+                .walk(frames ->
+                        frames.limit(3).anyMatch(frame -> frame.getMethodName().equals("millis")));
+    }
+
+    @Override
+    public long bootId() {
+        return host.bootId();
+    }
+
+    @Override
+    public long uptimeMillis() {
+        return life.zones().skippedMillis() + world.nowNanos() / World.MILLI;
     }
 
     @Override
     public long millis() {
-        stallSometimes(appliedIndex() > 0 && appliedIndex() < life.confirmedIndex());
-        return EPOCH_MILLIS
-                + host.wallErrorMillis()
-                + life.zones().skippedMillis()
-                + world.nowNanos() / World.MILLI;
+
+        return EPOCH_MILLIS + host.wallErrorMillis() + uptimeMillis();
     }
 
     @Override

@@ -105,7 +105,7 @@ final class SimZones {
                 _ -> believed);
     }
 
-    /** Returns how far the wall clocks have been moved, so that responses expire. */
+    /** Returns for how long the hosts seem to have been suspended, so that responses expire. */
     long skippedMillis() {
         return skippedMillis;
     }
@@ -185,11 +185,17 @@ final class SimZones {
                         prefetched,
                         id -> Objects.requireNonNull(life.edge(id)).prefetch(prefetched));
         round(members, refreshed, id -> read(id, refreshed));
-        skippedMillis += 10_000;
+        skip(10_000);
         failure += once("a refresh", members, refreshed, id -> read(id, refreshed));
-        skippedMillis += HOURS_MILLIS;
+        skip(HOURS_MILLIS);
         failure += once("a revalidation", members, restricted, id -> read(id, restricted));
         return bodiesFromPeers == 0 ? failure : failure + "a revalidation transfers bodies";
+    }
+
+    /** Lets responses age, and waits for the second that edges take to notice. */
+    private void skip(long millis) {
+        skippedMillis += millis;
+        await(() -> false, 1_100 * World.MILLI);
     }
 
     private Key newKey(int kind) {

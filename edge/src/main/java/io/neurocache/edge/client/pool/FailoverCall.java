@@ -201,7 +201,11 @@ final class FailoverCall extends PooledCall {
         stopWatching();
         server.responded(nanoTime());
         if (!isProbe) {
-            stats().responded(nanoTime() - startNanos);
+            long tookNanos = nanoTime() - startNanos;
+            long wallMillis = System.currentTimeMillis();
+            stats().responded(tookNanos);
+            stats().clock()
+                    .observe(response.fields(), wallMillis - tookNanos / 1_000_000, wallMillis);
         }
         return toPublic(response);
     }

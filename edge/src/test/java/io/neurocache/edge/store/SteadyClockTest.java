@@ -1,0 +1,102 @@
+package io.neurocache.edge.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.edge.environment.EdgeClock;
+import io.neurocache.edge.environment.SteadyClock;
+import io.neurocache.slab.Reclaimer;
+import io.neurocache.slab.Slab;
+import io.neurocache.slab.SlabConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The clock of a slab across restarts, reboots and suspensions of its host. */
+class SteadyClockTest {
+
+    private static final long START = 1_800_000_000_000L;
+    private static final long HOUR = 3_600_000;
+
+    @TempDir Path folder;
+
+    private final Host host = new Host();
+
+    private static final class Host implements EdgeClock {
+        long wall = START;
+        long uptime = HOUR;
+        long boot = 1;
+
+        @Override
+        public long nanoTime() {
+            return 0;
+        }
+
+        @Override
+        public long millis() {
+            return wall;
+        }
+
+        @Override
+        public long bootId() {
+            return boot;
+        }
+
+        @Override
+        public long uptimeMillis() {
+            return uptime;
+        }
+
+        void reboot() {
+            boot++;
+            uptime = 5 * HOUR;
+        }
+    }
+
+    /** Runs a process during which something happens, and returns its last reading. */
+    private long run(Runnable event) throws IOException {
+        SlabConfig config = SlabConfig.of(folder.resolve("slab"), SlabConfig.MIN_SIZE_BYTES);
+        try (Slab slab = Slab.open(config, Reclaimer.NEVER)) {
+            SteadyClock clock = new SteadyClock(host, slab.volumes());
+            event.run();
+            clock.update();
+            return clock.millis();
+        }
+    }
+
+    private long run() throws IOException {
+        return run(() -> {});
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-100, 100})
+    void aCorrectionBetweenTwoProcessesDoesNotCount(int hours) throws IOException {
+        run();
+        host.wall += hours * HOUR;
+        host.uptime += 5_000;
+        assertThat(run()).isEqualTo(START + 5_000);
+    }
+
+    @Test
+    void aRebootCountsTheDowntimeButNoEarlierCorrection() throws IOException {
+        run(() -> host.wall += 100 * HOUR);
+        host.reboot();
+        host.wall += HOUR;
+        assertThat(run()).isEqualTo(START + HOUR);
+    }
+
+    @Test
+    void aHostThatBootsIn1970MakesNothingYounger() throws IOException {
+        run();
+        host.reboot();
+        host.wall = 0;
+        assertThat(run()).isBetween(START, START + HOUR);
+    }
+
+    @Test
+    void aSuspensionCounts() throws IOException {
+        assertThat(run(() -> host.uptime += HOUR)).isEqualTo(START + HOUR);
+    }
+}
