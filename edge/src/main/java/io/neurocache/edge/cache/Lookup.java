@@ -618,7 +618,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
 
         private void serveStaged(Known known) {
             StoredHead head = cache.store.head(staged);
-            if (head == null) {
+            if (head == null || known.putIndex() < head.asOfIndex()) {
                 releaseStaged();
                 askHolders();
                 return;

@@ -274,9 +274,14 @@ final class PurgeSweeper implements AutoCloseable {
         byte[] slabKey = slab.key(handle);
         String key = StoredKey.cacheKey(slabKey);
         Verdict verdict = head.verdict(activePurges, key);
-        if (StoredKey.isPut(slabKey) && verdict != Verdict.CURRENT && !isUrgent) {
+        if (StoredKey.isPut(slabKey) && verdict != Verdict.CURRENT) {
             // It is not known yet whether the purge is before or after the PUT's own.
-            return false;
+            if (!isUrgent) {
+                return false;
+            }
+            if (postdate(handle, head)) {
+                return true;
+            }
         }
         boolean isKept =
                 verdict == Verdict.CURRENT
@@ -294,6 +299,22 @@ final class PurgeSweeper implements AutoCloseable {
             counters.swept.increment();
         }
         return true;
+    }
+
+    /**
+     * Raises the index of a staged upload, so that only an entry after the swept purges can publish
+     * it. Returns false if it is gone or damaged, or if there is no space.
+     */
+    private boolean postdate(long handle, StoredHead head) {
+        Slab slab = store.slab();
+        long changed =
+                store.isIntact(handle)
+                        ? slab.replaceMeta(handle, head.withIndex(head.freshness(), sweepIndex))
+                        : Slab.NONE;
+        if (changed != Slab.NONE) {
+            slab.stage(changed);
+        }
+        return slab.releaseIfAny(changed);
     }
 
     /** Stops sweeping and saves a checkpoint. No purge may be applied concurrently. */

@@ -99,6 +99,12 @@ public final class StagedPuts {
      * @return null if there is no space, or too many uploads are staged
      */
     public @Nullable Staged stage(String key, long version, SlabWriter writer, byte[] meta) {
+        Staged same = find(key, version);
+        if (same != null) {
+            // A repeated request must not give the upload an index after its own entry.
+            writer.abort();
+            return same;
+        }
         Staged staged = new Staged(key, version, false);
         boolean fits = store.fits(staged.slabKey(), meta, writer.written()) && hasRoom();
         writer.keep();
@@ -198,6 +204,10 @@ public final class StagedPuts {
                 StoredHead head = store.head(handle);
                 if (head == null) {
                     return end(staged, Result.LOST);
+                }
+                if (index < head.asOfIndex()) {
+                    // A sweep has found that a purge after the entry may cover it.
+                    return end(staged, Result.SUPERSEDED);
                 }
                 // As of its own entry: later purges cover it.
                 byte[] meta = head.withIndex(head.freshness(), index);

@@ -1,6 +1,7 @@
 package io.neurocache.edge.store;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -209,6 +210,26 @@ class StagedPutsTest {
 
         assertEquals(Result.STAGED, resolver.publish(recovered, 11));
         assertNull(published());
+    }
+
+    @Test
+    void anUploadWhoseEntryFollowsTheForgottenPurgesIsPublished() throws IOException {
+        stage(1, "one");
+        objects.discardBefore(cluster.appliedIndex());
+        restart();
+        commit(1);
+        pass(SOON);
+        assertThat(published()).isEqualTo("one");
+    }
+
+    @Test
+    void anUploadThatAForgottenPurgeMayCoverIsDropped() throws IOException {
+        stage(1, "one");
+        commit(1);
+        objects.discardBefore(cluster.appliedIndex() + 1);
+        restart();
+        pass(SOON);
+        assertThat(store.slab().stats().objects()).isZero();
     }
 
     @Test
