@@ -116,8 +116,12 @@ public final class CacheInspector {
         return objects.stagedPuts().mayBeListed(key);
     }
 
-    /** Passes the key of each upload that is stored or removed from now on, on any thread. */
-    public void watchUploads(Consumer<String> listener) {
+    /**
+     * Passes the key of each upload that is stored or removed from now on, on any thread.
+     *
+     * @param losses gets the key first if the upload was still valid when it was removed
+     */
+    public void watchUploads(Consumer<String> listener, Consumer<String> losses) {
         KeyListener uploads =
                 new KeyListener() {
                     @Override
@@ -130,10 +134,32 @@ public final class CacheInspector {
 
                     @Override
                     public void removed(long handle) {
+                        if (isLostUpload(handle)) {
+                            losses.accept(StoredKey.cacheKey(store.slab().key(handle)));
+                        }
                         added(handle);
                     }
                 };
         store.slab().addKeyListener(uploads);
+    }
+
+    private boolean isLostUpload(long removed) {
+        StoredHead head = store.head(removed);
+        if (head == null || !head.isUpload()) {
+            return false;
+        }
+        byte[] slabKey = store.slab().key(removed);
+        String key = StoredKey.cacheKey(slabKey);
+        return !StoredKey.isPut(slabKey)
+                && !objects.variants().isPurging(key)
+                && head.verdict(context.cluster().activePurges(), key) == Verdict.CURRENT
+                && head.freshness().isFresh(context.clock().millis())
+                && !objects.variants().exists(slabKey);
+    }
+
+    /** Returns the time of the wall clock that {@link StoredObject#expiresMillis} refers to. */
+    public long wallMillis() {
+        return context.clock().wallMillis();
     }
 
     /**

@@ -355,6 +355,7 @@ public final class Edge extends EdgeCore {
         if (running != null) {
             running.close();
         }
+        stopRepairs();
         sockets.close();
         super.close();
     }

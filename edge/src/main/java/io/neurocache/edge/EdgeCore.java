@@ -33,6 +33,7 @@ import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.edge.insight.TrafficRecorder;
+import io.neurocache.edge.insight.UploadStatus;
 import io.neurocache.edge.insight.UrlReport;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StagedPutResolver;
@@ -41,6 +42,7 @@ import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.edge.upstream.PeerSet;
 import io.neurocache.edge.upstream.UpstreamSelector;
 import io.neurocache.edge.write.ObjectApi;
+import io.neurocache.edge.write.UploadRepair;
 import io.neurocache.slab.RecoveryReport;
 import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.SlabMap;
@@ -78,6 +80,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final Worker inspections;
     private final Refresher refresher;
     private final ObjectApi objectApi;
+    private final UploadRepair repair;
     private final KeyRuleFile keyRules;
     private final Outside outside;
     private volatile List<Integer> sitePorts = List.of();
@@ -164,6 +167,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         inspections = environment.worker("edge-catalog");
         refresher = new Refresher(cache, outside.loops());
         objectApi = new ObjectApi(context, objects, resolver, upstreams, this::names, responses);
+        repair = new UploadRepair(objectApi, outside.loops());
     }
 
     /**
@@ -178,6 +182,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
         objects.scrubber().start();
         resolver.start();
+        repair.start();
         updateClock();
         isServing = true;
         return handler(accessControl, operations);
@@ -278,6 +283,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** Returns the number of other edges that this one may fetch from. */
     public int peerCount() {
         return upstreams.peerCount();
+    }
+
+    /** Returns how many uploads of the cluster lack copies. */
+    public UploadStatus uploads() {
+        return repair.status();
     }
 
     public EdgeCounters counters() {
@@ -383,6 +393,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         upstreams.replacePeers(peerSet);
     }
 
+    /** Repairs use the event loops, so they have to stop before those do. */
+    void stopRepairs() {
+        repair.close();
+    }
+
     void replaceKey(PeerKey key) {
         upstreams.replaceKey(key);
     }
@@ -393,6 +408,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         gate.close();
         compressor.close();
         resolver.close();
+        repair.close();
 
         inspections.close();
         objects.close();

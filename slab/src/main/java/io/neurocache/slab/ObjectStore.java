@@ -93,8 +93,11 @@ final class ObjectStore {
 
     /** See {@link Slab#isSpared}. */
     boolean isSpared(long handle) {
-        return descriptors.isKept(descriptors.offset(handle))
-                && keptBytes.sum() <= geometry.dataBytes() / 2;
+        return descriptors.isKept(descriptors.offset(handle)) && canSpare(0);
+    }
+
+    boolean canSpare(long moreBytes) {
+        return keptBytes.sum() + moreBytes <= geometry.dataBytes() / 2;
     }
 
     long nextGeneration() {

@@ -520,6 +520,14 @@ public final class Slab implements AutoCloseable {
         return store(handle).isSpared(handle);
     }
 
+    /**
+     * Returns whether the volume of a key would still {@linkplain #isSpared spare} its objects
+     * after keeping one more with a body of this length.
+     */
+    public boolean canSpare(byte[] key, long bodyBytes) {
+        return bodyBytes <= maxBodyBytes && volumeFor(key).store.canSpare(bodyBytes + maxHeadBytes);
+    }
+
     /** Returns when the object was written, in milliseconds since the epoch. */
     public long storedAtMillis(long handle) {
         return store(handle).descriptors.storedAtMillis(at(handle));

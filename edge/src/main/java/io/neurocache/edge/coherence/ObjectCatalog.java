@@ -23,6 +23,14 @@ public interface ObjectCatalog {
     void locate(List<String> keys, Consumer<List<Known>> callback);
 
     /**
+     * Lists the next {@link #MAX_BATCH} objects of the same catalog, or fewer at its end. They
+     * include uploads whose holders have all left the cluster.
+     *
+     * @param after the last key of the previous batch; empty for the first one
+     */
+    void list(String after, Consumer<List<Known>> callback);
+
+    /**
      * Replaces the objects of all edges under a key by an upload that is staged here. When the
      * outcome is confirmed, no edge serves an older one, and each finds this one in the catalog.
      *
@@ -43,11 +51,18 @@ public interface ObjectCatalog {
     /**
      * An object in the catalog.
      *
+     * @param size of its body in bytes
      * @param holders the members whose edges hold it, in ascending order
      * @param putIndex the index of the log entry of the client's PUT; 0 if it was fetched
      * @param version that of the upload; 0 if it was fetched
      */
-    record Known(String key, long expires, List<Integer> holders, long putIndex, long version) {
+    record Known(
+            String key,
+            long size,
+            long expires,
+            List<Integer> holders,
+            long putIndex,
+            long version) {
 
         /** Returns whether it is an upload that has holders. */
         public boolean isUpload() {

@@ -74,6 +74,11 @@ public final class EdgeCounters extends Counters {
     public final LongAdder peerRequests = cache("peer_requests", "Requests received from peers.");
     public final LongAdder bytesToPeers = cache("bytes_to_peers", "Body bytes sent to peers.");
 
+    public final LongAdder uploadsRepaired =
+            cache("uploads_repaired", "Uploads copied to this node to replace a lost copy.");
+    public final LongAdder uploadsLost =
+            cache("uploads_lost", "Uploads whose last copy was evicted or lost on this node.");
+
     public final LongAdder catalogReports =
             cache("catalog_reports", "Objects and evictions reported to the catalog.");
 

@@ -250,6 +250,22 @@ public final class Variants {
     }
 
     /**
+     * Publishes a copy of a peer's upload under the same condition, as an object that is evicted
+     * last. Blocks, and returns whether it was published.
+     */
+    public boolean publishUpload(
+            SlabWriter writer, byte[] meta, String cacheKey, PurgeGuard purgeGuard) {
+        byte[] key = CacheKey.bytes(cacheKey);
+        writer.keep();
+        return store.fits(key, meta, writer.written())
+                && change(
+                        cacheKey,
+                        () ->
+                                purgeGuard.mayPublish()
+                                        && slab.releaseIfAny(writer.commit(key, meta)));
+    }
+
+    /**
      * Replaces the head of a stored response, under the same condition.
      *
      * @return the updated object with a reference; {@link Slab#NONE} if it was not updated

@@ -94,6 +94,17 @@ public record PeerSet(
                 .toList();
     }
 
+    /** Returns how many of the selected edges, in any zone, rank above this one for a key. */
+    public int rank(String key, Predicate<Peer> wanted) {
+        long name = NameHashes.key(key);
+        double own = score(name, self, place);
+        return (int)
+                others.stream()
+                        .filter(wanted)
+                        .filter(peer -> score(name, peer.member(), peer.place()) > own)
+                        .count();
+    }
+
     /** Returns whether a key identifies an edge of the cluster. */
     boolean accepts(PeerKey key) {
         return keys.contains(key.fingerprint());

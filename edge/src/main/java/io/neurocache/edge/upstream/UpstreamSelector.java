@@ -133,6 +133,11 @@ public final class UpstreamSelector {
         return "neurocache-" + HexFormat.of().toHexDigits(id == 0 ? ownId : Long.hashCode(id));
     }
 
+    /** Returns the edges of the cluster, as this one knows them now. */
+    public PeerSet peerSet() {
+        return peerSet;
+    }
+
     public int self() {
         return peerSet.self();
     }

@@ -3,10 +3,8 @@ package io.neurocache.edge.write;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -15,20 +13,14 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.UploadStep;
 import io.neurocache.edge.http.UploadStep.Kind;
 import io.neurocache.edge.rules.CacheKey;
-import io.neurocache.edge.rules.ResponseTimes;
-import io.neurocache.edge.rules.Storability;
-import io.neurocache.edge.store.BodyWriter;
 import io.neurocache.edge.store.StagedPuts.Staged;
-import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.upstream.PeerSet.Peer;
 import io.neurocache.slab.SlabWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Both sides of the second copy of an upload. Requests between edges have no body, so the second
@@ -127,14 +119,14 @@ record UploadCopies(ObjectApi api, EventLoop loop, String key, long version) {
         ask(peer, kind, index, new Reply(_ -> {}));
     }
 
-    private OriginCall ask(Peer peer, Kind kind, long index, OriginListener listener) {
-        return api.upstreams.ask(loop, peer, key, new UploadStep(kind, version, index), listener);
+    private void ask(Peer peer, Kind kind, long index, OriginListener listener) {
+        api.upstreams.ask(loop, peer, key, new UploadStep(kind, version, index), listener);
     }
 
     /** Handles the step that the first node sends. */
     void handle(Exchange exchange, UploadStep step) {
         if (step.kind() == Kind.COPY) {
-            new Download(exchange).start();
+            new SecondCopy(exchange).start();
             return;
         }
         Staged staged = api.stagedPuts.find(key, version);
@@ -172,14 +164,11 @@ record UploadCopies(ObjectApi api, EventLoop loop, String key, long version) {
     }
 
     /** Fetches and stages the upload on the second node. */
-    private final class Download implements OriginListener {
+    private final class SecondCopy implements UploadDownload.Target {
         private final Exchange exchange;
-        private @Nullable OriginCall call;
-        private @Nullable BodyWriter writer;
-        private byte[] meta = {};
-        private OptionalInt checksum = OptionalInt.empty();
+        private long reportedBytes;
 
-        Download(Exchange exchange) {
+        SecondCopy(Exchange exchange) {
             this.exchange = exchange;
         }
 
@@ -188,109 +177,42 @@ record UploadCopies(ObjectApi api, EventLoop loop, String key, long version) {
             PeerRequestInfo requester = PeerRequestInfo.of(exchange.request().fields());
             Peer peer = requester == null ? null : api.upstreams.peer(requester.member());
             if (peer == null) {
-                finish(FAILED);
-            } else {
-                call = ask(peer, Kind.READ_STAGED, 0, this);
-                exchange.setListener(_ -> close());
+                ended(UploadDownload.Result.FAILED);
+                return;
             }
+            UploadDownload download = new UploadDownload(api, loop, key, this);
+            download.start(peer, new UploadStep(Kind.READ_STAGED, version, 0));
+            exchange.setListener(_ -> download.close());
         }
 
         @Override
-        public void head(ResponseHead head, long bodyLength) {
-            PeerResponseInfo info = PeerResponseInfo.of(head.fields());
-            if (info == null || head.status() != 200) {
-                finish(FAILED);
-            } else if (bodyLength > api.maxBodyBytes) {
-                finish(FULL);
-            } else {
-                long now = api.clock.millis();
-                Storability.Store store =
-                        Storability.ofUpload(
-                                head, new ResponseTimes(now, now, api.clock.wallMillis()));
-                Fields fields =
-                        store.head().fields().toBuilder()
-                                .remove("Content-Length")
-                                .remove(PeerRequestInfo.NAME)
-                                .remove(TagHashes.FIELD)
-                                .build();
-                meta =
-                        StoredHead.encodeUpload(
-                                store.freshness(),
-                                api.cluster.appliedIndex(),
-                                fields,
-                                TagHashes.ofPeer(head.fields()));
-                checksum = info.checksum();
-                writer =
-                        new BodyWriter(
-                                api.store,
-                                CacheKey.bytes(key),
-                                null,
-                                bodyLength,
-                                loop,
-                                this::written);
-            }
+        public long begin(PeerResponseInfo info, long[] tags) {
+            return api.cluster.appliedIndex();
         }
 
         @Override
-        public void data(ByteBuf data) {
-            BodyWriter open = Objects.requireNonNull(writer);
-            long before = open.received();
-            open.append(data);
-            if (open.isFull()) {
-                Objects.requireNonNull(call).pause();
-            }
-            if (open.received() / PROGRESS_BYTES > before / PROGRESS_BYTES
-                    && exchange.isWritable()) {
+        public void received(long bytes) {
+            if (bytes - reportedBytes >= PROGRESS_BYTES && exchange.isWritable()) {
+                reportedBytes = bytes;
                 // The requester abandons a response that stalls.
                 exchange.writeBody(Unpooled.wrappedBuffer(new byte[] {'.'}));
             }
         }
 
         @Override
-        public void end(Fields trailers) {
-            Objects.requireNonNull(writer)
-                    .finish(object -> {
-                        if (isIntact(object)) {
-                            api.stagedPuts.stage(key, version, object, meta);
-                        }
-                    });
-        }
-
-        private boolean isIntact(SlabWriter object) {
-            return checksum.equals(OptionalInt.of(object.checksum()));
-        }
-
-        private void written() {
-            BodyWriter open = Objects.requireNonNull(writer);
-            if (open.isActive()) {
-                if (!open.isFull()) {
-                    Objects.requireNonNull(call).resume();
-                }
-            } else if (!open.isDone() || isIntact(open.slabWriter())) {
-                finish(api.stagedPuts.find(key, version) == null ? FULL : STAGED);
-            } else {
-                api.counters.peerMismatches.increment();
-                finish(FAILED);
-            }
+        public boolean store(SlabWriter object, byte[] meta) {
+            return api.stagedPuts.stage(key, version, object, meta) != null;
         }
 
         @Override
-        public void failed(OriginFailure failure) {
-            finish(FAILED);
-        }
-
-        private void finish(String result) {
-            close();
-            exchange.finish(Fields.of(RESULT, result));
-        }
-
-        private void close() {
-            if (call != null) {
-                call.cancel();
-            }
-            if (writer != null) {
-                writer.close();
-            }
+        public void ended(UploadDownload.Result result) {
+            String text =
+                    switch (result) {
+                        case STORED -> STAGED;
+                        case NOT_STORED -> FULL;
+                        case FAILED -> FAILED;
+                    };
+            exchange.finish(Fields.of(RESULT, text));
         }
     }
 }

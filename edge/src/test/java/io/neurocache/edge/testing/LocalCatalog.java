@@ -32,12 +32,26 @@ public final class LocalCatalog implements ObjectCatalog {
         callback.accept(known != null && keys.contains(known.key()) ? List.of(known) : List.of());
     }
 
+    /** Lists nothing, so that no repair moves the copies that a test has placed. */
+    @Override
+    public void list(String after, Consumer<List<Known>> callback) {
+        callback.accept(List.of());
+    }
+
     @Override
     public void supersede(
             Held held, long version, List<Integer> others, Consumer<Cluster.Outcome> callback) {
         Purge purge = Purges.key(held.key());
         uploads.put(
-                purge, index -> new Known(held.key(), held.expires(), List.of(1), index, version));
+                purge,
+                index ->
+                        new Known(
+                                held.key(),
+                                held.size(),
+                                held.expires(),
+                                List.of(1),
+                                index,
+                                version));
         cluster.purge(purge, callback);
     }
 }

@@ -13,17 +13,25 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.LongUrls;
 import io.neurocache.edge.coherence.ObjectCatalog.Held;
 import io.neurocache.edge.environment.Worker;
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.raft.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.Set;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps an edge's part of the catalog up to date. A fill is not reported. Keys become due in three
@@ -64,6 +72,11 @@ public final class CatalogReporter {
     /** In place of hits: removes a key from the catalog, unless it has an upload by then. */
     private static final int UNLIST = -1;
 
+    /** For how many reviews the leader keeps uploads whose holders have left: a week or more. */
+    private static final long ORPHAN_REVIEWS = Duration.ofDays(7).toMinutes();
+
+    private static final Logger LOG = LoggerFactory.getLogger(CatalogReporter.class);
+
     private final ClusterAccess raft;
     private final Cluster cluster;
     private final int member;
@@ -78,6 +91,23 @@ public final class CatalogReporter {
     /** The keys to report, with their hits. */
     private final SequencedMap<String, Integer> due = new LinkedHashMap<>();
 
+    /** The due keys whose upload is gone although it was valid. Guarded by this. */
+    private final Set<String> lostCopies = new HashSet<>();
+
+    /** Such keys from the last report, and its index. They are looked up once that is applied. */
+    private List<String> reportedLosses = List.of();
+
+    private long reportedIndex;
+    private long nextWarningTick;
+
+    /** Whether the running review follows a start with an empty slab, or the failure of a disk. */
+    private boolean hasLostDisk;
+
+    // The uploads without holders in the running review and in the one before.
+    private int orphans;
+    private int previousOrphans;
+
+    private long reviewsSinceNewOrphans;
     private long tick;
     private long roundTick;
 
@@ -111,8 +141,20 @@ public final class CatalogReporter {
     }
 
     public void start() {
-        cache.watchUploads(this::uploadChanged);
+        hasLostDisk = edge.recovery().objects() == 0 || edge.objectCount() == 0;
+        cache.watchUploads(this::uploadChanged, this::copyLost);
         scheduleTick();
+    }
+
+    private synchronized void copyLost(String key) {
+        if (due.size() < MAX_KEYS) {
+            due.putIfAbsent(key, 0);
+            lostCopies.add(key);
+        }
+    }
+
+    private synchronized boolean takeLostCopy(String key) {
+        return lostCopies.remove(key);
     }
 
     private synchronized void uploadChanged(String key) {
@@ -160,9 +202,12 @@ public final class CatalogReporter {
             // Its uploads are gone, and requests wait for them while they are listed.
             reviewedFailures = edge.diskFailures().size();
             reviewTick = tick;
+            hasLostDisk = true;
         }
         if (!cluster.isLeased(cluster.appliedIndex())) {
             scheduleTick();
+        } else if (!reportedLosses.isEmpty()) {
+            countLosses();
         } else if (tick >= reviewTick && hasRoom()) {
             raft.listCacheEntries(
                     reviewedKey,
@@ -177,6 +222,32 @@ public final class CatalogReporter {
         }
     }
 
+    /** Counts the uploads that have left the catalog with this edge's copy. */
+    private void countLosses() {
+        if (cluster.appliedIndex() < reportedIndex) {
+            scheduleTick();
+            return;
+        }
+        List<ByteString> keys = reportedLosses.stream().map(ByteString::utf8).toList();
+        SequencedSet<String> lost = new LinkedHashSet<>(reportedLosses);
+        reportedLosses = List.of();
+        raft.findCacheEntries(
+                keys,
+                listed ->
+                        worker.execute(() -> {
+                            listed.forEach(entry -> lost.remove(entry.key().text()));
+                            edge.counters().uploadsLost.add(lost.size());
+                            if (!lost.isEmpty() && tick >= nextWarningTick) {
+                                nextWarningTick = tick + TICKS_PER_MINUTE;
+                                LOG.warn(
+                                        "lost the last copy of {} uploads, such as {}",
+                                        lost.size(),
+                                        UrlText.of(lost.getFirst()));
+                            }
+                            tick();
+                        }));
+    }
+
     private synchronized boolean hasRoom() {
         return due.size() < MAX_KEYS / 2;
     }
@@ -185,13 +256,19 @@ public final class CatalogReporter {
 
         for (CacheEntry entry : page) {
             String key = entry.key().text();
-            if (!entry.isHeldBy(member)) {
-                // No edge reports its own departure, or a purge of everything.
-                if (entry.edges().isEmpty() && raft.status().leader() == member) {
-                    markDue(key, UNLIST);
+            if (entry.edges().isEmpty()) {
+                reviewUnheld(entry);
+            } else if (!entry.isHeldBy(member)) {
+                // The catalog may have forgotten this copy while its node was not a member.
+                if (entry.putIndex() > 0
+                        && entry.edges().size() < CacheEntry.MAX_EDGES
+                        && isStored(entry)) {
+                    markDue(key, 0);
                 }
             } else if (isStored(entry)) {
                 keep(entry);
+            } else if (isLost(entry)) {
+                copyLost(key);
             } else {
                 markDue(key, 0);
             }
@@ -199,15 +276,53 @@ public final class CatalogReporter {
         reviewedKey = page.size() < MAX_LISTED ? ByteString.EMPTY : page.getLast().key();
         if (page.size() < MAX_LISTED) {
             kept.clear();
+            hasLostDisk = false;
+            reviewsSinceNewOrphans =
+                    orphans == 0 || orphans > previousOrphans ? 0 : reviewsSinceNewOrphans + 1;
+            previousOrphans = orphans;
+            orphans = 0;
             reviewTick = tick + TICKS_PER_MINUTE;
         }
     }
 
+    /**
+     * No edge reports its own departure, or a purge of everything, so the leader removes what those
+     * leave behind. It waits with an upload, whose holders count again if they rejoin.
+     */
+    private void reviewUnheld(CacheEntry entry) {
+        String key = entry.key().text();
+        boolean isOrphan = entry.putIndex() > 0;
+        if (isOrphan && ++orphans == previousOrphans + 1) {
+            LOG.warn("no member holds some uploads, such as {}", UrlText.of(key));
+        }
+        if ((!isOrphan || reviewsSinceNewOrphans >= ORPHAN_REVIEWS)
+                && raft.status().leader() == member) {
+            markDue(key, UNLIST);
+        }
+    }
+
+    /** Returns whether a missing object is an upload that neither a purge nor expiry explains. */
+    private boolean isLost(CacheEntry entry) {
+        // Only the first review can find removals that nobody was watching, as in a power failure.
+        boolean isUnexplained =
+                reviewTick == 0 && cluster.activePurges().last() <= entry.putIndex();
+        return (hasLostDisk || isUnexplained)
+                && entry.putIndex() > 0
+                && entry.object().expires() > cache.wallMillis() / 1000;
+    }
+
+    /** Returns what this edge can offer to others, which excludes an upload that has expired. */
+    private @Nullable StoredObject find(String key) {
+        StoredObject stored = cache.find(key);
+        return stored != null && stored.isUpload() && !stored.isFresh() ? null : stored;
+    }
+
     private boolean isStored(CacheEntry entry) {
-        StoredObject stored = cache.find(entry.key().text());
+        StoredObject stored = find(entry.key().text());
         return stored != null
                 && (entry.putIndex() == 0
-                        || stored.checksum() == entry.object().hash().buffer().getInt());
+                        || (stored.isUpload()
+                                && stored.checksum() == entry.object().hash().buffer().getInt()));
     }
 
     private void keep(CacheEntry entry) {
@@ -229,13 +344,18 @@ public final class CatalogReporter {
         Map<String, Integer> batch = takeBatch();
         List<PlacedObject> placed = new ArrayList<>();
         List<ByteString> removed = new ArrayList<>();
+        List<String> lost = new ArrayList<>();
         batch.forEach((key, count) -> {
             // First, because an upload is published before it ceases to be staged.
             if (cache.isStaged(key)) {
                 markDue(key, count);
                 return;
             }
-            StoredObject stored = cache.find(key);
+            boolean wasLost = takeLostCopy(key);
+            StoredObject stored = find(key);
+            if (wasLost && stored == null) {
+                lost.add(key);
+            }
             if (stored != null && (count != UNLIST || stored.isUpload())) {
                 long expires = stored.expiresMillis() / 1000;
                 Held held = new Held(key, stored.bytes(), stored.checksum(), expires);
@@ -251,9 +371,12 @@ public final class CatalogReporter {
         raft.sendToLeader(
                 id -> new EdgeRequest.Place(id, member, applied, placed, removed),
                 reply -> {
-                    if (reply instanceof Reply.Written) {
+                    if (reply instanceof Reply.Written(long index)) {
+                        reportedIndex = index;
+                        reportedLosses = lost;
                         edge.counters().catalogReports.add((long) placed.size() + removed.size());
                     } else {
+                        lost.forEach(this::copyLost);
                         // Without their hits, which may have been counted.
                         batch.keySet().forEach(key -> markDue(key, 0));
                     }

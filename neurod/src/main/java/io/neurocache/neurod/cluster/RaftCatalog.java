@@ -22,9 +22,18 @@ public record RaftCatalog(ClusterAccess cluster, int member) implements ObjectCa
                 names, found -> callback.accept(found.stream().map(this::known).toList()));
     }
 
+    @Override
+    public void list(String after, Consumer<List<Known>> callback) {
+        cluster.listCacheEntries(
+                ByteString.utf8(after),
+                MAX_BATCH,
+                found -> callback.accept(found.stream().map(this::known).toList()));
+    }
+
     private Known known(CacheEntry entry) {
         return new Known(
                 entry.key().text(),
+                entry.object().size(),
                 entry.object().expires(),
                 entry.edges(),
                 entry.putIndex(),

@@ -44,6 +44,8 @@ record Finding(
         DISK_FULL(Severity.ERROR, 1),
         DISK_READ_ONLY(Severity.ERROR, 1),
         DISK_FAILED(Severity.ERROR, 0),
+        UPLOADS_AT_RISK(Severity.WARNING, 15),
+        UPLOADS_LOST(Severity.WARNING, 0),
         CERTIFICATE_EXPIRING(Severity.WARNING, 1),
         CERTIFICATE_UNUSABLE(Severity.WARNING, 0),
         RELOAD_FAILED(Severity.WARNING, 0),

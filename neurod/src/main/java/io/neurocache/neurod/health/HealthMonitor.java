@@ -86,6 +86,7 @@ public final class HealthMonitor {
     private final TrafficCheck traffic;
     private final ClusterHealth cluster;
     private final Map<Fallback, Supplier<String>> fallbacks = new ConcurrentHashMap<>();
+    private final UploadCheck uploads = new UploadCheck();
     private final Path data;
     private final LongSupplier droppedLogLines;
 
@@ -170,6 +171,7 @@ public final class HealthMonitor {
                 findings.add(fallback.finding(raft.status().node(), cause));
             }
         });
+        uploads.run(findings, edge.uploads(), edge.counters().uploadsLost.sum(), System.nanoTime());
         resources(findings);
         configuration(findings, ended);
         tracker.update(findings, ended, cluster.uptimeMillis(), System.currentTimeMillis());

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -78,6 +79,11 @@ class CatalogReporterTest {
             List<CacheEntry> page = state.cacheEntries(after, limit);
             afterListing.run();
             callback.accept(page);
+        }
+
+        @Override
+        public void findCacheEntries(List<ByteString> keys, Consumer<List<CacheEntry>> callback) {
+            callback.accept(state.cacheEntries(keys));
         }
 
         @Override
@@ -196,6 +202,7 @@ class CatalogReporterTest {
         hasLeader = true;
         edge.pass(SECOND);
         assertNull(entry("a"));
+        assertThat(edge.edge().counters().uploadsLost.sum()).as("a purge is no loss").isZero();
     }
 
     @Test
@@ -210,6 +217,27 @@ class CatalogReporterTest {
         edge.releaseWorkers();
         edge.pass(SECOND);
         assertEquals(0, entries());
+        assertThat(edge.edge().counters().uploadsLost.sum()).isOne();
+    }
+
+    @Test
+    void theEvictionOfTheLastCopyOfAnUploadIsALoss() throws IOException {
+        edge.pass(SECOND);
+        String body = "x".repeat(2 << 20);
+        for (int i = 0; edge.edge().counters().evictions.sum() == 0; i++) {
+            assertThat(edge.send("PUT", "/cache/large" + i, body).statusCode()).isEqualTo(201);
+        }
+        edge.pass(SECOND);
+        assertThat(edge.edge().counters().uploadsLost.sum()).isPositive();
+    }
+
+    @Test
+    void anExpiredUploadLeavesTheCatalogAndIsNoLoss() throws IOException {
+        edge.send("PUT", "/cache/a", "mine", "Cache-Control", "max-age=10");
+        supersede("a", 81);
+        edge.pass(REVIEW);
+        assertThat(entry("a")).isNull();
+        assertThat(edge.edge().counters().uploadsLost.sum()).isZero();
     }
 
     @Test

@@ -277,10 +277,14 @@ final class NeurodCluster implements AutoCloseable {
 
     /** Waits for a condition. Fails with the logs after a deadline. */
     void await(BooleanSupplier condition, Supplier<String> what) {
-        long end = System.nanoTime() + DEADLINE.toNanos();
+        await(DEADLINE, condition, what);
+    }
+
+    void await(Duration deadline, BooleanSupplier condition, Supplier<String> what) {
+        long end = System.nanoTime() + deadline.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                fail("timeout after " + DEADLINE + ": " + what.get() + "; the logs:\n" + logs());
+                fail("timeout after " + deadline + ": " + what.get() + "; the logs:\n" + logs());
             }
             LockSupport.parkNanos(POLL_NANOS);
         }

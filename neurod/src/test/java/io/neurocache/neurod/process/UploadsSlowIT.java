@@ -1,11 +1,14 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -33,6 +36,52 @@ class UploadsSlowIT {
             readersNeverGoBack(cluster);
             writersDoNotStarveReaders(cluster);
             anAcknowledgedUploadSurvivesItsNode(cluster);
+        }
+    }
+
+    @Test
+    void uploadsOutliveBothOfTheirFirstHolders() throws Exception {
+        int uploads = 20;
+        List<String> roles = List.of("voter", "learner", "learner");
+        try (NeurodCluster cluster = NeurodCluster.start(folder, roles)) {
+            NeurodProcess survivor = cluster.node(0);
+            awaitPeers(cluster.node(1));
+            for (int i = 0; i < uploads; i++) {
+                put(cluster.node(1), "/cache/u" + i, i);
+            }
+
+            cluster.node(1).kill();
+            remove(survivor, 2);
+            cluster.await(
+                    () ->
+                            survivor.catalog().stream()
+                                            .filter(each -> each.edges().equals(List.of(1, 3)))
+                                            .count()
+                                    > uploads,
+                    () -> "both remaining nodes hold every upload");
+
+            cluster.node(2).kill();
+            for (int i = 0; i < uploads; i++) {
+                assertThat(get(survivor, "/cache/u" + i)).isEqualTo(i);
+            }
+            // The dead node's copies count for a minute, so this takes longer than one usual wait.
+            cluster.await(
+                    Duration.ofMinutes(4),
+                    () -> health(survivor).contains("fewer than two copies"),
+                    () -> "the uploads are at risk");
+        }
+    }
+
+    private void remove(NeurodProcess leader, int member) throws Exception {
+        leader.neuroctl(
+                folder.resolve("node-1"), 0, "cluster", "remove", String.valueOf(member), "--yes");
+    }
+
+    private static String health(NeurodProcess node) {
+        try {
+            return new String(node.get("/health").body(), US_ASCII);
+        } catch (IOException | InterruptedException e) {
+            throw new AssertionError(e);
         }
     }
 

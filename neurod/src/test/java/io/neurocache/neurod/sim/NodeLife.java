@@ -121,6 +121,20 @@ final class NodeLife implements Edges {
         return counts;
     }
 
+    /** Returns edges without clients or faults of their own, for a test that provides both. */
+    static NodeLife scripted(ServerLife life, long seed, Path directory) {
+        NodeLife nodes =
+                new NodeLife(life, NodePlan.large(seed), directory, new TreeMap<>(), false);
+        nodes.isCalm = true;
+        nodes.zones.confuse(false);
+        return nodes;
+    }
+
+    /** Gives a host that is down an empty slab. */
+    void emptySlab(int id) {
+        disks.remove(id);
+    }
+
     private static ServerLife.Outcome live(
             long seed, boolean hasMembers, @Nullable Consumer<String> tracer) {
         try {

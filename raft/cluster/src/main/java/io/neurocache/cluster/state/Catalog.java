@@ -75,7 +75,13 @@ final class Catalog {
     /** Visits the entries after a key, which is empty for all, until the visitor returns false. */
     void scan(ByteString after, Predicate<CacheEntry> visitor) {
         ByteString start = after.length() == 0 ? ByteString.EMPTY : CatalogCells.key(after);
-        table.scan(CatalogCells.PREFIX, start, cell -> visitor.test(entry(cell)));
+        table.scan(CatalogCells.PREFIX, start, cell -> visitor.test(listed(cell)));
+    }
+
+    /** An upload that was purged must not look like one whose holders have left. */
+    private CacheEntry listed(KvEntry cell) {
+        CacheEntry entry = entry(cell);
+        return cell.index() < clearedAt ? CacheEntry.unknown(entry.key(), entry.object()) : entry;
     }
 
     /**

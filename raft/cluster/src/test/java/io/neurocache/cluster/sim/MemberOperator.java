@@ -1,5 +1,6 @@
 package io.neurocache.cluster.sim;
 
+import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.RaftNode;
@@ -20,14 +21,22 @@ final class MemberOperator {
 
     /** Removes a server that has lost its disk, and adds it again. */
     void addAgain(int id) {
-        insist(
-                "n" + id + " is not removed",
-                () -> new MemberRequest.RemoveMember(1, id),
-                () -> life.leader() != 0 && !life.configuration().contains(id));
+        remove(id);
         if (life.plan().isGrown()) {
             life.host(id).cutOffTwice();
         }
         add(id);
+    }
+
+    void remove(int id) {
+        insist(
+                "n" + id + " is not removed",
+                () -> new MemberRequest.RemoveMember(1, id),
+                () -> life.leader() != 0 && !life.configuration().contains(id));
+    }
+
+    void drain(int id) {
+        visitors.visit(life.leader()).send(new EdgeRequest.Drain(1, id, true));
     }
 
     void add(int id) {

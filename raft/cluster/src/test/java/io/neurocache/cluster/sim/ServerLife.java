@@ -147,7 +147,8 @@ public final class ServerLife implements AutoCloseable {
         return life;
     }
 
-    private void liveWithLearners() {
+    /** Starts the voters, adds all other hosts as learners, and waits until each has a lease. */
+    MemberOperator startWithLearners() {
         for (int one = 1; one <= maxId(); one++) {
             for (int other = 1; other < one; other++) {
                 network.distance(one, other, edges.roundTripMillis(one, other));
@@ -160,6 +161,11 @@ public final class ServerLife implements AutoCloseable {
         }
         hosts.forEach(SimHost::start);
         awaitLeases();
+        return operator;
+    }
+
+    private void liveWithLearners() {
+        startWithLearners();
         edges.startClients();
         runFor(LARGE_SECONDS);
         edges.stopClients();

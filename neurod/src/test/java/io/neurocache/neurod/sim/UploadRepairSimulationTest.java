@@ -1,0 +1,302 @@
+package io.neurocache.neurod.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.cluster.sim.QuietLogs;
+import io.neurocache.cluster.sim.ScriptedCluster;
+import io.neurocache.cluster.sim.ServerLife;
+import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.insight.UploadStatus;
+import io.neurocache.testing.SeededTest;
+import io.neurocache.testing.Seeds;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Six simulated nodes lose the holders of their uploads. Nodes 4 to 6 are learners. */
+@Tag("long")
+@ExtendWith(QuietLogs.class)
+@SuppressWarnings("NullAway.Init") // by simulate
+class UploadRepairSimulationTest {
+
+    private static final int UPLOADS = 24;
+    private static final List<Integer> LEARNERS = List.of(4, 5, 6);
+
+    /** The node that receives all uploads, and so has a copy of each. */
+    private static final int FIRST = 4;
+
+    @TempDir Path folder;
+
+    private ScriptedCluster cluster;
+    private NodeLife nodes;
+    private int unanswered;
+
+    @SeededTest
+    void theCopiesOfADeadNodeAreReplacedAfterAMinute(Seeds seeds) {
+        simulate(
+                seeds,
+                1,
+                () -> {
+                    cluster.kill(FIRST);
+                    cluster.runFor(50);
+                    assertThat(sum(edge -> edge.counters().uploadsRepaired.sum())).isZero();
+                    awaitTwoCopies(40);
+                    assertThat(sum(edge -> edge.counters().uploadsRepaired.sum()))
+                            .isEqualTo(UPLOADS);
+                    cluster.kill(5);
+                    expectEverywhere(_ -> "first");
+                });
+    }
+
+    @SeededTest
+    void theCopiesOfEmptiedDisksAreReplacedOrReportedAsLost(Seeds seeds) {
+        simulate(
+                seeds,
+                1,
+                () -> {
+                    emptyDisks(List.of(FIRST));
+                    awaitTwoCopies(30);
+                    assertThat(sum(edge -> edge.counters().uploadsLost.sum())).isZero();
+                    emptyDisks(List.of(1, 2, 3, 4, 5, 6));
+                    cluster.life()
+                            .await(
+                                    "the loss is not reported",
+                                    30,
+                                    () ->
+                                            sum(edge -> edge.counters().uploadsLost.sum())
+                                                    >= UPLOADS);
+                });
+    }
+
+    @SeededTest
+    void uploadsAreReportedWhileTheirHoldersAreAwayAndReturnWithThem(Seeds seeds) {
+        simulate(
+                seeds,
+                1,
+                () -> {
+                    LEARNERS.forEach(cluster::kill);
+                    int away =
+                            (int) IntStream.range(0, UPLOADS).filter(i -> copies(i) == 0).count();
+                    assertThat(away).isPositive();
+                    awaitStatus(new UploadStatus(away, 0));
+                    LEARNERS.forEach(cluster::remove);
+                    awaitStatus(new UploadStatus(0, away));
+                    // The leader cleans up the catalog once a minute.
+                    cluster.runFor(65);
+                    LEARNERS.forEach(cluster::addLearner);
+                    LEARNERS.forEach(cluster::start);
+                    awaitStatus(new UploadStatus(0, 0));
+                    cluster.runFor(10);
+                    expectEverywhere(_ -> "first");
+                });
+    }
+
+    @SeededTest
+    void aRepairBringsBackNothingThatIsChangedWhileItRuns(Seeds seeds) {
+        simulate(
+                seeds,
+                4,
+                () -> {
+                    cluster.kill(FIRST);
+                    cluster.runFor(12);
+                    cluster.remove(FIRST);
+                    cluster.life()
+                            .await(
+                                    "no repair starts",
+                                    30,
+                                    () -> sum(edge -> edge.counters().uploadsRepaired.sum()) > 0);
+                    for (int i = 0; i < UPLOADS; i++) {
+                        switch (i % 3) {
+                            case 0 -> write(1, "PUT", "/cache/u" + i, "second");
+                            case 1 -> write(1, "DELETE", "/cache/u" + i, "");
+                            default ->
+                                    write(
+                                            1,
+                                            "POST",
+                                            "/purge",
+                                            "{\"tags\":[\"/cache/u" + i + "\"]}");
+                        }
+                    }
+                    awaitResponses();
+                    cluster.runFor(10);
+                    expectEverywhere(i -> i % 3 == 0 ? "second" : "404");
+                    assertThat(sum(edge -> edge.counters().uploadsLost.sum())).isZero();
+                });
+    }
+
+    @SeededTest
+    void drainedNodesCanBeRemovedTogetherAfterTwoMinutes(Seeds seeds) {
+        simulate(
+                seeds,
+                1,
+                () -> {
+                    LEARNERS.forEach(cluster::drain);
+                    cluster.runFor(120);
+                    awaitStatus(new UploadStatus(0, 0));
+                    LEARNERS.forEach(cluster::kill);
+                    LEARNERS.forEach(cluster::remove);
+                    expectEverywhere(_ -> "first");
+                });
+    }
+
+    @SeededTest
+    void anotherNodeTakesOverFromOneThatCannotStoreTheCopy(Seeds seeds) {
+        simulate(
+                seeds,
+                1,
+                () -> {
+                    EdgeCore broken = Objects.requireNonNull(nodes.edge(3)).core();
+                    // No time passes between these checks, so the disk seems to hang.
+                    while (broken.diskFailures().isEmpty()) {
+                        broken.checkDisks();
+                    }
+                    awaitTwoCopies(90);
+                });
+    }
+
+    @SeededTest
+    void aCopyForVisitorsBecomesALastingOneWhenTheFirstHoldersAreGone(Seeds seeds) {
+        simulate(
+                seeds,
+                1,
+                () -> {
+                    expectEverywhere(_ -> "first");
+                    cluster.runFor(65);
+                    assertThat(sum(edge -> edge.counters().uploadsRepaired.sum())).isZero();
+                    LEARNERS.forEach(cluster::kill);
+                    LEARNERS.forEach(cluster::remove);
+                    cluster.runFor(65);
+                    assertThat(sum(edge -> edge.counters().uploadsRepaired.sum())).isPositive();
+                });
+    }
+
+    @SeededTest
+    void aPurgeOfEverythingIsNoLoss(Seeds seeds) {
+        simulate(
+                seeds,
+                1,
+                () -> {
+                    cluster.kill(FIRST);
+                    write(1, "POST", "/purge", "{\"all\":true}");
+                    cluster.runFor(15);
+                    assertThat(sum(edge -> edge.counters().uploadsLost.sum())).isZero();
+                    assertThat(sum(edge -> edge.uploads().orphaned())).isZero();
+                });
+    }
+
+    /** Runs a script for each seed, in a new cluster that has two copies of each upload. */
+    private void simulate(Seeds seeds, int count, Runnable script) {
+        seeds.forEach(
+                count,
+                seed -> {
+                    Path directory = folder.resolve("seed" + seed);
+                    try (var started =
+                            new ScriptedCluster(
+                                    seed,
+                                    LEARNERS.size(),
+                                    directory,
+                                    life -> nodes = NodeLife.scripted(life, seed, directory))) {
+                        cluster = started;
+                        unanswered = 0;
+                        cluster.runFor(8);
+                        for (int i = 0; i < UPLOADS; i++) {
+                            write(FIRST, "PUT", "/cache/u" + i, "first");
+                        }
+                        awaitResponses();
+                        awaitTwoCopies(10);
+                        script.run();
+                    }
+                    NodeLife.unchecked(() -> ServerLife.delete(directory));
+                });
+    }
+
+    private void emptyDisks(List<Integer> ids) {
+        ids.forEach(cluster::kill);
+        ids.forEach(nodes::emptySlab);
+        ids.forEach(cluster::start);
+    }
+
+    private long sum(ToLongFunction<EdgeCore> number) {
+        return nodes.edges().stream().map(SimEdge::core).mapToLong(number).sum();
+    }
+
+    private long copies(int upload) {
+        return sum(edge -> edge.inspector().find("u" + upload) == null ? 0 : 1);
+    }
+
+    /** Waits for the copies, and then until the catalog lists them. */
+    private void awaitTwoCopies(int seconds) {
+        cluster.life()
+                .await(
+                        "some uploads lack a copy",
+                        seconds,
+                        () -> IntStream.range(0, UPLOADS).allMatch(i -> copies(i) >= 2));
+        cluster.runFor(2);
+    }
+
+    private void awaitStatus(UploadStatus status) {
+        cluster.life()
+                .await(
+                        "not all nodes report " + status,
+                        100,
+                        () ->
+                                nodes.edges().stream()
+                                        .allMatch(edge -> edge.core().uploads().equals(status)));
+    }
+
+    /** Reads each upload at each running node, and expects a body or the status of an error. */
+    private void expectEverywhere(IntFunction<String> expected) {
+        for (int node = 1; node <= nodes.maxId(); node++) {
+            for (int i = 0; i < UPLOADS && nodes.edge(node) != null; i++) {
+                String wanted = expected.apply(i);
+                String what = "upload " + i + " at n" + node;
+                send(
+                        node,
+                        new RequestHead("GET", "https", Key.HOST, "/cache/u" + i, Fields.EMPTY),
+                        "",
+                        (status, body) ->
+                                assertThat(status == 200 ? body : status.toString())
+                                        .as(what)
+                                        .isEqualTo(wanted));
+            }
+        }
+        awaitResponses();
+    }
+
+    /** Sends a write. An upload gets its path as its tag. */
+    private void write(int node, String method, String path, String content) {
+        Fields fields = Fields.of("Authorization", "Bearer " + SimEdge.TOKEN, "Cache-Tag", path);
+        send(
+                node,
+                new RequestHead(method, "https", Key.HOST, path, fields),
+                content,
+                (status, body) -> assertThat(status).as(body).isBetween(200, 204));
+    }
+
+    private void send(
+            int node, RequestHead request, String content, BiConsumer<Integer, String> check) {
+        unanswered++;
+        nodes.traffic()
+                .send(
+                        node,
+                        request,
+                        content,
+                        (head, body, _) -> {
+                            check.accept(head.status(), body);
+                            unanswered--;
+                        });
+    }
+
+    private void awaitResponses() {
+        cluster.life().await("requests are not answered", 60, () -> unanswered == 0);
+    }
+}

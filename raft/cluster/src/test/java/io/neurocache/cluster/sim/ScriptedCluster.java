@@ -1,0 +1,51 @@
+package io.neurocache.cluster.sim;
+
+import java.nio.file.Path;
+import java.util.function.Function;
+
+/** Three simulated voters and some learners, to which only a test does harm. Single-threaded. */
+public final class ScriptedCluster implements AutoCloseable {
+
+    private final ServerLife life;
+    private final MemberOperator operator;
+
+    /** Starts the cluster, and returns when every node has a lease. */
+    public ScriptedCluster(
+            long seed, int learners, Path directory, Function<ServerLife, Edges> newEdges) {
+        life = new ServerLife(ServerPlan.calm(seed, learners, 5), directory, newEdges, null);
+        operator = life.startWithLearners();
+    }
+
+    public ServerLife life() {
+        return life;
+    }
+
+    public void kill(int id) {
+        life.host(id).kill();
+    }
+
+    public void start(int id) {
+        life.host(id).start();
+    }
+
+    public void drain(int id) {
+        operator.drain(id);
+    }
+
+    public void remove(int id) {
+        operator.remove(id);
+    }
+
+    public void addLearner(int id) {
+        operator.addLearner(id);
+    }
+
+    public void runFor(int seconds) {
+        life.runFor(seconds);
+    }
+
+    @Override
+    public void close() {
+        life.close();
+    }
+}
