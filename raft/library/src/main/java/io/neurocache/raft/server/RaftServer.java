@@ -51,6 +51,10 @@ public final class RaftServer implements AutoCloseable {
     private static final int BACKLOG = 4096;
     private static final int SNAPSHOT_PATIENCE_SECONDS = 600;
     private static final long TIMEOUT_SECONDS = 15;
+
+    /** A starved host can take minutes to start, and another attempt would take just as long. */
+    private static final long MAX_START_SECONDS = 3600;
+
     private static final long RETRY_LOAD_SECONDS = 2;
     private static final long RETRY_CHUNK_SECONDS = 1;
     private static final WriteBufferWaterMark WATER_MARK =
@@ -246,8 +250,15 @@ public final class RaftServer implements AutoCloseable {
 
     /** Waits for a future of the event loop, and returns its result or throws its failure. */
     private <T extends @Nullable Object> T await(Future<T> future) throws IOException {
-        if (!isDone(future)) {
-            throw new IOException("the event loop did not respond");
+        for (long seconds = TIMEOUT_SECONDS; !isDone(future); seconds += TIMEOUT_SECONDS) {
+            if (seconds >= MAX_START_SECONDS) {
+                throw new IOException("Raft did not start within an hour");
+            }
+            log.warn(
+                    "n{} is still starting after {} s; the host is short of CPU time, or its disk"
+                            + " is slow",
+                    config.id(),
+                    seconds);
         }
         Throwable cause = future.cause();
         return switch (cause) {

@@ -1,5 +1,7 @@
 package io.neurocache.raft.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.Payload;
@@ -46,7 +48,7 @@ final class OneValue implements StateMachine {
 
     @Override
     public void open(StableLog log, SnapshotStore snapshots) {
-        throw new UnsupportedOperationException("it is always empty at first");
+        assertThat(log.lastIndex()).as("the log is always empty at first").isZero();
     }
 
     @Override
