@@ -16,7 +16,9 @@ import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
@@ -181,6 +183,12 @@ final class RequestExecutor implements AutoCloseable {
 
         private @Nullable RaftClientException lastFailure;
 
+        /** The server that {@link #lastFailure} redirects to; null if that is no redirect. */
+        private @Nullable Endpoint namedLeader;
+
+        /** What went wrong in the last attempt with each server. */
+        private final Map<Endpoint, RaftClientException> failures = new HashMap<>();
+
         /** The error of a server that tried to serve the request. Redirects must not hide it. */
         private @Nullable RaftClientException serverFailure;
 
@@ -208,6 +216,7 @@ final class RequestExecutor implements AutoCloseable {
                     lastFailure =
                             RaftClientException.of(
                                     ErrorCode.NOT_LEADER, message, endpoint, mayHaveHappened);
+                    failures.put(endpoint, lastFailure);
                     hops = followRedirect(leader, hops);
                 } else if (reply instanceof Reply.Failed failed
                         ? isFinal(endpoint, failed)
@@ -227,7 +236,8 @@ final class RequestExecutor implements AutoCloseable {
                         mayHaveHappened);
             }
             try {
-                candidates.addFirst(Endpoint.parse(leader));
+                namedLeader = Endpoint.parse(leader);
+                candidates.addFirst(namedLeader);
             } catch (IllegalArgumentException _) {
                 // The server does not know a valid address. Others may.
                 return hops;
@@ -274,6 +284,7 @@ final class RequestExecutor implements AutoCloseable {
                     new RaftClientException(
                             kind, describe(e), endpoint.toString(), mayHaveHappened);
             failure.initCause(e);
+            failures.put(endpoint, failure);
             // The deadline of the call may cut the last attempt short.
             if (e instanceof SocketTimeoutException) {
                 timeout = e;
@@ -283,6 +294,7 @@ final class RequestExecutor implements AutoCloseable {
             // An error from a server is more useful than a failed connection to another one.
             if (lastFailure == null || sent || kind == Reason.UNAUTHORIZED) {
                 lastFailure = failure;
+                namedLeader = null;
             }
             if ((sent && !isRetryable) || kind == Reason.PROTOCOL_ERROR) {
                 throw failure;
@@ -295,6 +307,8 @@ final class RequestExecutor implements AutoCloseable {
             boolean isBusy = code == ErrorCode.NO_LEADER || code == ErrorCode.OVERLOADED;
             mayHaveHappened |= code.mayHaveHappened() && !(request instanceof Request.Read);
             lastFailure = RaftClientException.of(code, failed.message(), endpoint, mayHaveHappened);
+            failures.put(endpoint, lastFailure);
+            namedLeader = null;
             if (code == ErrorCode.NO_LEADER) {
                 clearServerFailure(endpoint);
             } else {
@@ -309,13 +323,31 @@ final class RequestExecutor implements AutoCloseable {
             }
         }
 
+        /** Returns why a redirect did not help. The redirect itself is not what went wrong. */
+        private RaftClientException failureOf(Endpoint leader) {
+            RaftClientException failure = failures.get(leader);
+            Reason reason;
+            String message;
+            if (failure == null || failure.getCause() instanceof SocketTimeoutException) {
+                reason = Reason.TIMEOUT;
+                message = "the leader did not reply in time";
+            } else if (failure.reason() == Reason.UNREACHABLE) {
+                reason = Reason.NO_LEADER;
+                message = "cannot reach the leader: " + failure.getMessage();
+            } else {
+                reason = failure.reason();
+                message = failure.getMessage();
+            }
+            return new RaftClientException(reason, message, leader.toString(), mayHaveHappened);
+        }
+
         RaftClientException failure() {
             RaftClientException cause = serverFailure;
             if (cause != null) {
                 return new RaftClientException(
                         cause.reason(), cause.getMessage(), cause.endpoint(), mayHaveHappened);
             }
-            RaftClientException last = lastFailure;
+            RaftClientException last = namedLeader == null ? lastFailure : failureOf(namedLeader);
             if (last == null) {
                 return new RaftClientException(
                         Reason.TIMEOUT, "no reply in time", current.toString(), false);

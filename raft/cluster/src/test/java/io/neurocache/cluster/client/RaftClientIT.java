@@ -1,5 +1,7 @@
 package io.neurocache.cluster.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,9 +14,11 @@ import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.testing.Patience;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -190,6 +194,32 @@ class RaftClientIT {
                             () -> client.get(KEY, Consistency.LINEARIZABLE));
             assertEquals("damaged", e.getMessage());
             assertEquals(leader.endpoint().toString(), e.endpoint());
+        }
+    }
+
+    @Test
+    void aTimeoutAfterARedirectIsReportedAsATimeoutOfTheLeader() throws IOException {
+        Endpoint follower = new Endpoint("localhost", 7001);
+        Relay relay =
+                (server, _, _) -> {
+                    if (server.equals(follower)) {
+                        return new Reply.NotLeader("localhost:7004", "the leader is n4");
+                    }
+                    throw new SocketTimeoutException();
+                };
+        var config =
+                new ClientConfig(
+                        List.of(follower), Duration.ofSeconds(1), PortSecurity.NONE, relay, null);
+
+        try (RaftClient client = new RaftClient(config)) {
+            assertThatThrownBy(() -> client.drain(6))
+                    .isInstanceOfSatisfying(
+                            RaftClientException.class,
+                            e -> {
+                                assertThat(e.reason())
+                                        .isEqualTo(RaftClientException.Reason.TIMEOUT);
+                                assertThat(e.endpoint()).isEqualTo("localhost:7004");
+                            });
         }
     }
 }
