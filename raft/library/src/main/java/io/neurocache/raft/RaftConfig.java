@@ -21,7 +21,8 @@ import io.neurocache.raft.Effect.Rejection;
  * @param maxWaitingReads the number of pending reads above which more are rejected
  * @param snapshotChunkBytes the size of the data in one {@link Message.InstallSnapshot}
  * @param keptEntries the number of entries to keep before a snapshot, so that followers that lag a
- *     little do not need the snapshot. {@link Event.CompactionNeeded} overrides it
+ *     little do not need the snapshot. {@link StableLog#bulkyIndex} and {@link
+ *     Event.CompactionNeeded} override it
  */
 public record RaftConfig(
         int electionTimeoutTicks,

@@ -87,6 +87,16 @@ final class RaftLog {
         return snapshot;
     }
 
+    /**
+     * Returns the index up to which the snapshot should replace the entries.
+     *
+     * @param keptEntries how many to keep for followers that lag, unless they take too much space
+     */
+    long replaceableIndex(int keptEntries) {
+        long covered = snapshot.lastIncludedIndex();
+        return Math.clamp(stable.bulkyIndex(), covered - keptEntries, covered);
+    }
+
     long compactedIndex() {
         return compactedIndex;
     }

@@ -209,7 +209,7 @@ public final class RaftNode {
 
     /** Compacts entries that a snapshot covers, except those that a follower will need soon. */
     private void compact() {
-        long upTo = log.snapshot().lastIncludedIndex() - serverState.config.keptEntries();
+        long upTo = log.replaceableIndex(serverState.config.keptEntries());
         if (role() instanceof Leader leader) {
             upTo = Math.min(upTo, leader.replication.retainedAbove());
         }

@@ -48,4 +48,12 @@ public interface StableLog {
      *     whatever its size
      */
     List<Entry> read(long from, long to, long maxBytes);
+
+    /**
+     * Returns the index up to which entries take too much space to be kept once a snapshot covers
+     * them, or 0 if there are no such entries.
+     */
+    default long bulkyIndex() {
+        return 0;
+    }
 }

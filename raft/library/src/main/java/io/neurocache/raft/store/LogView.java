@@ -25,6 +25,9 @@ import java.util.Map;
  * <p>Confined to the thread that drives the core.
  */
 final class LogView implements StableLog {
+    /** Entries that a snapshot covers are kept only in this many of the newest segments. */
+    private static final int RECENT_SEGMENTS = 2;
+
     private static final int WINDOW_BYTES = 64 << 10;
     private static final int MAX_OPEN_SEGMENTS = 8;
 
@@ -191,6 +194,11 @@ final class LogView implements StableLog {
     /** Returns the index up to which to compact so that this many segments (at least 1) remain. */
     long lastIndexBeforeNewest(int segmentCount) {
         return map.lastIndexBefore(newestGeneration - segmentCount + 1);
+    }
+
+    @Override
+    public long bulkyIndex() {
+        return segmentCount() > RECENT_SEGMENTS ? lastIndexBeforeNewest(RECENT_SEGMENTS) : 0;
     }
 
     /** Returns the number of segments that the log needs, which is at least 1. */

@@ -2,6 +2,7 @@ package io.neurocache.raft.store;
 
 import static io.neurocache.raft.store.TestStorage.entries;
 import static io.neurocache.raft.store.TestStorage.entry;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,8 +12,11 @@ import io.neurocache.base.InvariantViolation;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Effect;
 import io.neurocache.raft.Entry;
+import io.neurocache.raft.Event;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.Payload;
+import io.neurocache.raft.RaftConfig;
+import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.store.SnapshotStore.SnapshotOutput;
 import io.neurocache.testing.Patience;
@@ -22,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -290,5 +295,27 @@ class RaftStorageTest {
             throw new AssertionError(e);
         }
         return thread.isAlive();
+    }
+
+    @Test
+    void aSnapshotReplacesLargeEntriesHoweverFewTheyAre() throws IOException {
+        Configuration members = Configuration.of(List.of(1));
+        try (TestStorage storage = TestStorage.open(new MemoryDisk(), directory)) {
+            storage.append(entries(1, 1, 24, TestStorage.SEGMENT_BYTES / 5));
+            RaftNode node =
+                    new RaftNode(
+                            1,
+                            RaftConfig.DEFAULT,
+                            storage.hardState(),
+                            storage.log(),
+                            members,
+                            new Random(1));
+            node.recallCommitted(24, 1);
+            var _ = node.step(new Event.CheckpointDue());
+
+            var _ = node.step(new Event.SnapshotTaken(new SnapshotMeta(24, 1, members)));
+
+            assertThat(24 - node.compactedIndex()).as("entries that are kept").isBetween(3L, 8L);
+        }
     }
 }
