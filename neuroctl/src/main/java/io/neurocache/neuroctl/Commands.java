@@ -19,6 +19,7 @@ import io.neurocache.neuroctl.keys.KeyCommand;
 import io.neurocache.neuroctl.predict.PredictCommand;
 import io.neurocache.neuroctl.predict.PredictStatusCommand;
 import io.neurocache.neuroctl.status.ClusterFinalizeCommand;
+import io.neurocache.neuroctl.status.ClusterRecoverCommand;
 import io.neurocache.neuroctl.status.DoctorCommand;
 import io.neurocache.neuroctl.status.EventsCommand;
 import io.neurocache.neuroctl.status.LogsCommand;
@@ -66,6 +67,7 @@ final class Commands {
                             DnsCommand.class,
                             MemberCommand.class,
                             ClusterFinalizeCommand.class,
+                            ClusterRecoverCommand.class,
                             SnapshotCommand.class),
                     section("Prediction", PredictStatusCommand.class, PredictCommand.class),
                     section("Access", TokenCommand.class, CertShowCommand.class),

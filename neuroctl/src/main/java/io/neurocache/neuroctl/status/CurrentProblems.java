@@ -22,6 +22,7 @@ record CurrentProblems(Health health) {
                     "lost-disk",
                     "removed",
                     "repairing",
+                    "left-behind",
                     "only-member",
                     "disk-failed",
                     "disk-full",

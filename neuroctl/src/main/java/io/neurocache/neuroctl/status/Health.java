@@ -206,9 +206,9 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
         }
     }
 
-    private static List<Node> results(List<Future<Node>> queries) throws IOException {
-        List<Node> nodes = new ArrayList<>();
-        for (Future<Node> one : queries) {
+    static <T> List<T> results(List<Future<T>> queries) throws IOException {
+        List<T> nodes = new ArrayList<>();
+        for (Future<T> one : queries) {
             if (one.state() != Future.State.SUCCESS) {
                 throw new IOException("cannot query the members", one.exceptionNow());
             }
@@ -243,7 +243,7 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
         return new Node(name, node.address(), true, node.status(), node.edge(), node.error());
     }
 
-    private static Node query(Reply.Member member, Io io) throws IOException {
+    static Node query(Reply.Member member, Io io) throws IOException {
         boolean votes = member.kind() == Reply.MemberKind.VOTER;
         return query("n" + member.id(), member.raft(), votes, member.edge(), io);
     }

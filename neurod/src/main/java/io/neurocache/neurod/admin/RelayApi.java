@@ -122,6 +122,8 @@ final class RelayApi {
                     ServerRequest.Snapshot _,
                     ServerRequest.ReadSnapshot _,
                     ServerRequest.Finalize _,
+                    ServerRequest.PlanRecovery _,
+                    ServerRequest.Recover _,
                     EdgeRequest.Drain _,
                     EdgeRequest.Prefetch _,
                     LeaseRequest.Fence _ ->

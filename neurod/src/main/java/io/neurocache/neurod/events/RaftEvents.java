@@ -188,7 +188,11 @@ final class RaftEvents {
     private static String role(NodeStatus now) {
         return switch (now.role()) {
             case "preCandidate" -> "candidate";
-            case NodeStatus.REPAIRING, NodeStatus.LOST_DISK, NodeStatus.REMOVED -> "follower";
+            case NodeStatus.REPAIRING,
+                    NodeStatus.LOST_DISK,
+                    NodeStatus.REMOVED,
+                    NodeStatus.LEFT_BEHIND ->
+                    "follower";
             default -> now.role();
         };
     }

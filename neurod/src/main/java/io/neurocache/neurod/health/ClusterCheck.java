@@ -40,6 +40,11 @@ final class ClusterCheck {
             List<PeerWatch.View> others,
             Map<Integer, String> rejections,
             long nowNanos) {
+
+        if (status.role().equals(NodeStatus.LEFT_BEHIND)) {
+            findings.add(RecoveryFindings.LEFT_BEHIND);
+            return;
+        }
         checkOnlyMember(findings, status);
         checkSelf(findings, status);
         checkOthers(findings, status, others, rejections, nowNanos);
@@ -63,8 +68,8 @@ final class ClusterCheck {
                             "This node lost its data, so the others reject it.",
                             "Run neuroctl cluster remove %1$d, then neuroctl cluster add %1$d HOST:PORT"
                                             .formatted(status.node())
-                                    + ". If a majority lost its data, start a new cluster: neuroctl"
-                                    + " snapshot restore --help"));
+                                    + ". If a majority lost its data, stop those nodes and run"
+                                    + " neuroctl cluster recover on a node that still has it."));
         } else if (status.role().equals(NodeStatus.REMOVED)) {
             findings.add(
                     Kind.REMOVED.of(
@@ -81,8 +86,9 @@ final class ClusterCheck {
             findings.add(
                     Kind.NO_LEADER.of(
                             "No leader yet. Pages are served; purges fail.",
-                            "Start enough nodes for a majority. If their data is lost, start a new"
-                                    + " cluster: neuroctl snapshot restore --help"));
+                            "Start enough nodes for a majority. If they are gone for good, make"
+                                    + " sure that they are stopped, and run neuroctl cluster"
+                                    + " recover."));
         } else if (cluster.lostForNanos() > 0) {
             findings.add(
                     Kind.LEASE_LOST.of(

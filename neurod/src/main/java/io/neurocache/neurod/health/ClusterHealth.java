@@ -103,6 +103,7 @@ public final class ClusterHealth {
         if (raft.vitals().stall().isEmpty()) {
             members.run(findings, status, others, raft.rejections(), clock.nanoTime());
         }
+        raft.outsiders().forEach((id, kind) -> findings.add(RecoveryFindings.about(id, kind)));
         SortedMap<Integer, Long> clocks =
                 new TreeMap<>(Map.of(status.node(), clock.millis() - uptimeMillis()));
         others.forEach(other ->

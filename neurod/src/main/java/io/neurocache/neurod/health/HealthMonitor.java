@@ -172,6 +172,7 @@ public final class HealthMonitor {
             }
         });
         uploads.run(findings, edge.uploads(), edge.counters().uploadsLost.sum(), System.nanoTime());
+
         resources(findings);
         configuration(findings, ended);
         tracker.update(findings, ended, cluster.uptimeMillis(), System.currentTimeMillis());

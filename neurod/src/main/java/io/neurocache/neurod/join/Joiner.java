@@ -176,6 +176,9 @@ public final class Joiner implements AutoCloseable {
     private boolean runOnce() {
         heartbeat.beat();
         try {
+            if (raft.status().role().equals(NodeStatus.LEFT_BEHIND)) {
+                return startOver();
+            }
             try {
                 if (isWaiting()) {
                     findCluster();
@@ -185,12 +188,8 @@ public final class Joiner implements AutoCloseable {
             } catch (RaftClientException e) {
                 if (e.reason() != RaftClientException.Reason.NOT_FOUND) {
                     throw e;
-                } else if (settings.join().name() == null && !isWaiting()) {
-                    LOG.warn("this node was removed; run neuroctl join or neuroctl leave");
-                    return false;
                 }
-                LOG.warn("this node was removed; deleting its data to join again");
-                update(Identity::waiting);
+                return startOver();
             }
         } catch (IOException e) {
             report(String.valueOf(e.getMessage()));
@@ -199,6 +198,20 @@ public final class Joiner implements AutoCloseable {
         } finally {
             heartbeat.rest();
         }
+        return true;
+    }
+
+    /**
+     * Lets a node that was removed for good join as a new one. Returns false if only an operator
+     * can.
+     */
+    private boolean startOver() throws IOException {
+        if (settings.join().name() == null && !isWaiting()) {
+            LOG.warn("this node was removed; run neuroctl join or neuroctl leave");
+            return false;
+        }
+        LOG.warn("this node was removed; deleting its data to join again");
+        update(Identity::waiting);
         return true;
     }
 

@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
  * @param clusterId the ID of the cluster, by which servers recognise data of another one: the
  *     directory ID of its first leader. 0 until the first entry
  * @param joins the servers that have joined by themselves
+ * @param recovery the latest recovery from a lost majority
  */
 public record Configuration(
         SortedSet<Integer> voters,
@@ -39,7 +40,8 @@ public record Configuration(
         SortedMap<Integer, MemberEndpoints> addresses,
         SortedMap<Integer, Long> directoryIds,
         long clusterId,
-        Joins joins) {
+        Joins joins,
+        Recovery recovery) {
 
     /** The maximum number of members, which bounds every message and loop over them. */
     public static final int MAX_MEMBERS = 256;
@@ -83,7 +85,15 @@ public record Configuration(
             SortedSet<Integer> outgoing,
             SortedSet<Integer> learners,
             SortedMap<Integer, MemberEndpoints> addresses) {
-        this(voters, outgoing, learners, addresses, Collections.emptySortedMap(), 0, Joins.NONE);
+        this(
+                voters,
+                outgoing,
+                learners,
+                addresses,
+                Collections.emptySortedMap(),
+                0,
+                Joins.NONE,
+                Recovery.NONE);
     }
 
     /** Creates a configuration without addresses and IDs. */
@@ -108,7 +118,8 @@ public record Configuration(
         known.keySet().removeIf(id -> !contains(id) && !old.voters.contains(id));
         SortedMap<Integer, Long> both = new TreeMap<>(old.directoryIds);
         both.putAll(directoryIds);
-        return new Configuration(voters, old.voters, learners, known, both, old.clusterId, joins);
+        return new Configuration(
+                voters, old.voters, learners, known, both, old.clusterId, joins, recovery);
     }
 
     /**
@@ -121,7 +132,8 @@ public record Configuration(
         SortedMap<Integer, Long> both = new TreeMap<>(current);
         both.putAll(old.directoryIds);
         both.keySet().retainAll(voters);
-        return new Configuration(voters, outgoing, learners, addresses, both, old.clusterId, joins);
+        return new Configuration(
+                voters, outgoing, learners, addresses, both, old.clusterId, joins, recovery);
     }
 
     /**
@@ -133,7 +145,8 @@ public record Configuration(
     public Configuration foundedBy(int leader, long directoryId) {
         SortedMap<Integer, Long> all = new TreeMap<>(directoryIds);
         all.put(leader, directoryId);
-        return new Configuration(voters, outgoing, learners, addresses, all, directoryId, joins);
+        return new Configuration(
+                voters, outgoing, learners, addresses, all, directoryId, joins, recovery);
     }
 
     /** Returns the configuration that follows a joint one: the old voters no longer count. */
@@ -143,7 +156,14 @@ public record Configuration(
         SortedMap<Integer, Long> remaining = new TreeMap<>(directoryIds);
         remaining.keySet().retainAll(voters);
         return new Configuration(
-                voters, Collections.emptySortedSet(), learners, known, remaining, clusterId, joins);
+                voters,
+                Collections.emptySortedSet(),
+                learners,
+                known,
+                remaining,
+                clusterId,
+                joins,
+                recovery);
     }
 
     /**
@@ -157,7 +177,8 @@ public record Configuration(
         known.keySet().retainAll(members);
         return new Configuration(
                         new TreeSet<>(newVoters), Collections.emptySortedSet(), others, known)
-                .withJoins(joins);
+                .withJoins(joins)
+                .withRecovery(recovery);
     }
 
     public Configuration withLearner(int id) {
@@ -183,13 +204,27 @@ public record Configuration(
         SortedMap<Integer, MemberEndpoints> known = new TreeMap<>(addresses);
         known.putAll(changed);
         known.keySet().retainAll(all());
-        return new Configuration(voters, outgoing, learners, known, directoryIds, clusterId, joins);
+        return new Configuration(
+                voters,
+                outgoing,
+                learners,
+                known,
+                directoryIds,
+                clusterId,
+                joins,
+                recovery.without(known));
     }
 
     /** Returns a copy with another list of the servers that have joined. */
     public Configuration withJoins(Joins other) {
         return new Configuration(
-                voters, outgoing, learners, addresses, directoryIds, clusterId, other);
+                voters, outgoing, learners, addresses, directoryIds, clusterId, other, recovery);
+    }
+
+    /** Returns a copy with another record of the latest recovery. */
+    public Configuration withRecovery(Recovery other) {
+        return new Configuration(
+                voters, outgoing, learners, addresses, directoryIds, clusterId, joins, other);
     }
 
     /** Returns whether commits and elections need two majorities. */

@@ -68,6 +68,22 @@ public sealed interface Event {
     record MembersRequested(long proposalId, Configuration target) implements Event {}
 
     /**
+     * An operator states that a majority of the voters is lost, and imposes other members. The
+     * server appends entries although it does not lead, and the new voters then hold a normal
+     * election. Entries that only the lost servers had are gone, even committed ones, so the shell
+     * must keep those servers out from now on.
+     *
+     * @param target gives this server a vote, and has a new {@link Recovery}
+     * @param commands are appended first, so that no log has the new members without them
+     */
+    record RecoveryRequested(Configuration target, List<Payload.Command> commands)
+            implements Event {
+        public RecoveryRequested {
+            commands = List.copyOf(commands);
+        }
+    }
+
+    /**
      * An operator requests a leadership transfer.
      *
      * @param to a voter, or {@link HardState#NONE} for the most up-to-date one

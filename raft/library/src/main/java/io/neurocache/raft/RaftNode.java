@@ -106,6 +106,7 @@ public final class RaftNode {
                     request(id, leader -> leader.read(id, ReadQueue.Round.NEXT));
             case Event.MembersRequested change ->
                     request(change.proposalId(), leader -> leader.changeMembers(change));
+            case Event.RecoveryRequested recovery -> recover(recovery);
             case Event.TransferRequested transfer ->
                     request(transfer.proposalId(), leader -> leader.transfer(transfer));
             case Event.Persisted(long ticket) -> {
@@ -146,6 +147,19 @@ public final class RaftNode {
                     leader() == HardState.NONE ? Rejection.NO_LEADER : Rejection.NOT_LEADER;
             serverState.add(new Effect.Refused(id, reason, leader()));
         }
+    }
+
+    private void recover(Event.RecoveryRequested request) {
+        long term = request.target().recovery().term();
+        Check.argument(term > currentTerm(), "a recovery needs a new term", term);
+        Check.state(!isRepairing() && !receiver.isRestoring(), "a recovery needs a complete log");
+        roleTransitions.becomeFollower(term, HardState.NONE);
+        for (Payload command : request.commands()) {
+            log.append(new Entry(term, log.lastIndex() + 1, command));
+        }
+        Payload members = new Payload.Reconfigure(serverState.withIds(request.target()));
+        log.append(new Entry(term, log.lastIndex() + 1, members));
+        serverState.adoptConfiguration();
     }
 
     /** Completes the step: commits, persists, sends and applies in the required order. */

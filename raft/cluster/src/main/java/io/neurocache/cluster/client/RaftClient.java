@@ -120,6 +120,23 @@ public final class RaftClient implements AutoCloseable {
         call(Reply.Written.class, id -> new LeaseRequest.Fence(id, member, force));
     }
 
+    /**
+     * Returns what {@link #recover} would do. Fails with {@code REJECTED} if a majority is
+     * reachable.
+     */
+    public Reply.RecoveryPlan planRecovery() throws IOException {
+        return call(Reply.RecoveryPlan.class, ServerRequest.PlanRecovery::new);
+    }
+
+    /** Sends a {@link ServerRequest.Recover}, and waits until the survivors have a leader. */
+    public void recover(List<Integer> stopped, List<Integer> running, boolean keepCaches)
+            throws IOException {
+        callOnce(
+                Reply.Done.class,
+                id -> new ServerRequest.Recover(id, stopped, running, keepCaches));
+        var _ = get(ANY_KEY, Consistency.LINEARIZABLE);
+    }
+
     /** Drains a member's edge until {@link #undrain}. */
     public void drain(int member) throws IOException {
         call(Reply.Written.class, id -> new EdgeRequest.Drain(id, member, true));

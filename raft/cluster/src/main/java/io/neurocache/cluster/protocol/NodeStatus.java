@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version the program version
  * @param role "leader", "follower", "candidate", "preCandidate", "learner", {@link #REPAIRING},
- *     {@link #LOST_DISK} or {@link #REMOVED}
+ *     {@link #LOST_DISK}, {@link #LEFT_BEHIND} or {@link #REMOVED}
  * @param leader the known leader, or {@link io.neurocache.raft.HardState#NONE}
  * @param snapshot the last index in its snapshot
  * @param clusterId the ID of the cluster whose data it has; 0 if it has none yet
@@ -47,6 +47,9 @@ public record NodeStatus(
 
     /** The role of a server that has learned from the leader that it is no member. */
     public static final String REMOVED = "removed";
+
+    /** The role of a server that has learned that its cluster was recovered without it. */
+    public static final String LEFT_BEHIND = "leftBehind";
 
     public static final long UNKNOWN = -1;
 

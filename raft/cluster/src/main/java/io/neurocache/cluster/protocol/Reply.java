@@ -101,6 +101,22 @@ public sealed interface Reply {
 
     record Status(NodeStatus status) implements Reply {}
 
+    /**
+     * What a recovery from a lost majority would do.
+     *
+     * @param survivors the members that would remain
+     * @param missing the members that would be left behind
+     * @param mayLackPurges whether the missing members may have accepted purges or uploads that no
+     *     survivor knows of
+     */
+    record RecoveryPlan(List<Member> survivors, List<Member> missing, boolean mayLackPurges)
+            implements Reply {
+        public RecoveryPlan {
+            survivors = List.copyOf(survivors);
+            missing = List.copyOf(missing);
+        }
+    }
+
     record Members(List<Member> members) implements Reply {
         public Members {
             members = List.copyOf(members);

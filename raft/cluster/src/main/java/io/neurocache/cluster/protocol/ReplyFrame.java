@@ -30,6 +30,7 @@ public record ReplyFrame(long id, Reply reply) {
                     Map.entry("member", Reply.Joined.class),
                     Map.entry("members", Reply.Members.class),
                     Map.entry("status", Reply.Status.class),
+                    Map.entry("survivors", Reply.RecoveryPlan.class),
                     Map.entry("data", Reply.Piece.class));
 
     private static final Set<String> KNOWN =
@@ -92,7 +93,12 @@ public record ReplyFrame(long id, Reply reply) {
             case Reply.Found(ByteString value, long index) ->
                     ok(sink).value("value", "encoding", value).field("index", index).write('}');
             case Reply.Scanned scanned -> scanned(ok(sink), scanned);
-            case Reply.Purged _, Reply.Piece _, Reply.Status _, Reply.Members _, Reply.Joined _ ->
+            case Reply.Purged _,
+                    Reply.Piece _,
+                    Reply.Status _,
+                    Reply.Members _,
+                    Reply.Joined _,
+                    Reply.RecoveryPlan _ ->
                     JsonRecords.endWith(reply, ok(sink));
             case Reply.Failed(ErrorCode code, String message) ->
                     new ErrorReply(code, message).write(id, sink);

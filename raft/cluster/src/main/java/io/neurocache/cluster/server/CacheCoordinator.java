@@ -7,6 +7,7 @@ import io.neurocache.cluster.state.KvPurge;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.raft.Leader;
 import io.neurocache.raft.RaftNode;
+import io.neurocache.raft.Recovery;
 import io.neurocache.raft.wire.ErrorCode;
 import java.time.Duration;
 import java.util.List;
@@ -118,6 +119,20 @@ final class CacheCoordinator {
         }
     }
 
+    /**
+     * Takes the place of {@link #renewLease} once the cluster has been recovered without this node.
+     */
+    void abandonLease(KvStateMachine kv, long nowNanos) {
+        if (leaseRenewer != null) {
+            leaseRenewer.abandon(kv, nowNanos);
+        }
+    }
+
+    /** Returns the last lease of the local cache, or null if the server has no cache. */
+    @Nullable Lease lease() {
+        return leaseRenewer == null ? null : leaseRenewer.lease();
+    }
+
     void returnLease(Runnable callback) {
         if (leaseRenewer == null) {
             callback.run();
@@ -213,9 +228,12 @@ final class CacheCoordinator {
 
     /** Replies to a query about a purge whose read index has been applied. */
     Reply pending(long index, long readIndex, long nowNanos) {
+        // The purge may have been lost in a recovery, whose first entry then stands in for it.
+        Recovery recovery = node.configuration().recovery();
+        long needed = recovery.term() == 0 ? index : Math.max(index, recovery.forkIndex() + 1);
         return index > readIndex
                 ? new Reply.Failed(ErrorCode.NOT_FOUND, "the log has no entry " + index)
-                : new Reply.Purged(index, false, leases.pending(index, nowNanos));
+                : new Reply.Purged(index, false, leases.pending(needed, nowNanos));
     }
 
     void becameLeader(long nowNanos) {

@@ -12,6 +12,7 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.GuestHandler;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.Environment;
+import io.neurocache.raft.server.Lineage;
 import io.neurocache.raft.server.RaftCounters;
 import io.neurocache.raft.server.RaftServer;
 import io.neurocache.raft.wire.ErrorCode;
@@ -258,6 +259,14 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
      */
     public Map<Integer, String> rejections() {
         return handler().status.rejections();
+    }
+
+    /**
+     * Returns the running servers that a recovery has separated from this one, by their ids. The
+     * result is a few seconds old at most. The server must have been started.
+     */
+    public Map<Integer, Lineage.Outsider> outsiders() {
+        return handler().status.outsiders();
     }
 
     @Override

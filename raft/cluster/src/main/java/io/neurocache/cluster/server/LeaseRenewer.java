@@ -7,6 +7,7 @@ import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.RaftNode;
+import io.neurocache.raft.Recovery;
 import io.neurocache.raft.wire.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -77,6 +78,9 @@ final class LeaseRenewer {
 
     /** Whether it has said so since the last lease. */
     private boolean isKnownRemoved;
+
+    /** The term of the latest recovery that this process has seen in the log. */
+    private long recoveryTerm;
 
     private long leaderSeenNanos;
     private long requestedNanos;
@@ -186,6 +190,16 @@ final class LeaseRenewer {
         return isKnownRemoved;
     }
 
+    Lease lease() {
+        return lease;
+    }
+
+    /** Stops the edge from serving, without telling any leader. */
+    void abandon(KvStateMachine kv, long nowNanos) {
+        cache.removed(true);
+        hold(lease.atMost(nowNanos, 0), kv);
+    }
+
     private boolean mayBeRemoved(long nowNanos) {
         return !isKnownRemoved
                 && node.configurationIndex() > 0
@@ -193,6 +207,13 @@ final class LeaseRenewer {
     }
 
     private void follow(KvStateMachine kv, long nowNanos) {
+        Recovery recovery = node.configuration().recovery();
+        if (recovery.term() != recoveryTerm) {
+            // Replies of the old leader may name indexes that now belong to other entries.
+            recoveryTerm = recovery.term();
+            own = own > recovery.forkIndex() ? 0 : own;
+            waiting.clear();
+        }
         long applied = kv.appliedIndex();
         LeaseHolder holder = kv.edges().holder(node.id());
         long index = holder == null ? 0 : holder.index();

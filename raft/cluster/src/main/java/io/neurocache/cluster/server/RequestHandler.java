@@ -54,6 +54,7 @@ final class RequestHandler implements RaftListener {
     private final LeaderRequests leaderRequests;
     private final Membership membership;
     private final ClusterVersion version;
+    private final RecoveryRequests recovery;
     private final RequestReader reader = new RequestReader();
     final long timeoutNanos;
     private final int maxRequests;
@@ -87,6 +88,7 @@ final class RequestHandler implements RaftListener {
                         leaderRequests,
                         driver.nanoTime());
         this.status = new Status(config, driver, state, caches);
+        this.recovery = new RecoveryRequests(driver, status, caches, config.lease());
         state.setListener(this);
         if (cache != null) {
             cache.opened(driver.directoryId(), driver.node().lastIndex());
@@ -170,6 +172,8 @@ final class RequestHandler implements RaftListener {
             case ServerRequest.Members _ ->
                     pendingRequest.reply(new Reply.Members(status.members()));
             case MemberRequest change -> membership.serve(change, pendingRequest);
+            case ServerRequest.PlanRecovery _ -> pendingRequest.reply(recovery.plan());
+            case ServerRequest.Recover recover -> pendingRequest.reply(recovery.recover(recover));
             case ServerRequest.Finalize raise -> finalizeUpgrade(raise, pendingRequest);
             case ServerRequest.Snapshot _ ->
                     driver.snapshots().take(driver.nanoTime(), pendingRequest);
@@ -416,7 +420,11 @@ final class RequestHandler implements RaftListener {
 
     @Override
     public void iterationEnding(long nowNanos) {
-        caches.renewLease(kv(), nowNanos);
+        if (driver.lineage().isLeftBehind()) {
+            caches.abandonLease(kv(), nowNanos);
+        } else {
+            caches.renewLease(kv(), nowNanos);
+        }
     }
 
     @Override

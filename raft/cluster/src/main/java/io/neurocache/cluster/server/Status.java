@@ -13,6 +13,7 @@ import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.Role.Candidate;
 import io.neurocache.raft.Role.PreCandidate;
 import io.neurocache.raft.server.Driver;
+import io.neurocache.raft.server.Lineage;
 import io.neurocache.raft.server.VersionRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ final class Status {
     private final CacheCoordinator caches;
     private final long startNanos;
     private volatile NodeStatus latest;
+    private volatile Map<Integer, Lineage.Outsider> outsiders = Map.of();
     private volatile Map<Integer, String> rejections = Map.of();
 
     Status(
@@ -59,6 +61,11 @@ final class Status {
         return rejections;
     }
 
+    /** See {@link ClusterServer#outsiders}. Safe from any thread. */
+    Map<Integer, Lineage.Outsider> outsiders() {
+        return outsiders;
+    }
+
     /** Updates the status if it changed, and at least once a second. */
     void refresh() {
         NodeStatus known = latest;
@@ -73,6 +80,7 @@ final class Status {
         if (!isSame) {
             latest = now();
             rejections = driver.peers().rejections();
+            outsiders = driver.lineage().outsiders();
         }
     }
 
@@ -109,6 +117,9 @@ final class Status {
     }
 
     private String role() {
+        if (driver.lineage().isLeftBehind()) {
+            return NodeStatus.LEFT_BEHIND;
+        }
         if (driver.isDiskLost()) {
             return NodeStatus.LOST_DISK;
         }

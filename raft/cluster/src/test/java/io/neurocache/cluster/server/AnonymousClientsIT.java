@@ -101,6 +101,8 @@ class AnonymousClientsIT {
                 "'op':'removeMember','member':2",
                 "'op':'transferLeader'",
                 "'op':'finalize','version':1",
+                "'op':'planRecovery'",
+                "'op':'recover','stopped':[2]",
                 "'op':'fence','member':2",
                 "'op':'drain','member':2,'draining':true",
                 "'op':'prefetch','keys':['a']"

@@ -318,6 +318,7 @@ final class Servers implements AutoCloseable {
                     Reply.Piece _,
                     Reply.Members _,
                     Reply.Joined _,
+                    Reply.RecoveryPlan _,
                     Reply.CasFailed _ ->
                     false;
         };

@@ -1,5 +1,6 @@
 package io.neurocache.cluster.sim;
 
+import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.Lease;
@@ -9,6 +10,7 @@ import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.sim.SimRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,9 @@ final class LeaseHolders implements Edges {
     /** By host: the time after a lease, if a test has chosen it. */
     private final Map<Integer, Long> chosenStaleNanos = new HashMap<>();
 
+    /** By host: the purges that its edges have applied from the log. */
+    private final Map<Integer, List<EdgeRequest.Purge>> purged = new HashMap<>();
+
     LeaseHolders(ServerLife life) {
         this.life = life;
         this.random = SimRandom.of(life.plan().seed(), STREAM);
@@ -37,6 +42,10 @@ final class LeaseHolders implements Edges {
     /** Sets for how long an edge wants to serve after its lease. */
     void setStale(int id, Duration time) {
         chosenStaleNanos.put(id, time.toNanos());
+    }
+
+    List<EdgeRequest.Purge> purgesOf(int id) {
+        return purged.getOrDefault(id, List.of());
     }
 
     /** Sets whether the edges have applied the configuration. */
@@ -96,6 +105,7 @@ final class LeaseHolders implements Edges {
 
         @Override
         public boolean purged(KvPurge purge) {
+            purged.computeIfAbsent(id, _ -> new ArrayList<>()).add(purge.purge());
             return true;
         }
 

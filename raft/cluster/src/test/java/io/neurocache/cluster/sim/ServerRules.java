@@ -5,6 +5,7 @@ import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Leader;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.RaftNode;
+import io.neurocache.raft.Recovery;
 import io.neurocache.raft.server.RaftCounters;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -36,6 +37,10 @@ final class ServerRules {
 
     private long[] committedIn = new long[1024];
     private long lastCommitted;
+
+    /** By the term of a recovery, and then by index: the term of the entry committed after it. */
+    private final Map<Long, Map<Long, Long>> recovered = new HashMap<>();
+
     private long turns;
 
     /** Whether the leader chooses the voters. Only then are its changes checked. */
@@ -118,6 +123,10 @@ final class ServerRules {
             return;
         }
         world.note(node.currentTerm() * 31 + node.commitIndex());
+        if (node.currentTerm() >= Recovery.termAfter(0, 0)) {
+            checkRecovered(id, node);
+            return;
+        }
         checkCommits(id, node);
         if (isJoining) {
             checkMembers(node);
@@ -128,6 +137,26 @@ final class ServerRules {
         }
         if (++turns % TURNS_BETWEEN_STATISTICS == 0) {
             checkStatistics(id, server);
+        }
+    }
+
+    /**
+     * A recovery may lose committed entries, so only its own servers have to agree with each other.
+     */
+    private void checkRecovered(int id, RaftNode node) {
+        long recovery = node.configuration().recovery().term();
+        if (recovery == 0) {
+            return;
+        }
+        Map<Long, Long> history = recovered.computeIfAbsent(recovery, _ -> new HashMap<>());
+        for (long index = Math.max(1, node.compactedIndex());
+                index <= node.commitIndex();
+                index++) {
+            if (history.computeIfAbsent(index, node::term) != node.term(index)) {
+                world.violated(
+                        "StateMachineSafety",
+                        "n%d commits another entry %d after the recovery".formatted(id, index));
+            }
         }
     }
 

@@ -115,6 +115,8 @@ class ProtocolDocumentTest {
                         "removeMember",
                         "transferLeader",
                         "finalize",
+                        "planRecovery",
+                        "recover",
                         "snapshot");
         for (String op : operations) {
             assertThat(document).as(op).contains("\"op\":\"" + op + "\"");

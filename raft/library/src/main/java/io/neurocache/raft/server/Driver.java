@@ -56,6 +56,8 @@ public final class Driver implements PeerLink.Listener {
     private final RaftStorage storage;
     private final StateMachine machine;
     private final Peers peers;
+    private final Lineage lineage;
+    private final Survivors survivors;
     private final Snapshots snapshots;
     private final PendingWrites writes;
     private final PendingReads reads = new PendingReads();
@@ -90,9 +92,11 @@ public final class Driver implements PeerLink.Listener {
         this.storage = core.storage();
         this.machine = core.machine();
         long now = nanoClock.getAsLong();
-        this.peers = new Peers(config, network, this, node, storage.directoryId());
+        this.lineage = new Lineage(core, executors.worker(), nanoClock);
+        this.peers = new Peers(config, network, this, node, storage.directoryId(), lineage);
         this.connections = new Connections(config, nanoClock, peers);
         this.snapshots = new Snapshots(config, core, executors, this::completed, now);
+        this.survivors = new Survivors(node, peers, lineage, snapshots, this::completed, now);
         this.writes = new PendingWrites(config.raft().maxAppendBytes());
         this.changes =
                 new MemberChanges(
@@ -159,6 +163,14 @@ public final class Driver implements PeerLink.Listener {
 
     public Snapshots snapshots() {
         return snapshots;
+    }
+
+    public Lineage lineage() {
+        return lineage;
+    }
+
+    public Survivors survivors() {
+        return survivors;
     }
 
     public Peers peers() {
@@ -289,6 +301,10 @@ public final class Driver implements PeerLink.Listener {
 
     @Override
     public void received(int from, PeerFrame frame) throws WireException {
+        PeerFrame.Hello sender = peers.accepted(from);
+        if (sender != null && !lineage.accepts(sender)) {
+            return;
+        }
         switch (frame) {
             case PeerFrame.Rpc(var message) -> received(message);
             case PeerFrame.ForwardedRequest(var request) -> listener.receivedRequest(from, request);
@@ -313,6 +329,7 @@ public final class Driver implements PeerLink.Listener {
         electionLog.passed(message);
         if (storageHealth.accepts(message)) {
             completed(new Event.Received(message));
+            survivors.received(message);
         }
     }
 
@@ -326,6 +343,7 @@ public final class Driver implements PeerLink.Listener {
         reads.expire(now);
         changes.expire(now);
         electionLog.tick(now);
+        survivors.tick(now, ticks.timeoutNanos());
         if (storageHealth.hasJustStalled()) {
             log.warn("n{} t{} log writes are stalled", node.id(), node.currentTerm());
             step(new Event.StorageStalled());
@@ -373,7 +391,8 @@ public final class Driver implements PeerLink.Listener {
             applier.retry(now);
             listener.applied();
         }
-        boolean stalls = applier.isBehind();
+        // A server that was left behind must not lead either, even if it needs no other vote.
+        boolean stalls = applier.isBehind() || lineage.isLeftBehind();
         if (stalls != isApplyingStalled) {
             isApplyingStalled = stalls;
             step(stalls ? new Event.ApplyingStalled() : new Event.ApplyingResumed());

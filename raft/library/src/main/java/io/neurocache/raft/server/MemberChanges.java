@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -180,9 +181,16 @@ public final class MemberChanges {
         }
     }
 
+    /** Removes a member, or stops looking for one that was lost in a recovery. */
     public void remove(int member, Confirmation request) {
         Configuration now = members();
-        if (!now.contains(member)) {
+        MemberEndpoints lost = now.recovery().lost().get(member);
+        if (lost != null) {
+            begin(
+                    request,
+                    HardState.NONE,
+                    now.withRecovery(now.recovery().without(Map.of(member, lost))));
+        } else if (!now.contains(member)) {
             request.failed(new ErrorReply(ErrorCode.NOT_FOUND, "n" + member + " is not a member"));
         } else if (now.voters().equals(Set.of(member))) {
             reject(request, "n" + member + " is the last voter");
@@ -232,7 +240,9 @@ public final class MemberChanges {
             return;
         }
         int addressBytes =
-                target.addresses().values().stream()
+                Stream.concat(
+                                target.addresses().values().stream(),
+                                target.recovery().lost().values().stream())
                         .mapToInt(each -> ByteString.utf8(each.raft() + each.service()).length())
                         .sum();
         if (addressBytes > MAX_ADDRESS_BYTES) {

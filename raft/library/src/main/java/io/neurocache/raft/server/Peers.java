@@ -33,8 +33,13 @@ public final class Peers {
     private final PeerLink.Listener listener;
     private final RaftNode node;
     private final long directoryId;
+    private final Lineage lineage;
     private final Map<Integer, MemberEndpoints> initialAddresses = new HashMap<>();
     private final Map<Integer, PeerLink> links = new HashMap<>();
+
+    /** Links to the addresses of lost members, which may not contact this cluster by themselves. */
+    private final Map<Integer, PeerLink> probes = new HashMap<>();
+
     private Configuration configuration = Configuration.EMPTY;
     private int clusterVersion;
     private boolean isVersionLatest;
@@ -44,7 +49,9 @@ public final class Peers {
             PeerLink.Network network,
             PeerLink.Listener listener,
             RaftNode node,
-            long directoryId) {
+            long directoryId,
+            Lineage lineage) {
+        this.lineage = lineage;
         this.config = config;
         this.network = network;
         this.listener = listener;
@@ -81,6 +88,30 @@ public final class Peers {
                 connect(id);
             }
         }
+        probes.values().forEach(PeerLink::close);
+        probes.clear();
+        if (now.isVoter(config.id())) {
+            now.recovery().lost().forEach(this::probe);
+        }
+    }
+
+    private void probe(int id, MemberEndpoints address) {
+        PeerLink link =
+                new PeerLink(
+                        network,
+                        () -> hello(id, lineage.noticeTo(id, true)),
+                        reply -> {
+                            String rejection = lineage.meet(reply);
+                            return rejection.isEmpty() ? "n" + id + " is not a member" : rejection;
+                        },
+                        listener);
+        probes.put(id, link);
+        connect(link, address);
+    }
+
+    /** Sends a Hello to all connected members now, ahead of any further message. */
+    void repeatHellos() {
+        links.forEach((id, link) -> link.send(hello(id)));
     }
 
     private void connect(int id) {
@@ -93,14 +124,23 @@ public final class Peers {
                     id);
             return;
         }
+        connect(links.computeIfAbsent(id, this::link), memberEndpoints);
+    }
+
+    private static void connect(PeerLink link, MemberEndpoints memberEndpoints) {
         int colon = memberEndpoints.raft().lastIndexOf(':');
         String host = memberEndpoints.raft().substring(0, colon).replaceAll("[\\[\\]]", "");
         int port = Integer.parseInt(memberEndpoints.raft().substring(colon + 1));
-        links.computeIfAbsent(id, this::link).connectTo(host, port);
+        link.connectTo(host, port);
     }
 
     private PeerLink link(int id) {
-        return new PeerLink(network, () -> hello(id), this::rejectionOf, listener);
+        return new PeerLink(network, () -> hello(id), this::rejectionOfReply, listener);
+    }
+
+    private String rejectionOfReply(PeerFrame.Hello reply) {
+        String rejection = lineage.meet(reply);
+        return rejection.isEmpty() ? rejectionOf(reply) : rejection;
     }
 
     /** Returns the event that reports the sender to the core. */
@@ -114,6 +154,10 @@ public final class Peers {
 
     /** Returns the first frame for a connection to another server. */
     PeerFrame.Hello hello(int to) {
+        return hello(to, lineage.noticeTo(to, false));
+    }
+
+    private PeerFrame.Hello hello(int to, PeerFrame.RecoveryNotice recovery) {
         Event.Connected self = node.identity(directoryId);
         return new PeerFrame.Hello(
                 config.versions().max(),
@@ -126,7 +170,8 @@ public final class Peers {
                 node.configuration().clusterId(),
                 self.configurationTerm(),
                 self.configurationIndex(),
-                node.reportTo(to));
+                node.reportTo(to),
+                recovery);
     }
 
     /**
@@ -231,7 +276,14 @@ public final class Peers {
         return accepted(member) != null;
     }
 
-    private PeerFrame.@Nullable Hello accepted(int member) {
+    /** See {@link PeerLink#isPortClosed}. */
+    boolean isPortClosed(int member) {
+        PeerLink link = links.get(member);
+        return link != null && link.isPortClosed();
+    }
+
+    /** Returns the last Hello of a member, or null if there is no connection to it. */
+    PeerFrame.@Nullable Hello accepted(int member) {
         PeerLink link = links.get(member);
         return link == null ? null : link.accepted();
     }
@@ -278,5 +330,7 @@ public final class Peers {
     void close() {
         links.values().forEach(PeerLink::close);
         links.clear();
+        probes.values().forEach(PeerLink::close);
+        probes.clear();
     }
 }

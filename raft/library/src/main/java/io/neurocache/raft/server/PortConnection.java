@@ -9,6 +9,7 @@ import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.PeerFrame;
 import io.neurocache.raft.wire.PeerReader;
 import io.neurocache.raft.wire.WireException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An incoming connection of the Raft port, from a client or, after its hello, from another server.
@@ -24,7 +25,7 @@ public final class PortConnection extends FrameConnection {
     private final Driver driver;
     private final ClientReceiver client;
     private int peer = HardState.NONE;
-    private long directoryId;
+    private PeerFrame.@Nullable Hello accepted;
     private boolean isInputClosed;
     private boolean isFlushScheduled;
 
@@ -59,7 +60,7 @@ public final class PortConnection extends FrameConnection {
 
     /** Returns the ID of the data directory of the server at the other end. */
     long directoryId() {
-        return directoryId;
+        return accepted == null ? 0 : accepted.directoryId();
     }
 
     public boolean isPeer() {
@@ -80,18 +81,7 @@ public final class PortConnection extends FrameConnection {
 
     private void peerFrame(PeerFrame frame) throws WireException {
         switch (frame) {
-            case PeerFrame.Hello hello -> {
-                String rejection = rejectionOf(hello);
-                if (rejection.isEmpty()) {
-                    peer = hello.from();
-                    directoryId = hello.directoryId();
-                    write(driver.peers().hello(hello.from()));
-                    driver.connections.addServer(this);
-                    driver.accepted(hello);
-                } else {
-                    rejectPeer(ErrorCode.UNAUTHORIZED, rejection);
-                }
-            }
+            case PeerFrame.Hello hello -> receivedHello(hello);
             case PeerFrame.Refused(var _, String message) -> {
                 if (isPeer()) {
                     driver.connections.rejectedBy(peer, message);
@@ -101,7 +91,31 @@ public final class PortConnection extends FrameConnection {
             case PeerFrame _ when !isPeer() -> rejectPeer(ErrorCode.UNAUTHORIZED, HELLO_FIRST);
             case PeerFrame.Rpc(var message) when message.from() != peer ->
                     rejectPeer(ErrorCode.UNAUTHORIZED, "the sender's id does not match its Hello");
-            case PeerFrame other -> driver.received(peer, other);
+            case PeerFrame other -> {
+                if (accepted != null && driver.lineage().accepts(accepted)) {
+                    driver.received(peer, other);
+                }
+            }
+        }
+    }
+
+    private void receivedHello(PeerFrame.Hello hello) {
+        String exclusion = mayBeServer() ? driver.lineage().meet(hello) : "";
+        String rejection = rejectionOf(hello);
+        if (!exclusion.isEmpty()) {
+            // The other server needs this Hello to find out on which side of a recovery it is.
+            write(driver.peers().hello(hello.from()));
+            rejectPeer(ErrorCode.UNAUTHORIZED, exclusion);
+        } else if (hello.recovery().isProbe()) {
+            close();
+        } else if (rejection.isEmpty()) {
+            peer = hello.from();
+            accepted = hello;
+            write(driver.peers().hello(hello.from()));
+            driver.connections.addServer(this);
+            driver.accepted(hello);
+        } else {
+            rejectPeer(ErrorCode.UNAUTHORIZED, rejection);
         }
     }
 

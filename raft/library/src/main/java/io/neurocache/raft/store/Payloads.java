@@ -5,6 +5,7 @@ import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Joins;
 import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.Payload;
+import io.neurocache.raft.Recovery;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -64,23 +65,37 @@ final class Payloads {
     }
 
     static ByteString bytes(Configuration configuration) {
-        int addressBytes = 2 * MAX_ADDRESS_BYTES * configuration.addresses().size();
+        Recovery recovery = configuration.recovery();
+        int addressBytes =
+                2 * MAX_ADDRESS_BYTES * (configuration.addresses().size() + recovery.lost().size());
         byte[] bytes = new byte[MAX_LIST_BYTES + addressBytes];
         ByteBuffer target = littleEndian(bytes);
         put(target, configuration.voters());
         put(target, configuration.outgoing());
         put(target, configuration.learners());
-        target.putInt(configuration.addresses().size());
-        for (Map.Entry<Integer, MemberEndpoints> each : configuration.addresses().entrySet()) {
-            put(target.putInt(each.getKey()), each.getValue().raft());
-            put(target, each.getValue().service());
-        }
+        putAddresses(target, configuration.addresses());
         put(target, configuration.directoryIds());
         target.putLong(configuration.clusterId());
-        if (!configuration.joins().equals(Joins.NONE)) {
+        boolean isRecovered = !recovery.equals(Recovery.NONE);
+        if (isRecovered || !configuration.joins().equals(Joins.NONE)) {
             put(target.putInt(configuration.joins().lastId()), configuration.joins().directories());
         }
+        if (isRecovered) {
+            target.putLong(recovery.term())
+                    .putLong(recovery.forkIndex())
+                    .putLong(recovery.forkTerm());
+            put(target, recovery.survivors());
+            putAddresses(target, recovery.lost());
+        }
         return ByteString.wrap(bytes, 0, target.position());
+    }
+
+    private static void putAddresses(ByteBuffer target, Map<Integer, MemberEndpoints> addresses) {
+        target.putInt(addresses.size());
+        addresses.forEach((id, each) -> {
+            put(target.putInt(id), each.raft());
+            put(target, each.service());
+        });
     }
 
     private static void put(ByteBuffer target, SortedMap<Integer, Long> directories) {
@@ -114,10 +129,20 @@ final class Payloads {
                     source.getLong(),
                     source.hasRemaining()
                             ? new Joins(source.getInt(), directories(source))
-                            : Joins.NONE);
+                            : Joins.NONE,
+                    source.hasRemaining() ? recovery(source) : Recovery.NONE);
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("a configuration is truncated", e);
         }
+    }
+
+    private static Recovery recovery(ByteBuffer source) {
+        return new Recovery(
+                source.getLong(),
+                source.getLong(),
+                source.getLong(),
+                ids(source),
+                addresses(source));
     }
 
     private static int count(ByteBuffer source) {

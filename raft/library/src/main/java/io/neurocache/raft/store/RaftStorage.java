@@ -48,6 +48,11 @@ public final class RaftStorage implements AutoCloseable {
     /** The number of segments above which the log gives up entries that followers may need. */
     private static final int KEPT_SEGMENTS = 8;
 
+    /** The name of the empty file that {@link #markLeftBehind} creates. */
+    private static final String LEFT_BEHIND = "left-behind";
+
+    private final Segments segments;
+    private final boolean wasLeftBehind;
     private final StorageConfig config;
     private final LongSupplier nanoClock;
     private final FileChannel lock;
@@ -67,12 +72,14 @@ public final class RaftStorage implements AutoCloseable {
     private long lastQueuedIndex;
 
     private RaftStorage(
-            StorageConfig config,
+            Segments segments,
             LongSupplier nanoClock,
             FileChannel lock,
             StorageOpening.Opened opened,
             LogWriter writer) {
-        this.config = config;
+        this.segments = segments;
+        this.config = segments.config();
+        this.wasLeftBehind = segments.disk().exists(segments.directory().resolve(LEFT_BEHIND));
         this.nanoClock = nanoClock;
         this.lock = lock;
         this.writer = writer;
@@ -141,7 +148,7 @@ public final class RaftStorage implements AutoCloseable {
             Segments segments = new Segments(disk, absolute, config);
             StorageOpening.Opened opened = new StorageOpening(segments, isRepairable).open();
             LogWriter writer = new LogWriter(segments, listener, nanoClock, opened);
-            RaftStorage storage = new RaftStorage(config, nanoClock, lock, opened, writer);
+            RaftStorage storage = new RaftStorage(segments, nanoClock, lock, opened, writer);
             writer.start();
             return storage;
         } catch (IOException | RuntimeException e) {
@@ -251,6 +258,23 @@ public final class RaftStorage implements AutoCloseable {
     public boolean isAtLimit() {
         long queuedSegments = writer.queue.bytes() / config.segmentBytes();
         return view.segmentCount() + queuedSegments >= 2L * keptSegments();
+    }
+
+    /** Returns whether an earlier process has called {@link #markLeftBehind}. */
+    public boolean wasLeftBehind() {
+        return wasLeftBehind;
+    }
+
+    /**
+     * Records for good that the cluster was recovered without this directory. Waits for the disk,
+     * and is safe from any thread.
+     */
+    public void markLeftBehind() throws IOException {
+        Path file = segments.directory().resolve(LEFT_BEHIND);
+        try (Disk.DiskFile created = segments.disk().open(file, Disk.Access.WRITE)) {
+            created.sync();
+        }
+        segments.syncDirectory();
     }
 
     private int keptSegments() {

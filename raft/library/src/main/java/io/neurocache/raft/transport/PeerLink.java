@@ -77,6 +77,7 @@ public final class PeerLink {
     private boolean isResolving;
     private boolean isStopped;
     private boolean isFailureLogged;
+    private boolean isPortClosed;
     private @Nullable Connection connection;
 
     /** The last valid Hello of the other side; null without a connection. */
@@ -209,6 +210,7 @@ public final class PeerLink {
     }
 
     private void connected(Future<?> attempt) {
+        isPortClosed = false;
         if (!attempt.isSuccess()) {
             connecting = null;
             connectFailed(String.valueOf(attempt.cause().getMessage()));
@@ -216,6 +218,8 @@ public final class PeerLink {
     }
 
     private void connectFailed(String reason) {
+        // Java has the same exception for other errors, such as a route that drops all packets.
+        isPortClosed = reason.contains("Connection refused");
         if (!isFailureLogged) {
             isFailureLogged = true;
             log.debug("n{} cannot connect to n{} at {}:{}: {}", from, to, host, port, reason);
@@ -282,6 +286,14 @@ public final class PeerLink {
      */
     public long roundTripNanos() {
         return roundTrips.isEmpty() ? 0 : Collections.min(roundTrips);
+    }
+
+    /**
+     * Returns whether the host refused the last connection, which shows that the server is not
+     * running. A host that does not reply shows nothing.
+     */
+    public boolean isPortClosed() {
+        return isPortClosed;
     }
 
     /** Returns why one of the servers has rejected the other; empty if none has. */

@@ -40,6 +40,7 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Joins;
 import io.neurocache.raft.MemberEndpoints;
+import io.neurocache.raft.Recovery;
 import io.neurocache.raft.wire.Encoded.As;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -93,6 +94,9 @@ public final class JsonRecords {
 
         @Default("{\"lastId\":0,\"directories\":{}}")
         Joins joins();
+
+        @Default("{\"term\":0,\"forkIndex\":0,\"forkTerm\":0,\"survivors\":[],\"lost\":{}}")
+        Recovery recovery();
     }
 
     private JsonRecords() {}

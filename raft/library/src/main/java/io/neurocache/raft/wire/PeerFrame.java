@@ -29,6 +29,7 @@ public sealed interface PeerFrame {
      *     directory; 0 if no configuration has it
      * @param configurationIndex the index of that configuration, or 0
      * @param report reveals a receiver that has an older copy of its data
+     * @param recovery reveals a receiver that a recovery has left behind
      */
     record Hello(
             int protocol,
@@ -41,8 +42,31 @@ public sealed interface PeerFrame {
             long clusterId,
             long configurationTerm,
             long configurationIndex,
-            LogReport report)
+            LogReport report,
+            RecoveryNotice recovery)
             implements PeerFrame {}
+
+    /**
+     * What a {@link Hello} says about the latest {@link io.neurocache.raft.Recovery} in the
+     * sender's log.
+     *
+     * @param term the term of the recovery; 0 if there was none
+     * @param forkIndex the index of the last entry that it took over from the old cluster
+     * @param forkTerm the term of that entry
+     * @param isToSurvivor whether it took over the receiver as a member
+     * @param isProbe whether the sender only checks if a lost member has returned to this address
+     * @param isLeftBehind whether the sender knows that its cluster was recovered without it
+     */
+    record RecoveryNotice(
+            long term,
+            long forkIndex,
+            long forkTerm,
+            boolean isToSurvivor,
+            boolean isProbe,
+            boolean isLeftBehind) {
+        /** The notice of a server that knows of no recovery. */
+        public static final RecoveryNotice NONE = new RecoveryNotice(0, 0, 0, false, false, false);
+    }
 
     /** The reason why the sender closes the connection. */
     record Refused(ErrorCode code, String message) implements PeerFrame {}

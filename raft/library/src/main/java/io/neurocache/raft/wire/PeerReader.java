@@ -145,11 +145,22 @@ public final class PeerReader {
                         optional("lastLogTerm"),
                         optional("commit"),
                         optional("toDirectory"),
-                        optional("toCommit")));
+                        optional("toCommit")),
+                new PeerFrame.RecoveryNotice(
+                        optional("recoveryTerm"),
+                        optional("forkIndex"),
+                        optional("forkTerm"),
+                        flag("toSurvivor"),
+                        flag("probe"),
+                        flag("leftBehind")));
     }
 
     private int version(String name) throws WireException {
         return fields.has(name) ? fields.positive(name) : 1;
+    }
+
+    private boolean flag(String name) throws WireException {
+        return fields.has(name) && fields.bool(name);
     }
 
     private long optional(String name) throws WireException {

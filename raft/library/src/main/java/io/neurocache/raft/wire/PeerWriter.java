@@ -62,6 +62,13 @@ public final class PeerWriter {
             sink.field("toDirectory", report.receiverDirectoryId());
             sink.field("toCommit", report.receiverIndex());
         }
+        PeerFrame.RecoveryNotice recovery = hello.recovery();
+        if (!recovery.equals(PeerFrame.RecoveryNotice.NONE)) {
+            sink.field("recoveryTerm", recovery.term());
+            sink.field("forkIndex", recovery.forkIndex()).field("forkTerm", recovery.forkTerm());
+            sink.field("toSurvivor", recovery.isToSurvivor()).field("probe", recovery.isProbe());
+            sink.field("leftBehind", recovery.isLeftBehind());
+        }
     }
 
     private static void message(ByteSink sink, Message message) {

@@ -11,6 +11,7 @@ import io.neurocache.raft.HardState;
 import io.neurocache.raft.Joins;
 import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.Payload;
+import io.neurocache.raft.Recovery;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.testing.Damage;
 import io.neurocache.testing.Damage.Place;
@@ -55,7 +56,8 @@ final class StorageFuzzTest {
                             Map.of(1, new MemberEndpoints("localhost:7000", "localhost:8080"))),
                     new TreeMap<>(Map.of(1, LOG_ID)),
                     9,
-                    new Joins(4, new TreeMap<>(Map.of(4, 8L))));
+                    new Joins(4, new TreeMap<>(Map.of(4, 8L))),
+                    Recovery.NONE);
     private static final SnapshotMeta SNAPSHOT = new SnapshotMeta(2, 1, MEMBERS);
 
     // The indexes of the places that the initial inputs damage.

@@ -55,7 +55,18 @@ class PeerLinkTest {
                         () -> 0);
         var hello =
                 new PeerFrame.Hello(
-                        1, 1, 1, "test", 1, 2, 1, 0, 0, 0, new LogReport(0, 0, 0, 0, 0, 0));
+                        1,
+                        1,
+                        1,
+                        "test",
+                        1,
+                        2,
+                        1,
+                        0,
+                        0,
+                        0,
+                        new LogReport(0, 0, 0, 0, 0, 0),
+                        PeerFrame.RecoveryNotice.NONE);
         PeerLink link = new PeerLink(network, () -> hello, _ -> "", new Unreachable());
 
         link.connectTo("127.0.0.1", 7001);

@@ -1,0 +1,188 @@
+package io.neurocache.neuroctl.status;
+
+import io.neurocache.cluster.client.ClientConfig;
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Output;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "cluster recover",
+        header = "Continue with the reachable nodes after a majority is lost.",
+        description =
+                "Run it once, on any survivor. It shows what it would do and asks for confirmation."
+                    + " The sites stay up. The missing members must be stopped, and can return only"
+                    + " as new nodes.\n",
+        footer = {"neuroctl cluster recover", "neuroctl cluster recover --keep-caches --yes"})
+public final class ClusterRecoverCommand implements Action {
+    /** A server looks for the other members for some seconds, and an election follows. */
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final int CONNECT_MILLIS = 2000;
+
+    @Option(
+            names = "--keep-caches",
+            description =
+                    "Keep cached pages and uploads even if purges may be missing. Use it only if"
+                            + " nothing was purged or uploaded since the failure began.")
+    boolean keepsCaches;
+
+    @Option(
+            names = "--force",
+            description =
+                    "Continue although a missing member responds. It may serve purged content.")
+    boolean isForced;
+
+    /** What the operator confirms. */
+    private record Plan(
+            List<Integer> members, List<Integer> stopped, List<Integer> running, boolean emptied) {
+        List<Integer> missing() {
+            return Stream.concat(stopped.stream(), running.stream()).sorted().toList();
+        }
+    }
+
+    /** What this program sees of a member, which may be more than the survivors see. */
+    private record Probe(int id, Optional<NodeStatus> status, boolean responds) {}
+
+    @Override
+    public void run(Io io) throws IOException {
+        ClientConfig given = io.config();
+        Duration timeout = Collections.max(List.of(given.timeout(), MIN_TIMEOUT));
+        try (RaftClient client =
+                new RaftClient(
+                        new ClientConfig(
+                                given.endpoints(),
+                                timeout,
+                                given.security(),
+                                given.relay(),
+                                given.fallback()))) {
+            Plan plan = plan(client, io);
+            io.confirm(describe(plan));
+            if (!plan.equals(plan(client, io))) {
+                throw CommandException.tryLater(
+                        "the state of the members has changed in the meantime",
+                        "nothing was done; run the command again");
+            }
+            client.recover(plan.stopped, plan.running, !plan.emptied);
+            io.result(
+                    plan,
+                    "recovered the cluster with %s; %s"
+                            .formatted(
+                                    Output.nodes(plan.members),
+                                    plan.emptied
+                                            ? "the caches were emptied, because purges may be"
+                                                    + " missing"
+                                            : "the caches were kept"));
+            io.info(
+                    "do not start "
+                            + Output.nodes(plan.missing())
+                            + " with the old data; add new nodes, and check neuroctl token list for"
+                            + " tokens that were revoked recently");
+        }
+    }
+
+    private Plan plan(RaftClient client, Io io) throws IOException {
+        Reply.RecoveryPlan found = client.planRecovery();
+        for (Probe survivor : probe(found.survivors(), io)) {
+            if (survivor.status.isPresent()) {
+                requireUsable(survivor.status.get());
+            }
+        }
+        // A survivor may have taken over the address of a missing member.
+        List<String> taken = found.survivors().stream().map(Reply.Member::raft).toList();
+        List<Reply.Member> elsewhere =
+                found.missing().stream().filter(each -> !taken.contains(each.raft())).toList();
+        List<Integer> running =
+                probe(elsewhere, io).stream().filter(Probe::responds).map(Probe::id).toList();
+        if (!running.isEmpty() && !isForced) {
+            throw CommandException.failed(
+                    "the survivors cannot work with these members, but they still respond: "
+                            + Output.nodes(running),
+                    "repair the network or stop them; with --force they may serve purged content");
+        }
+        return new Plan(
+                found.survivors().stream().map(Reply.Member::id).toList(),
+                found.missing().stream()
+                        .map(Reply.Member::id)
+                        .filter(id -> !running.contains(id))
+                        .toList(),
+                running,
+                !keepsCaches && (found.mayLackPurges() || !running.isEmpty()));
+    }
+
+    private static void requireUsable(NodeStatus survivor) throws CommandException {
+        if (survivor.hasLeader()) {
+            throw CommandException.failed(
+                    "the cluster needs no recovery: n%d follows the leader n%d"
+                            .formatted(survivor.node(), survivor.leader()),
+                    "neuroctl status shows which nodes cannot reach the leader");
+        }
+        if (survivor.role().equals(NodeStatus.REPAIRING)) {
+            throw CommandException.failed(
+                    "the data of n" + survivor.node() + " is damaged or a copy",
+                    "stop that node, and run the command again");
+        }
+    }
+
+    private static List<Probe> probe(List<Reply.Member> members, Io io) throws IOException {
+        List<Future<Probe>> probes = new ArrayList<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Reply.Member member : members) {
+                probes.add(threads.submit(() -> probe(member, io)));
+            }
+        }
+        return Health.results(probes);
+    }
+
+    private static Probe probe(Reply.Member member, Io io) throws IOException {
+        Optional<NodeStatus> status =
+                member.raft().isEmpty() ? Optional.empty() : Health.query(member, io).status();
+        // A paused process only accepts connections. With a login, a node relays the requests.
+        boolean responds =
+                status.isPresent()
+                        || acceptsConnections(member.edge())
+                        || !EdgeMetrics.fetch(member.edge(), io).equals(EdgeMetrics.NONE);
+        return new Probe(member.id(), status, responds);
+    }
+
+    private static boolean acceptsConnections(String address) {
+        if (address.isEmpty()) {
+            return false;
+        }
+        Endpoint endpoint = Endpoint.parse(address);
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), CONNECT_MILLIS);
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private static String describe(Plan plan) {
+        String caches =
+                plan.emptied
+                        ? "Purges may be missing, so all cached pages and uploads would be deleted"
+                                + " (see --keep-caches)"
+                        : "The caches would be kept";
+        return "The cluster would continue with %s, and lose the writes that only the others have. %s. You must be sure that these members are stopped: %s"
+                .formatted(Output.nodes(plan.members), caches, Output.nodes(plan.missing()));
+    }
+}

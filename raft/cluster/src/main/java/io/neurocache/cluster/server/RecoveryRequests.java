@@ -1,0 +1,111 @@
+package io.neurocache.cluster.server;
+
+import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.LeaseRequest;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.Configuration;
+import io.neurocache.raft.server.Driver;
+import io.neurocache.raft.server.Survivors;
+import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.raft.wire.ErrorReply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/**
+ * Serves the requests for a recovery from a lost majority, and decides whether the survivors can
+ * trust their caches.
+ */
+final class RecoveryRequests {
+    /**
+     * A working node renews its lease every second. A leader's messages that arrive long after the
+     * last renewal may have been delayed, so they do not show that the node was up to date.
+     */
+    private static final long MAX_RENEWAL_AGE_NANOS = 2_000_000_000L;
+
+    private final Driver driver;
+    private final Survivors survivors;
+    private final Status status;
+    private final CacheCoordinator caches;
+    private final long leaseNanos;
+
+    RecoveryRequests(Driver driver, Status status, CacheCoordinator caches, Duration lease) {
+        this.driver = driver;
+        this.survivors = driver.survivors();
+        this.status = status;
+        this.caches = caches;
+        this.leaseNanos = lease.toNanos();
+    }
+
+    Reply plan() {
+        ErrorReply obstacle = survivors.obstacle();
+        return obstacle != null
+                ? Reply.of(obstacle)
+                : new Reply.RecoveryPlan(
+                        members(survivors.reachable()),
+                        members(survivors.missing()),
+                        mayLackPurges());
+    }
+
+    private List<Reply.Member> members(List<Integer> ids) {
+        return status.members().stream().filter(each -> ids.contains(each.id())).toList();
+    }
+
+    /**
+     * Returns whether the missing members may have replied to a purge that is not in this server's
+     * log. The other survivors get that log, so the result holds for them, too.
+     *
+     * <p>No such purge can have been confirmed as long as this node may serve. And a leader reports
+     * one as pending only after it has waited for this node, for which it needs its majority until
+     * an election timeout before the end.
+     */
+    private boolean mayLackPurges() {
+        if (!survivors.isMajorityMissing()) {
+            return false;
+        }
+        Lease lease = caches.lease();
+        OptionalLong upToDate = survivors.upToDateNanos();
+        if (lease == null
+                || upToDate.isEmpty()
+                || !lease.covers(driver.nanoTime(), driver.node().lastApplied(), Long.MAX_VALUE)) {
+            return true;
+        }
+        long renewedNanos = lease.endNanos() - leaseNanos;
+        long informedNanos =
+                renewedNanos + Math.min(upToDate.getAsLong() - renewedNanos, MAX_RENEWAL_AGE_NANOS);
+        long neededNanos =
+                Math.max(0, PendingPurges.MAX_WAIT_NANOS - driver.electionTimeoutNanos());
+        return survivors.mayMajorityHaveRunAfter(informedNanos + neededNanos);
+    }
+
+    Reply recover(ServerRequest.Recover request) {
+        ErrorReply obstacle = survivors.obstacle();
+        if (obstacle != null) {
+            return Reply.of(obstacle);
+        }
+        List<Integer> named =
+                Stream.concat(request.stopped().stream(), request.running().stream())
+                        .sorted()
+                        .toList();
+        if (!named.equals(survivors.missing())) {
+            return new Reply.Failed(
+                    ErrorCode.INVALID_REQUEST,
+                    "nothing was changed, because the missing members are now "
+                            + Configuration.names(survivors.missing()));
+        }
+        List<ByteString> commands = new ArrayList<>();
+        if (!request.keepCaches()) {
+            // It comes first, so that it stands in for any lost purge whose index is used again.
+            commands.add(
+                    new EdgeRequest.Purge(0, EdgeRequest.Purge.Target.ALL, List.of(), false)
+                            .encoded());
+        }
+        request.stopped().forEach(id -> commands.add(new LeaseRequest.Fence(0, id).encoded()));
+        survivors.recover(commands);
+        return new Reply.Done();
+    }
+}

@@ -1,0 +1,525 @@
+package io.neurocache.cluster.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.MemberRequest;
+import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.ReplyFrame;
+import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.cluster.server.ClusterServer;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.Message;
+import io.neurocache.raft.server.Lineage;
+import io.neurocache.raft.sim.SimRandom;
+import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.testing.SeededTest;
+import io.neurocache.testing.Seeds;
+import io.neurocache.testing.TestSize;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Five voters and a learner lose their majority and are recovered, in virtual time. The seed
+ * chooses the lost voters and the moments of the faults.
+ */
+@ExtendWith(QuietLogs.class)
+class RecoverySimulationTest {
+    private static final int LEARNER = 6;
+    private static final int RUNS = TestSize.of(1, 25);
+
+    @TempDir Path directory;
+
+    private void forEach(Seeds seeds, Consumer<Run> scenario) {
+        seeds.forEach(
+                RUNS,
+                seed -> {
+                    try (ServerLife life =
+                            new ServerLife(
+                                    ServerPlan.calm(seed, 5, 1, 5),
+                                    directory.resolve("run-" + seed),
+                                    LeaseHolders::new,
+                                    seeds.isReplay() ? System.out::println : null)) {
+                        scenario.accept(new Run(life));
+                    } finally {
+                        ServerLife.delete(directory.resolve("run-" + seed));
+                    }
+                });
+    }
+
+    @SeededTest
+    void survivorsThatSawTheOthersStopKeepServingTheirCaches(Seeds seeds) {
+        forEach(
+                seeds,
+                run -> {
+                    assertThat(run.plan(LEARNER).toString()).contains("needs no recovery");
+                    run.lost.forEach(run::kill);
+                    run.life.runFor(3);
+                    assertThat(
+                                    run.ask(
+                                                    LEARNER,
+                                                    new ServerRequest.Recover(
+                                                            1,
+                                                            run.lost.subList(0, 2),
+                                                            List.of(),
+                                                            true))
+                                            .toString())
+                            .contains("nothing was changed");
+                    run.requireHits();
+
+                    run.recover(LEARNER);
+
+                    run.awaitWorking(run.survivors);
+                    assertThat(run.edges.purgesOf(LEARNER))
+                            .noneMatch(each -> each.names().isEmpty());
+                    assertThat(run.plan(LEARNER).toString()).contains("needs no recovery");
+                });
+    }
+
+    @SeededTest
+    @Tag("long")
+    void noPurgeThatGotAReplyIsLost(Seeds seeds) {
+        forEach(
+                seeds,
+                run -> {
+                    if (run.random.nextBoolean()) {
+                        run.survivors.forEach(id -> run.edges.setStale(id, Duration.ZERO));
+                    }
+                    run.keepPurging();
+                    for (int id : run.survivors) {
+                        run.runUpTo(300);
+                        run.life.network().isolate(id);
+                    }
+                    run.runUpTo(List.of(100, 3_000, 15_000).get(run.random.nextInt(3)));
+                    run.lost.forEach(
+                            run.random.chance(750)
+                                    ? run::kill
+                                    : id -> run.life.host(id).losePower());
+                    run.life.network().heal();
+                    // TCP may still deliver what the dead leader sent, which makes it look alive.
+                    run.life.runFor(20);
+
+                    run.recover(LEARNER);
+
+                    run.awaitWorking(run.survivors);
+                    for (int id : run.survivors) {
+                        List<EdgeRequest.Purge> applied = run.edges.purgesOf(id);
+                        if (applied.stream().noneMatch(each -> each.names().isEmpty())) {
+                            assertThat(applied.stream().flatMap(each -> each.names().stream()))
+                                    .containsAll(run.replied);
+                        }
+                    }
+                });
+    }
+
+    @SeededTest
+    @Tag("long")
+    void aLearnerWithTheLongestLogPassesItOn(Seeds seeds) {
+        forEach(
+                seeds,
+                run -> {
+                    run.survivors.subList(0, 2).forEach(run.life.network()::isolate);
+                    run.life.runFor(5);
+                    assertThat(run.ask(LEARNER, purge("late"))).isInstanceOf(Reply.Purged.class);
+                    run.lost.forEach(run::kill);
+                    run.life.network().heal();
+                    run.life.runFor(3);
+
+                    run.recover(run.survivors.getFirst());
+
+                    run.awaitWorking(run.survivors);
+                    assertThat(run.edges.purgesOf(run.survivors.getFirst()))
+                            .contains(purge("late"))
+                            .noneMatch(each -> each.names().isEmpty());
+                });
+    }
+
+    @SeededTest
+    @Tag("long")
+    void anOldMajorityThatReturnsIsReportedAndStopsForGood(Seeds seeds) {
+        forEach(
+                seeds,
+                run -> {
+                    run.loseAndRecover();
+                    run.separate(run.lost, run.survivors);
+                    run.lost.forEach(run::start);
+                    assertThat(run.ask(run.lost.getFirst(), purge("old")))
+                            .isInstanceOf(Reply.Purged.class);
+                    if (run.random.nextBoolean()) {
+                        // Now the old cluster no longer contacts the survivors.
+                        for (int id : run.survivors) {
+                            assertThat(
+                                            run.ask(
+                                                    run.lost.getFirst(),
+                                                    new MemberRequest.RemoveMember(1, id)))
+                                    .isEqualTo(new Reply.Done());
+                        }
+                    }
+
+                    run.life.network().heal();
+
+                    run.awaitLeftBehind(run.lost);
+                    run.life.runFor(3);
+                    assertThat(run.server(run.survivors.getFirst()).outsiders())
+                            .containsOnlyKeys(run.lost)
+                            .containsValue(Lineage.Outsider.DIVERGED);
+                    run.separate(run.lost, run.survivors);
+                    run.lost.forEach(
+                            run.random.nextBoolean()
+                                    ? run::kill
+                                    : id -> run.life.host(id).losePower());
+                    run.lost.forEach(run::start);
+                    assertThat(run.lost).noneMatch(run::serves);
+                    run.life.runFor(7);
+                    run.awaitLeftBehind(run.lost);
+                    assertThat(run.plan(run.lost.getFirst()).toString())
+                            .contains("already been recovered");
+                    assertThat(run.server(run.survivors.getFirst()).outsiders()).isEmpty();
+                    run.awaitWorking(run.survivors);
+                });
+    }
+
+    @SeededTest
+    @Tag("long")
+    void aLostMemberRejoinsOnlyWithAnEmptyDirectory(Seeds seeds) {
+        forEach(
+                seeds,
+                run -> {
+                    run.loseAndRecover();
+                    if (run.random.nextBoolean()) {
+                        run.survivors.forEach(id -> run.ask(id, new ServerRequest.Snapshot(1)));
+                    }
+                    run.survivors.forEach(id -> run.life.host(id).losePower());
+                    run.survivors.forEach(run::start);
+                    int back = run.lost.getFirst();
+                    run.ask(
+                            LEARNER,
+                            new MemberRequest.AddMember(
+                                    1, back, Network.host(back) + ":" + Network.PORT, "", true));
+                    run.lost.forEach(run::start);
+                    run.awaitLeftBehind(run.lost);
+
+                    run.life.host(back).loseDisk();
+                    run.start(back);
+
+                    run.awaitWorking(
+                            Stream.concat(run.survivors.stream(), Stream.of(back)).toList());
+                    run.ask(LEARNER, new MemberRequest.RemoveMember(1, run.lost.get(1)));
+                    assertThat(run.life.configuration().recovery().lost())
+                            .containsOnlyKeys(run.lost.get(2));
+                });
+    }
+
+    @SeededTest
+    @Tag("long")
+    void concurrentAndInterruptedRecoveriesEndInOneCluster(Seeds seeds) {
+        forEach(
+                seeds,
+                run -> {
+                    run.lost.forEach(run::kill);
+                    run.life.runFor(9);
+                    run.survivors.forEach(id ->
+                            run.life
+                                    .visitors()
+                                    .visit(id)
+                                    .send(
+                                            new ServerRequest.Recover(
+                                                    1, run.lost, List.of(), false)));
+                    run.runUpTo(run.random.nextBoolean() ? 5 : 1_200);
+                    int crashed = run.survivors.get(run.random.nextInt(2));
+                    run.life.host(crashed).losePower();
+                    boolean staysDown = run.random.nextBoolean();
+                    if (!staysDown) {
+                        run.start(crashed);
+                    }
+                    run.life.runFor(9);
+
+                    if (run.life.leader() == 0) {
+                        run.recover(LEARNER);
+                    }
+
+                    run.awaitWorking(
+                            run.survivors.stream()
+                                    .filter(id -> id != crashed || !staysDown)
+                                    .toList());
+                    if (staysDown) {
+                        run.start(crashed);
+                        run.awaitLeftBehind(List.of(crashed));
+                    }
+                });
+    }
+
+    @SeededTest
+    @Tag("long")
+    void survivorsThatWereRecoveredSeparatelyReportEachOther(Seeds seeds) {
+        forEach(
+                seeds,
+                run -> {
+                    int one = run.survivors.get(0);
+                    int other = run.survivors.get(1);
+                    run.lost.forEach(run::kill);
+                    run.separate(List.of(one), List.of(other, LEARNER));
+                    run.life.runFor(3);
+                    run.recover(one);
+                    run.recover(other);
+                    run.life.runFor(5);
+
+                    run.life.network().heal();
+                    run.life.runFor(6);
+
+                    assertThat(run.server(one).outsiders())
+                            .containsEntry(other, Lineage.Outsider.RIVAL);
+                    assertThat(run.server(other).outsiders())
+                            .containsEntry(one, Lineage.Outsider.RIVAL);
+                    assertThat(run.survivors).allMatch(run::serves);
+                });
+    }
+
+    @SeededTest
+    @Tag("long")
+    void purgesKeepWaitingForAMissingMemberThatStillRuns(Seeds seeds) {
+        forEach(
+                seeds,
+                run -> {
+                    run.separate(run.lost, run.survivors);
+                    run.life.runFor(3);
+
+                    run.ask(
+                            LEARNER,
+                            new ServerRequest.Recover(
+                                    1, run.lost.subList(1, 3), run.lost.subList(0, 1), false));
+                    run.life.runFor(5);
+
+                    assertThat(LeasedCluster.nodes((Reply.Purged) run.ask(LEARNER, purge("new"))))
+                            .containsExactly(run.lost.getFirst());
+                });
+    }
+
+    @SeededTest
+    @Tag("long")
+    void aSurvivorWhoseRegistrationWasLostGetsANewLease(Seeds seeds) {
+        forEach(
+                seeds,
+                run -> {
+                    run.ask(LEARNER, new MemberRequest.TransferLeader(1, run.lost.getFirst()));
+                    run.life.runFor(2);
+                    run.life
+                            .messageFaults()
+                            .allowOnly(message ->
+                                    !(message instanceof Message.AppendEntries append
+                                            && run.lost.contains(append.from())
+                                            && run.survivors.contains(append.to())
+                                            && !append.entries().isEmpty()));
+                    run.keepPurging();
+                    run.life.runFor(2);
+                    run.edges.setStale(LEARNER, Duration.ofMinutes(5));
+                    run.life.runFor(2);
+
+                    run.loseAndRecover();
+                });
+    }
+
+    private static EdgeRequest.Purge purge(String key) {
+        return new EdgeRequest.Purge(
+                1, EdgeRequest.Purge.Target.KEYS, List.of(ByteString.utf8(key)), false);
+    }
+
+    /** A cluster in which every node has a lease, and its operator. */
+    private static final class Run {
+        final ServerLife life;
+        final LeaseHolders edges;
+        final SimRandom random;
+        final List<Integer> lost;
+        final List<Integer> survivors;
+
+        /** The keys whose purges were reported as confirmed or pending. */
+        final List<ByteString> replied = new ArrayList<>();
+
+        Run(ServerLife life) {
+            this.life = life;
+            this.edges = (LeaseHolders) life.edges();
+            this.random = SimRandom.of(life.plan().seed(), 0);
+            List<Integer> voters = new ArrayList<>(List.of(1, 2, 3, 4, 5));
+            Collections.shuffle(voters, random);
+            this.lost = voters.subList(0, 3);
+            this.survivors = List.of(voters.get(3), voters.get(4), LEARNER);
+            life.network().filter(life.messageFaults());
+            life.hosts().forEach(host -> edges.setStale(host.id(), Duration.ofHours(1)));
+            life.hosts().forEach(SimHost::start);
+            new MemberOperator(life, life.visitors()).addLearner(LEARNER);
+            awaitWorking(List.of(1, 2, 3, 4, 5, LEARNER));
+            runUpTo(1_000);
+        }
+
+        ClusterServer server(int id) {
+            return Objects.requireNonNull(life.host(id).server()).access();
+        }
+
+        void kill(int id) {
+            life.host(id).kill();
+        }
+
+        void start(int id) {
+            life.host(id).start();
+        }
+
+        boolean serves(int id) {
+            return edges.mayServeBefore(id, Long.MAX_VALUE);
+        }
+
+        void runUpTo(int millis) {
+            long end = life.world().nowNanos() + random.nextInt(1000 * millis) * World.MICRO;
+            while (life.world().nowNanos() < end) {
+                life.world().step();
+            }
+        }
+
+        void separate(List<Integer> some, List<Integer> others) {
+            for (int one : some) {
+                for (int other : others) {
+                    life.network().cut(one, other, true);
+                    life.network().cut(other, one, true);
+                }
+            }
+        }
+
+        /** Fails the run if a survivor ever stops serving from now on. */
+        void requireHits() {
+            assertThat(survivors).allMatch(this::serves);
+            life.world().after(10 * World.MILLI, this::requireHits);
+        }
+
+        /** Sends purges through a voter until that one is lost. */
+        void keepPurging() {
+            SimHost host = life.host(lost.getFirst());
+            if (host.isUp()) {
+                List<ByteString> keys = List.of(ByteString.utf8("key-" + life.nextValue()));
+                host.run(() ->
+                        server(host.id())
+                                .sendToLeader(
+                                        id ->
+                                                new EdgeRequest.Purge(
+                                                        id,
+                                                        EdgeRequest.Purge.Target.KEYS,
+                                                        keys,
+                                                        false),
+                                        reply -> {
+                                            if (reply instanceof Reply.Purged) {
+                                                replied.addAll(keys);
+                                            }
+                                        }));
+                life.world().after(100 * World.MILLI, this::keepPurging);
+            }
+        }
+
+        void loseAndRecover() {
+            lost.forEach(this::kill);
+            life.runFor(3);
+            recover(LEARNER);
+            awaitWorking(survivors);
+        }
+
+        Reply plan(int through) {
+            return ask(through, new ServerRequest.PlanRecovery(1));
+        }
+
+        void recover(int through) {
+            Reply reply = plan(through);
+            assertThat(reply).as(life::describe).isInstanceOf(Reply.RecoveryPlan.class);
+            Reply.RecoveryPlan plan = (Reply.RecoveryPlan) reply;
+            List<Integer> missing = plan.missing().stream().map(Reply.Member::id).toList();
+            assertThat(
+                            ask(
+                                    through,
+                                    new ServerRequest.Recover(
+                                            1, missing, List.of(), !plan.mayLackPurges())))
+                    .isEqualTo(new Reply.Done());
+        }
+
+        /** Waits until these are the members, each has a lease, and a purge is confirmed. */
+        void awaitWorking(List<Integer> members) {
+            life.await(
+                    "the members have no leader or no lease",
+                    20,
+                    () ->
+                            life.configuration().all().equals(Set.copyOf(members))
+                                    && members.stream()
+                                            .allMatch(id ->
+                                                    life.member(id).leader() == life.leader()
+                                                            && edges.isLeasedBefore(
+                                                                    id, Long.MAX_VALUE)));
+            assertThat(ask(life.leader(), purge("check")))
+                    .isInstanceOfSatisfying(
+                            Reply.Purged.class, purge -> assertThat(purge.pending()).isEmpty());
+        }
+
+        void awaitLeftBehind(List<Integer> ids) {
+            life.await(
+                    "an old member goes on",
+                    10,
+                    () ->
+                            ids.stream()
+                                    .allMatch(id ->
+                                            server(id)
+                                                            .status()
+                                                            .role()
+                                                            .equals(NodeStatus.LEFT_BEHIND)
+                                                    && !server(id).status().hasLeader()
+                                                    && !serves(id)));
+        }
+
+        /** Sends a request as a client does, which follows redirects and waits for busy servers. */
+        Reply ask(int first, Request request) {
+            int server = first;
+            for (int tries = 0; tries < 20; tries++) {
+                Reply reply = exchange(server, request);
+                if (reply instanceof Reply.NotLeader redirect) {
+                    server = Network.id(redirect.leader());
+                } else if (reply.hasCode(ErrorCode.OVERLOADED)
+                        || reply.hasCode(ErrorCode.NO_LEADER)) {
+                    life.runFor(1);
+                } else {
+                    return reply;
+                }
+            }
+            throw new AssertionError("no server accepts " + request + life.describe());
+        }
+
+        private Reply exchange(int server, Request request) {
+            List<Reply> replies = new ArrayList<>();
+            ClientSocket socket =
+                    new ClientSocket(
+                            life.network(),
+                            server,
+                            new ClientSocket.Listener() {
+                                @Override
+                                public void replied(ReplyFrame frame) {
+                                    replies.add(frame.reply());
+                                }
+
+                                @Override
+                                public void lost() {
+                                    replies.add(
+                                            new Reply.Failed(
+                                                    ErrorCode.TIMEOUT, "the connection was lost"));
+                                }
+                            });
+            socket.send(request);
+            life.await("no reply to " + request, 20, () -> !replies.isEmpty());
+            socket.close();
+            return replies.getFirst();
+        }
+    }
+}

@@ -1,0 +1,244 @@
+package io.neurocache.raft.server;
+
+import io.neurocache.raft.Configuration;
+import io.neurocache.raft.Event;
+import io.neurocache.raft.RaftNode;
+import io.neurocache.raft.Recovery;
+import io.neurocache.raft.store.RaftStorage;
+import io.neurocache.raft.wire.PeerFrame;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a recovered cluster apart from what remains of the old one.
+ *
+ * <p>A {@link Recovery} forks the log. The lost members may have other entries at the same indexes,
+ * and together they can even elect a leader. So every Hello names the latest recovery in the
+ * sender's log, and a server that hears of a later one than its own is in one of three situations:
+ *
+ * <ul>
+ *   <li>It is a survivor, or a new member that is still receiving the log. It ignores the servers
+ *       that lack the recovery until it has that itself, so it never takes part in both clusters.
+ *   <li>It was <em>left behind</em>. It records that on its disk and never takes part again.
+ *   <li>It has completed a <em>rival</em> recovery. Both clusters keep running and report each
+ *       other, because only an operator knows which one the visitors depend on.
+ * </ul>
+ */
+public final class Lineage {
+    private static final Logger log = LoggerFactory.getLogger(Lineage.class);
+
+    /** How long a Hello counts. A running server repeats it about once a second. */
+    private static final long MEMORY_NANOS = 5_000_000_000L;
+
+    private final RaftNode node;
+    private final RaftStorage storage;
+    private final Executor worker;
+    private final LongSupplier nanoClock;
+    private final Map<Integer, Sighting> sightings = new TreeMap<>();
+    private boolean isLeftBehind;
+
+    /**
+     * The term of the recovery that this server expects to receive, and when it last heard of it.
+     */
+    private long awaitedTerm;
+
+    private long awaitedNanos;
+
+    /** The kinds of running servers that share a past with this cluster but cannot be members. */
+    public enum Outsider {
+        /** A former member whose log ends at or before the fork. */
+        LEFT_BEHIND,
+        /** A former member with entries that this cluster lacks. */
+        DIVERGED,
+        /** A member of another recovery of the same cluster. */
+        RIVAL
+    }
+
+    private record Sighting(Outsider kind, long nanos) {}
+
+    Lineage(Driver.Core core, Executor worker, LongSupplier nanoClock) {
+        this.node = core.node();
+        this.storage = core.storage();
+        this.worker = worker;
+        this.nanoClock = nanoClock;
+        this.isLeftBehind = storage.wasLeftBehind();
+    }
+
+    /** Returns whether this server has ever learned that its cluster was recovered without it. */
+    public boolean isLeftBehind() {
+        return isLeftBehind;
+    }
+
+    /** Returns the outsiders that this server has met in the last few seconds, by their ids. */
+    public Map<Integer, Outsider> outsiders() {
+        sightings.values().removeIf(each -> !isRecent(each.nanos()));
+        Map<Integer, Outsider> outsiders = new TreeMap<>();
+        sightings.forEach((id, each) -> outsiders.put(id, each.kind()));
+        return Collections.unmodifiableMap(outsiders);
+    }
+
+    PeerFrame.RecoveryNotice noticeTo(int server, boolean isProbe) {
+        Recovery own = recovery();
+        return new PeerFrame.RecoveryNotice(
+                own.term(),
+                own.forkIndex(),
+                own.forkTerm(),
+                own.survivors().contains(server),
+                isProbe,
+                isLeftBehind);
+    }
+
+    /** Learns from a Hello, and returns why its sender is rejected, or an empty string. */
+    String meet(PeerFrame.Hello hello) {
+        if (!isLeftBehind
+                && isRelated(hello)
+                && hello.to() == node.id()
+                && !hello.recovery().isLeftBehind()) {
+            follow(hello);
+        }
+        if (isLeftBehind) {
+            return recoveredWithout(node.id());
+        }
+        Outsider kind = classify(hello);
+        if (kind == null) {
+            return "";
+        }
+        boolean hasRoom =
+                sightings.size() < Configuration.MAX_MEMBERS || sightings.containsKey(hello.from());
+        if (hasRoom) {
+            sightings.put(hello.from(), new Sighting(kind, nanoClock.getAsLong()));
+        }
+        return kind == Outsider.RIVAL
+                ? "n%d and n%d were recovered separately".formatted(node.id(), hello.from())
+                : recoveredWithout(hello.from());
+    }
+
+    private static String recoveredWithout(int server) {
+        return "the cluster was recovered without n" + server;
+    }
+
+    /** Returns whether frames still count on a connection whose last Hello was accepted. */
+    boolean accepts(PeerFrame.Hello hello) {
+        boolean awaitsOthers =
+                awaitedTerm > Math.max(recovery().term(), hello.recovery().term())
+                        && isRecent(awaitedNanos);
+        return !isLeftBehind && !awaitsOthers && classify(hello) == null;
+    }
+
+    /** Decides what the sender's recovery means for this server. */
+    private void follow(PeerFrame.Hello hello) {
+        PeerFrame.RecoveryNotice theirs = hello.recovery();
+        if (isRival(theirs)) {
+            // A recovery that was interrupted gives way to one that is complete.
+            if (node.commitIndex() <= recovery().forkIndex()
+                    && hello.report().commitIndex() > theirs.forkIndex()) {
+                stayBehind(hello.from());
+            }
+        } else if (theirs.term() > recovery().term()) {
+            if (isExcludedBy(theirs)) {
+                stayBehind(hello.from());
+            } else if (!theirs.isProbe()
+                    && (theirs.term() >= awaitedTerm || !isRecent(awaitedNanos))) {
+                awaitedTerm = theirs.term();
+                awaitedNanos = nanoClock.getAsLong();
+            }
+        }
+    }
+
+    private boolean isExcludedBy(PeerFrame.RecoveryNotice later) {
+        long configurationIndex = node.identity(storage.directoryId()).configurationIndex();
+        return isBeyondFork(later, node.lastIndex(), node.term(node.lastIndex()))
+                || wasLost(later, node.currentTerm(), configurationIndex);
+    }
+
+    /** Returns what kind of outsider the sender is, or null if it is none. */
+    private @Nullable Outsider classify(PeerFrame.Hello hello) {
+        PeerFrame.RecoveryNotice theirs = hello.recovery();
+        if (!isRelated(hello) || (theirs.term() == recovery().term() && !theirs.isLeftBehind())) {
+            return null;
+        }
+        if (isRival(theirs) && !theirs.isLeftBehind()) {
+            return Outsider.RIVAL;
+        }
+        PeerFrame.RecoveryNotice own = noticeTo(hello.from(), false);
+        Event.LogReport report = hello.report();
+        boolean isLost =
+                theirs.term() < own.term()
+                        && wasLost(own, report.term(), hello.configurationIndex());
+        if (!isLost && !theirs.isLeftBehind()) {
+            return null;
+        }
+        return own.term() > 0 && isBeyondFork(own, report.lastLogIndex(), report.lastLogTerm())
+                ? Outsider.DIVERGED
+                : Outsider.LEFT_BEHIND;
+    }
+
+    /**
+     * Returns whether a server that lacks a recovery was lost in it. A member that was added later
+     * differs in two ways: it adopted its leader's term before it got any entry, and no
+     * configuration before the recovery names its directory.
+     */
+    private static boolean wasLost(
+            PeerFrame.RecoveryNotice recovery, long currentTerm, long configurationIndex) {
+        return !recovery.isToSurvivor()
+                && (currentTerm < recovery.term() || configurationIndex > 0);
+    }
+
+    /** Returns whether a log goes past the fork with other entries than the recovery's commands. */
+    private static boolean isBeyondFork(
+            PeerFrame.RecoveryNotice recovery, long lastIndex, long lastTerm) {
+        return lastTerm == recovery.forkTerm()
+                ? lastIndex > recovery.forkIndex()
+                : lastTerm > recovery.forkTerm() && lastTerm != recovery.term();
+    }
+
+    /**
+     * Returns whether neither of two different recoveries was in the log that the other took over.
+     */
+    private boolean isRival(PeerFrame.RecoveryNotice theirs) {
+        Recovery own = recovery();
+        return theirs.term() != own.term()
+                && theirs.term() > own.forkTerm()
+                && own.term() > theirs.forkTerm();
+    }
+
+    private void stayBehind(int witness) {
+        isLeftBehind = true;
+        int id = node.id();
+        log.error(
+                "n{} learned from n{} that the cluster was recovered without it, and takes no"
+                        + " further part",
+                id,
+                witness);
+        worker.execute(() -> {
+            try {
+                storage.markLeftBehind();
+            } catch (IOException e) {
+                log.error(
+                        "n{} cannot record that it was left behind, so do not start it again with"
+                                + " this data: {}",
+                        id,
+                        e.getMessage());
+            }
+        });
+    }
+
+    private boolean isRelated(PeerFrame.Hello hello) {
+        return hello.clusterId() != 0 && hello.clusterId() == node.configuration().clusterId();
+    }
+
+    private boolean isRecent(long nanos) {
+        return nanoClock.getAsLong() - nanos < MEMORY_NANOS;
+    }
+
+    private Recovery recovery() {
+        return node.configuration().recovery();
+    }
+}

@@ -1,0 +1,247 @@
+package io.neurocache.raft.server;
+
+import io.neurocache.base.Check;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.Configuration;
+import io.neurocache.raft.Event;
+import io.neurocache.raft.HardState;
+import io.neurocache.raft.MemberEndpoints;
+import io.neurocache.raft.Message;
+import io.neurocache.raft.Payload;
+import io.neurocache.raft.RaftNode;
+import io.neurocache.raft.Recovery;
+import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.raft.wire.ErrorReply;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recovers a cluster that has lost its majority, by making the servers that this one reaches the
+ * only members. It also watches the voters all the time, so that it can tell afterwards whether the
+ * lost ones may have gone on without the survivors.
+ */
+public final class Survivors {
+    private static final Logger log = LoggerFactory.getLogger(Survivors.class);
+
+    /**
+     * Within this time, links notice that a server is gone, or connect to it and report its log.
+     */
+    private static final long SETTLE_NANOS = 5_000_000_000L;
+
+    private final RaftNode node;
+    private final Peers peers;
+    private final Lineage lineage;
+    private final Snapshots snapshots;
+    private final Consumer<Event> core;
+
+    /** For each voter whose port is closed, the time since when it has been. */
+    private final Map<Integer, Long> stoppedNanos = new HashMap<>();
+
+    private long tickNanos;
+    private long leaderSeenNanos;
+
+    /** The last time at which this server had all committed entries, if there was one. */
+    private OptionalLong upToDateNanos = OptionalLong.empty();
+
+    Survivors(
+            RaftNode node,
+            Peers peers,
+            Lineage lineage,
+            Snapshots snapshots,
+            Consumer<Event> core,
+            long nowNanos) {
+        this.node = node;
+        this.peers = peers;
+        this.lineage = lineage;
+        this.snapshots = snapshots;
+        this.core = core;
+        this.tickNanos = nowNanos;
+        this.leaderSeenNanos = nowNanos;
+    }
+
+    void tick(long nowNanos, long electionTimeoutNanos) {
+        tickNanos = nowNanos;
+        if (node.leader() != HardState.NONE) {
+            leaderSeenNanos = nowNanos;
+        }
+        if (node.leader() == node.id()) {
+            upToDateNanos = OptionalLong.of(nowNanos - electionTimeoutNanos);
+        }
+        stoppedNanos.keySet().removeIf(id -> !peers.isPortClosed(id));
+        for (int id : node.configuration().voters()) {
+            if (peers.isPortClosed(id)) {
+                stoppedNanos.putIfAbsent(id, nowNanos);
+            }
+        }
+    }
+
+    /** Takes note of a message that the core has handled. */
+    void received(Message message) {
+        if (message instanceof Message.AppendEntries append
+                && append.from() == node.leader()
+                && append.leaderCommit() <= node.commitIndex()) {
+            upToDateNanos = OptionalLong.of(tickNanos);
+        }
+    }
+
+    /** Returns the ids of this server and of the members that it is connected to, in order. */
+    public List<Integer> reachable() {
+        return node.configuration().all().stream().filter(this::isReachable).toList();
+    }
+
+    /** Returns the ids of all other members, in order. */
+    public List<Integer> missing() {
+        return node.configuration().all().stream().filter(id -> !isReachable(id)).toList();
+    }
+
+    private boolean isReachable(int id) {
+        return id == node.id() || peers.isConnected(id);
+    }
+
+    /**
+     * Returns why this server must not {@link #recover} now, or null if it may. If another survivor
+     * has a better log, the result is a redirect to that one.
+     */
+    public @Nullable ErrorReply obstacle() {
+        Configuration members = node.configuration();
+        if (lineage.isLeftBehind()) {
+            return refusal("the cluster has already been recovered without n" + node.id());
+        }
+        if (node.leader() != HardState.NONE) {
+            return refusal("the cluster needs no recovery: n" + node.leader() + " is its leader");
+        }
+        if (node.isRepairing() || members.clusterId() == 0 || !members.contains(node.id())) {
+            return refusal("n" + node.id() + " lacks the cluster's data; use another survivor");
+        }
+        if (tickNanos - leaderSeenNanos < SETTLE_NANOS || snapshots.isRestoring()) {
+            return ErrorReply.overloaded(
+                    "n" + node.id() + " is still looking for the other members");
+        }
+        if (isMajority(members.voters(), this::isReachable)
+                && (!members.isJoint() || isMajority(members.outgoing(), this::isReachable))) {
+            return refusal("the cluster needs no recovery: a majority of its voters is reachable");
+        }
+        // All survivors make the same choice, so concurrent requests end up at one server.
+        int best =
+                Collections.max(
+                        reachable(),
+                        Comparator.<Integer>comparingLong(id -> reportOf(id).lastLogTerm())
+                                .thenComparingLong(id -> reportOf(id).lastLogIndex())
+                                .thenComparing(members::isVoter)
+                                .thenComparingInt(id -> -id));
+        return best == node.id()
+                ? null
+                : new ErrorReply(
+                        ErrorCode.NOT_LEADER,
+                        "n" + best + " has to carry out the recovery",
+                        peers.raftAddress(best));
+    }
+
+    private static ErrorReply refusal(String message) {
+        return new ErrorReply(ErrorCode.INVALID_REQUEST, message);
+    }
+
+    private Event.LogReport reportOf(int survivor) {
+        return survivor == node.id()
+                ? node.reportTo(survivor)
+                : Objects.requireNonNull(peers.accepted(survivor)).report();
+    }
+
+    /**
+     * Returns when this process last had all committed entries, on the server's clock. The result
+     * is empty if it never had them.
+     */
+    public OptionalLong upToDateNanos() {
+        return upToDateNanos;
+    }
+
+    /** Returns whether the missing voters are enough to commit entries that no survivor has. */
+    public boolean isMajorityMissing() {
+        return isAnyMajority(id -> !isReachable(id));
+    }
+
+    /**
+     * Returns whether so many of them may have been running after a time on the server's clock. A
+     * voter counts as running unless its port has been closed ever since.
+     */
+    public boolean mayMajorityHaveRunAfter(long nanos) {
+        return isAnyMajority(id -> {
+            Long stopped = stoppedNanos.get(id);
+            return !isReachable(id) && (stopped == null || stopped - nanos > 0);
+        });
+    }
+
+    private boolean isAnyMajority(IntPredicate test) {
+        return isMajority(node.configuration().voters(), test)
+                || isMajority(node.configuration().outgoing(), test);
+    }
+
+    private static boolean isMajority(Set<Integer> voters, IntPredicate test) {
+        return 2 * voters.stream().filter(test::test).count() > voters.size();
+    }
+
+    /**
+     * Makes the {@link #reachable} servers the only members. They keep their roles, except that
+     * this one always gets a vote. The change is complete when they have elected a leader.
+     *
+     * @param commands JSON objects for the state machine, which are committed with the change
+     * @throws IllegalStateException if there is an {@link #obstacle}
+     */
+    public void recover(List<ByteString> commands) {
+        Check.state(obstacle() == null, "this server must not recover the cluster");
+        Configuration old = node.configuration();
+        List<Integer> survivors = reachable();
+        List<Integer> voters =
+                survivors.stream()
+                        .filter(id -> id == node.id() || old.voters().contains(id))
+                        .toList();
+        long highestTerm =
+                survivors.stream().mapToLong(id -> reportOf(id).term()).max().orElseThrow();
+        Recovery recovery =
+                new Recovery(
+                        Recovery.termAfter(highestTerm, node.id()),
+                        node.lastIndex(),
+                        node.term(node.lastIndex()),
+                        new TreeSet<>(survivors),
+                        lostAddresses());
+        log.warn(
+                "n{} recovers the cluster without {}, from its log up to index {}",
+                node.id(),
+                Configuration.names(missing()),
+                node.lastIndex());
+        core.accept(
+                new Event.RecoveryRequested(
+                        old.withRoles(voters, survivors).withRecovery(recovery),
+                        commands.stream().map(Payload.Command::new).toList()));
+        peers.repeatHellos();
+    }
+
+    /** Returns the addresses of the missing members, and as many of earlier recoveries as fit. */
+    private SortedMap<Integer, MemberEndpoints> lostAddresses() {
+        SortedMap<Integer, MemberEndpoints> lost = new TreeMap<>(peers.addresses());
+        lost.keySet().removeIf(this::isReachable);
+        node.configuration()
+                .recovery()
+                .lost()
+                .forEach((id, address) -> {
+                    if (lost.size() < Configuration.MAX_MEMBERS) {
+                        lost.putIfAbsent(id, address);
+                    }
+                });
+        return lost;
+    }
+}
