@@ -126,6 +126,23 @@ final class ClientSession {
         return (int) (seq % WINDOW);
     }
 
+    /** Returns whether it has only the first write, without a value, and so fits into a long. */
+    boolean isPackable() {
+        return lastSeq == 1 && actuals == null;
+    }
+
+    /** Returns the whole state of a session that {@link #isPackable}. */
+    long pack() {
+        return results[slot(1)];
+    }
+
+    static ClientSession unpack(long packed) {
+        ClientSession session = new ClientSession();
+        session.lastSeq = 1;
+        session.results[slot(1)] = packed;
+        return session;
+    }
+
     /** Returns a copy that later writes do not change. */
     ClientSession copy() {
         ClientSession copy = new ClientSession();

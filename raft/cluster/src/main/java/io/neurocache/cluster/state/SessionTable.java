@@ -5,7 +5,6 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.raft.wire.ErrorCode;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -32,15 +31,15 @@ final class SessionTable {
                             + " 1");
 
     private final long maxBytes;
-    // In access order: iteration starts with the session that has been idle for longest.
-    private final LinkedHashMap<String, ClientSession> sessions =
-            new LinkedHashMap<>(16, .75f, true);
+    private final SessionMap sessions;
     private long bytes;
     private long dropped;
 
     SessionTable(long maxBytes) {
         Check.argument(maxBytes >= 1 << 17, "maxBytes is too small for a session", maxBytes);
         this.maxBytes = maxBytes;
+        this.sessions =
+                new SessionMap(Math.toIntExact(maxBytes / ClientSession.OVERHEAD_BYTES) + 1);
     }
 
     /** Returns the result of an earlier attempt, a rejection if it is unknown, or null. */
@@ -65,9 +64,10 @@ final class SessionTable {
         }
         long before = session.actualBytes();
         session.record(write.seq(), result);
+        sessions.put(write.client(), session);
         bytes += session.actualBytes() - before;
         while (bytes > maxBytes) {
-            Map.Entry<String, ClientSession> idle = sessions.pollFirstEntry();
+            Map.Entry<String, ClientSession> idle = sessions.removeOldest();
             bytes -= cost(idle.getKey(), idle.getValue());
             dropped++;
         }
@@ -75,8 +75,8 @@ final class SessionTable {
 
     /** Adds a session as the most recently used one. */
     void add(String client, ClientSession session) {
-        ClientSession previous = sessions.put(client, session);
-        Check.argument(previous == null, "duplicate client session");
+        Check.argument(sessions.get(client) == null, "duplicate client session");
+        sessions.put(client, session);
         bytes += cost(client, session);
     }
 
@@ -89,7 +89,7 @@ final class SessionTable {
         return sessions.size();
     }
 
-    /** Returns the memory that all sessions use. */
+    /** Returns the memory that all sessions are charged for. */
     long bytes() {
         return bytes;
     }

@@ -1,0 +1,201 @@
+package io.neurocache.cluster.state;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.neurocache.base.Check;
+import io.neurocache.base.Hashes;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sessions by the name of their client, in the order of their last use.
+ *
+ * <p>Every purge and every upload leaves a session with a short name and a single result. Such a
+ * session takes only its slot in the arrays here, 73 bytes, where objects would take about 700.
+ */
+final class SessionMap {
+    /** Ends a chain. Its slot holds no session, and joins both ends of the order of use. */
+    private static final int NONE = 0;
+
+    private static final int MAX_PACKED_CHARS = 40;
+    private static final int GROWTH = 8;
+
+    private final int maxSessions;
+
+    /** The first slot of each chain, by hash. */
+    private int[] buckets = new int[1];
+
+    // By slot. Free slots form a chain, too.
+    private int[] nextInChain = new int[1];
+    private int[] older = new int[1];
+    private int[] newer = new int[1];
+    private int[] hashes = {};
+    private byte[] names = {};
+    private byte[] nameLengths = {};
+    private long[] results = {};
+    private @Nullable Unpacked[] unpacked = {};
+
+    private int firstFree = NONE;
+    private int size;
+
+    private record Unpacked(String client, ClientSession session) {}
+
+    /** Creates an empty map whose arrays grow beyond a number of sessions only if they must. */
+    SessionMap(int maxSessions) {
+        this.maxSessions = maxSessions;
+    }
+
+    int size() {
+        return size;
+    }
+
+    /**
+     * Returns a client's session, or null. This counts as a use. The result may be a copy, so
+     * {@link #put} must follow a change.
+     */
+    @Nullable ClientSession get(String client) {
+        int slot = find(client);
+        if (slot == NONE) {
+            return null;
+        }
+        unlink(slot);
+        linkAsNewest(slot);
+        return session(slot);
+    }
+
+    /** Replaces a client's session in its place, or adds it as the most recently used one. */
+    void put(String client, ClientSession session) {
+        int slot = find(client);
+        if (slot == NONE) {
+            slot = allocate(client.hashCode());
+        }
+        if (session.isPackable()
+                && client.length() <= MAX_PACKED_CHARS
+                && client.chars().allMatch(each -> each <= Byte.MAX_VALUE)) {
+            System.arraycopy(
+                    client.getBytes(US_ASCII), 0, names, slot * MAX_PACKED_CHARS, client.length());
+            nameLengths[slot] = (byte) client.length();
+            results[slot] = session.pack();
+            unpacked[slot] = null;
+        } else {
+            unpacked[slot] = new Unpacked(client, session);
+        }
+    }
+
+    /** Removes and returns the session that has been idle for longest. There must be one. */
+    Map.Entry<String, ClientSession> removeOldest() {
+        Check.state(size > 0, "there is no session");
+        int slot = newer[NONE];
+        Map.Entry<String, ClientSession> oldest = Map.entry(client(slot), session(slot));
+        unlink(slot);
+        unchain(slot);
+        free(slot);
+        size--;
+        return oldest;
+    }
+
+    /** Visits all sessions, starting with the one that has been idle for longest. */
+    void forEach(BiConsumer<String, ClientSession> visitor) {
+        for (int slot = newer[NONE]; slot != NONE; slot = newer[slot]) {
+            visitor.accept(client(slot), session(slot));
+        }
+    }
+
+    private String client(int slot) {
+        Unpacked entry = unpacked[slot];
+        return entry != null
+                ? entry.client()
+                : new String(names, slot * MAX_PACKED_CHARS, nameLengths[slot], US_ASCII);
+    }
+
+    private ClientSession session(int slot) {
+        Unpacked entry = unpacked[slot];
+        return entry != null ? entry.session() : ClientSession.unpack(results[slot]);
+    }
+
+    private int find(String client) {
+        int hash = client.hashCode();
+        int slot = buckets[bucket(hash)];
+        while (slot != NONE && !(hashes[slot] == hash && client(slot).equals(client))) {
+            slot = nextInChain[slot];
+        }
+        return slot;
+    }
+
+    private int bucket(int hash) {
+        return Math.floorMod(Hashes.mix(hash), buckets.length);
+    }
+
+    private int allocate(int hash) {
+        if (firstFree == NONE) {
+            grow();
+        }
+        int slot = firstFree;
+        firstFree = nextInChain[slot];
+        hashes[slot] = hash;
+        chain(slot);
+        linkAsNewest(slot);
+        size++;
+        return slot;
+    }
+
+    private void free(int slot) {
+        unpacked[slot] = null;
+        nextInChain[slot] = firstFree;
+        firstFree = slot;
+    }
+
+    private void grow() {
+        int wanted = GROWTH * buckets.length;
+        int slots = size < maxSessions ? Math.min(wanted, maxSessions + 1) : wanted;
+        buckets = new int[slots];
+        nextInChain = new int[slots];
+        older = Arrays.copyOf(older, slots);
+        newer = Arrays.copyOf(newer, slots);
+        hashes = Arrays.copyOf(hashes, slots);
+        names = Arrays.copyOf(names, slots * MAX_PACKED_CHARS);
+        nameLengths = Arrays.copyOf(nameLengths, slots);
+        results = Arrays.copyOf(results, slots);
+        unpacked = Arrays.copyOf(unpacked, slots);
+        for (int slot = 1; slot < slots; slot++) {
+            if (slot <= size) {
+                chain(slot);
+            } else {
+                free(slot);
+            }
+        }
+    }
+
+    private void chain(int slot) {
+        int bucket = bucket(hashes[slot]);
+        nextInChain[slot] = buckets[bucket];
+        buckets[bucket] = slot;
+    }
+
+    private void unchain(int slot) {
+        int bucket = bucket(hashes[slot]);
+        int before = buckets[bucket];
+        if (before == slot) {
+            buckets[bucket] = nextInChain[slot];
+            return;
+        }
+        while (nextInChain[before] != slot) {
+            before = nextInChain[before];
+        }
+        nextInChain[before] = nextInChain[slot];
+    }
+
+    private void linkAsNewest(int slot) {
+        older[slot] = older[NONE];
+        newer[slot] = NONE;
+        newer[older[NONE]] = slot;
+        older[NONE] = slot;
+    }
+
+    private void unlink(int slot) {
+        newer[older[slot]] = newer[slot];
+        older[newer[slot]] = older[slot];
+    }
+}
