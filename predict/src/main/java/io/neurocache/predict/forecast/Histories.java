@@ -3,6 +3,8 @@ package io.neurocache.predict.forecast;
 import io.neurocache.base.Check;
 import io.neurocache.base.Hashes;
 import io.neurocache.predict.forecast.History.HalfLife;
+import io.neurocache.slab.HashIndex;
+import io.neurocache.slab.OffHeapTable;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -13,13 +15,17 @@ import org.jspecify.annotations.Nullable;
  * recent clients and the load.
  *
  * <p>The table is a segmented LRU cache, so a scan of new keys displaces only other objects on
- * probation. Confined to one thread.
+ * probation. Most of those are never requested again, so the older ones are packed into records
+ * outside the heap, which take a third of the space and lose nothing.
+ *
+ * <p>Confined to one thread.
  */
 public final class Histories {
-    /** The number of objects in a node's table: about 8 MB. */
+    /** The number of objects in a node's table: about 8 MB, and 2 MB for packed ones. */
     public static final int NODE_LIMIT = 32_768;
 
     private static final double PROTECTED_SHARE = .75;
+    private static final int MAX_UNPACKED = 2_048;
     private static final int CLIENT_SLOTS = 1 << 12;
 
     /** A client that was idle for this long counts as another visitor. */
@@ -34,6 +40,12 @@ public final class Histories {
     private final int limit;
     private final LinkedHashMap<Long, History> probation = new LinkedHashMap<>();
     private final LinkedHashMap<Long, History> reused = new LinkedHashMap<>();
+
+    /** A ring of {@link #limit} records, in which a new one overwrites the oldest. */
+    private final OffHeapTable packed = new OffHeapTable(History.PACKED_BYTES);
+
+    private final HashIndex packedIndex = new HashIndex();
+    private int nextRecord;
 
     /** A client takes the slot of another with the same hash, which then looks new. */
     private final long[] clients = new long[CLIENT_SLOTS];
@@ -63,10 +75,17 @@ public final class Histories {
             history = probation.remove(key);
         }
         if (history == null) {
+            history = findPacked(keyHash);
+            if (history != null) {
+                packedIndex.remove(packedIndex.find(keyHash));
+            }
+        }
+        if (history == null) {
             history = new History(this);
             probation.putLast(key, history);
-            if (probation.size() + reused.size() > limit) {
-                probation.pollFirstEntry();
+            if (probation.size() > MAX_UNPACKED
+                    && probation.firstEntry().getValue().visitCount() == 1) {
+                pack(probation.pollFirstEntry());
             }
         } else {
             reused.putLast(key, history);
@@ -75,13 +94,36 @@ public final class Histories {
                 probation.putLast(oldest.getKey(), oldest.getValue());
             }
         }
+        if (probation.size() + reused.size() > limit) {
+            probation.pollFirstEntry();
+        }
         return history;
     }
 
-    /** Returns the history of an object, or null if it is unknown. That is no use of it. */
+    private void pack(Map.Entry<Long, History> entry) {
+        if (packedIndex.find(packedIndex.hash(nextRecord)) == nextRecord) {
+            packedIndex.remove(nextRecord);
+        }
+        entry.getValue().pack(packed, nextRecord);
+        packedIndex.put(entry.getKey(), nextRecord);
+        nextRecord = (nextRecord + 1) % limit;
+    }
+
+    private @Nullable History findPacked(long keyHash) {
+        int record = packedIndex.find(keyHash);
+        return record == HashIndex.NONE ? null : new History(this, packed, record);
+    }
+
+    /**
+     * Returns the history of an object, or null if it is unknown. That is no use of it. The result
+     * may be a copy, so only {@link #of} is for changes.
+     */
     public @Nullable History find(long keyHash) {
         History history = reused.get(keyHash);
-        return history != null ? history : probation.get(keyHash);
+        if (history == null) {
+            history = probation.get(keyHash);
+        }
+        return history != null ? history : findPacked(keyHash);
     }
 
     /** Records a request; returns the seconds since the client's previous one, or infinity. */

@@ -1,5 +1,6 @@
 package io.neurocache.predict.forecast;
 
+import io.neurocache.slab.OffHeapTable;
 import java.util.Arrays;
 
 /**
@@ -21,6 +22,14 @@ public final class History {
 
     /** The number of visits that are kept. */
     public static final int MAX_VISITS = 16;
+
+    // The layout of a packed history, which has a single visit.
+    private static final int VISIT = 0;
+    private static final int TIME = 8;
+    private static final int CLIENT = 16;
+    private static final int SPEED = 20;
+    private static final int COUNTS = 24;
+    static final int PACKED_BYTES = COUNTS + Float.BYTES * HalfLife.values().length;
 
     private static final int MAX_SPEED = 64;
     private static final HalfLife[] HALF_LIVES = HalfLife.values();
@@ -73,6 +82,35 @@ public final class History {
 
     History(Histories table) {
         this.table = table;
+    }
+
+    /** Restores a history from a record that {@link #pack} has written. */
+    History(Histories table, OffHeapTable records, int record) {
+        this(table);
+        visitCount = 1;
+        visits[0] = records.getLong(record, VISIT);
+        lastVisit = Double.longBitsToDouble(records.getLong(record, TIME));
+        lastClient = records.getInt(record, CLIENT);
+        speed = records.getInt(record, SPEED);
+        for (int i = 0; i < counts.length; i++) {
+            counts[i] = Float.intBitsToFloat(records.getInt(record, COUNTS + i * Float.BYTES));
+        }
+    }
+
+    /** Writes this history, which must have exactly one visit, to a record. */
+    void pack(OffHeapTable records, int record) {
+        records.putLong(record, VISIT, visits[0]);
+        records.putLong(record, TIME, Double.doubleToRawLongBits(lastVisit));
+        records.putInt(record, CLIENT, lastClient);
+        records.putInt(record, SPEED, speed);
+        for (int i = 0; i < counts.length; i++) {
+            records.putInt(record, COUNTS + i * Float.BYTES, Float.floatToRawIntBits(counts[i]));
+        }
+    }
+
+    /** Returns whether there was a visit, and the last one was not by this client. */
+    public boolean wasLastVisitedByOtherThan(long client) {
+        return visitCount > 0 && lastClient != Long.hashCode(client);
     }
 
     /**

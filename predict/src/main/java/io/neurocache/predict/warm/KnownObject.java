@@ -83,6 +83,9 @@ final class KnownObject {
      */
     private boolean isPaid;
 
+    /** When a visitor or a playlist last asked for it. */
+    double requestedAt;
+
     private double coldExpires;
     private boolean hasReserve;
 
@@ -95,7 +98,8 @@ final class KnownObject {
     /** A fetch that is paid for. */
     record Fetch(Reason reason, double worth, double start) {}
 
-    KnownObject(Request first, OriginBudget origin, long hash, long number) {
+    KnownObject(Request first, OriginBudget origin, long hash, long number, boolean isShared) {
+        this.isShared = isShared;
         this.key = first.key();
         this.firstClient = first.client();
         this.origin = origin;

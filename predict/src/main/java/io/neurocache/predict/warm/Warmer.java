@@ -58,7 +58,8 @@ import org.jspecify.annotations.Nullable;
  *
  * A hit takes two table lookups, a timer O(log n). The objects take at most {@value #MAX_BYTES}
  * bytes; those that were requested least recently are dropped. Objects of a single client go first
- * while they are more than a quarter, so that one client cannot flush the others.
+ * while they are more than a quarter, so that one client cannot flush the others. On a site with
+ * many of them they also go after a quarter of an hour, and only their {@link History} remains.
  */
 public final class Warmer {
     /** For how long a caller may delay events and timers without making refreshes late. */
@@ -66,6 +67,11 @@ public final class Warmer {
 
     /** About 20,000 objects with keys of usual length. */
     private static final int MAX_BYTES = 8 << 20;
+
+    /** This many objects of a single client stay for any time, and further ones for a while. */
+    private static final int KEPT_UNSHARED = 2_048;
+
+    private static final double UNSHARED_SECONDS = 900;
 
     private static final int MAX_ORIGINS = 1_024;
 
@@ -270,6 +276,10 @@ public final class Warmer {
         } else {
             unshared.addLast(object);
         }
+        while (unshared.size() > KEPT_UNSHARED
+                && now - unshared.getFirst().requestedAt > UNSHARED_SECONDS) {
+            drop(unshared.getFirst());
+        }
         while (bytes > MAX_BYTES) {
             drop(
                     unshared.size() > objects.size() / 4
@@ -384,9 +394,15 @@ public final class Warmer {
             if (object != null) {
                 drop(object);
             }
-            object = new KnownObject(request, origin, cache.hash(request.key()), ++lastNumber);
+            long hash = cache.hash(request.key());
+            // Requests that went to another origin do not count.
+            History earlier = object == null ? histories.find(hash) : null;
+            boolean isShared =
+                    earlier != null && earlier.wasLastVisitedByOtherThan(request.client());
+            object = new KnownObject(request, origin, hash, ++lastNumber, isShared);
             bytes += object.bytes();
         }
+        object.requestedAt = now;
         objects.putLast(object.key, object);
         return object;
     }

@@ -1,9 +1,11 @@
 package io.neurocache.predict.forecast;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import io.neurocache.base.Hashes;
 import io.neurocache.predict.forecast.History.HalfLife;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -100,5 +102,39 @@ class HistoriesTest {
 
         assertEquals(0, history.load(day), .01);
         assertEquals(Math.log(.5), history.load(day + 3_600), .1);
+    }
+
+    @Test
+    void anOldHistoryWithOneVisitLeavesTheHeapAndLosesNothing() {
+        Histories table = new Histories(10_000);
+        History first = table.of(-1);
+        first.request(5, 7, true);
+        first.setLifetime(2);
+
+        visitOnce(table, 3_000);
+
+        assertThat(table.of(-1))
+                .isNotSameAs(first)
+                .isSameAs(table.find(-1))
+                .usingRecursiveComparison()
+                .ignoringFields("table")
+                .isEqualTo(first);
+    }
+
+    @Test
+    void packedHistoriesAreForgottenInOrder() {
+        Histories table = new Histories(3_000);
+
+        visitOnce(table, 10_000);
+
+        assertThat(LongStream.range(0, 10_000).filter(key -> table.find(Hashes.mix(key)) != null))
+                .hasSize(3_000 + 2_048)
+                .startsWith(10_000L - 3_000 - 2_048);
+    }
+
+    private static void visitOnce(Histories table, int objects) {
+        for (int key = 0; key < objects; key++) {
+            table.of(Hashes.mix(key)).request(10 + key, key, false);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.predict.warm;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -378,5 +379,21 @@ class WarmerTest {
     })
     void guessesTheRole(String key, boolean hasReferrer, Role role) {
         assertEquals(role, Role.guess(key, hasReferrer));
+    }
+
+    @Test
+    void objectsOfOneClientDoNotAccumulateButASecondClientStillCounts() {
+        for (int i = 0; i < 5_000; i++) {
+            site.get("/" + i, 7);
+            site.pass(1);
+        }
+        assertThat(site.warmer().forecast("/2000", site.now)).isNull();
+
+        site.get("/1", 7);
+        site.get("/2", 8);
+        site.pass(site.latency + 1);
+
+        assertThat(forecast("/1").decision()).isEqualTo(Decision.ONE_CLIENT);
+        assertThat(forecast("/2").decision()).isNotEqualTo(Decision.ONE_CLIENT);
     }
 }

@@ -6,7 +6,9 @@ import io.neurocache.predict.forecast.History;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -60,6 +62,8 @@ final class Frontier {
         this.lifetime = lifetime;
         this.fresh = new long[requests.keys()];
         Histories histories = new Histories(requests.keys());
+        // Timers keep their histories, which the table would replace with copies.
+        Map<Integer, History> byKey = new HashMap<>();
         for (int request = 0; request < requests.size(); request++) {
             double now = requests.time(request);
             while (!timers.isEmpty() && timers.getFirst().time() <= now) {
@@ -67,7 +71,7 @@ final class Frontier {
             }
             isCounting = request >= from;
             int key = requests.key(request);
-            History history = histories.of(key);
+            History history = byKey.computeIfAbsent(key, histories::of);
             history.request(now, requests.client(request), requests.isCrawler(request));
             history.setLifetime(lifetime);
             long stale = activePrices & ~fresh[key];

@@ -33,8 +33,8 @@ public final class OnnxAgent implements Agent, AutoCloseable {
     private final Networks networks;
     private final Agent rule = new RateAgent();
 
-    /** In the order of use. Histories are compared by identity. */
-    private final LinkedHashMap<History, Known> forecasts = new LinkedHashMap<>(16, .75f, true);
+    /** By {@link #key}, in the order of use. */
+    private final LinkedHashMap<Object, Known> forecasts = new LinkedHashMap<>(16, .75f, true);
 
     private record Known(long visitCount, Forecast forecast) {}
 
@@ -119,7 +119,7 @@ public final class OnnxAgent implements Agent, AutoCloseable {
                     networks.forecast(missing.stream().map(OnnxAgent::visits).toList());
             for (int i = 0; i < computed.size(); i++) {
                 History history = missing.get(i);
-                forecasts.put(history, new Known(history.visitCount(), computed.get(i)));
+                forecasts.put(key(history), new Known(history.visitCount(), computed.get(i)));
             }
         } catch (ModelException e) {
             throw new UncheckedIOException(e.getMessage(), e);
@@ -131,13 +131,21 @@ public final class OnnxAgent implements Agent, AutoCloseable {
         return states;
     }
 
+    /**
+     * A history is compared by identity, unless it has a single visit. Such histories may be
+     * copies, and those with equal visits have the same forecast.
+     */
+    private static Object key(History history) {
+        return history.visitCount() == 1 ? Long.valueOf(history.visit(0)) : history;
+    }
+
     private boolean needsForecast(History history) {
-        Known known = forecasts.get(history);
+        Known known = forecasts.get(key(history));
         return known == null || known.visitCount() != history.visitCount();
     }
 
     private State state(History history, double now) {
-        Forecast forecast = Objects.requireNonNull(forecasts.get(history)).forecast();
+        Forecast forecast = Objects.requireNonNull(forecasts.get(key(history))).forecast();
         double loadChange = history.load(now) - Fact.LOAD.value(history.visit(0));
         return new State(forecast, history.idle(now) * history.speed(), loadChange);
     }
