@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * has an entry for the hash of each soft-purged key, tag and prefix. A lookup takes time in
  * proportion to the key, whatever the number of entries.
  *
- * <p>An entry is dropped only after a sweep has applied it to all stored objects, and only when its
- * space is needed. So a verdict holds for what is in the slab. Whatever is outside, such as a
+ * <p>An entry is dropped only after a sweep has applied it to all stored objects, and only when
+ * there are many. So a verdict holds for what is in the slab. Whatever is outside, such as a
  * response in transit, must not be older than {@link #droppedIndex}.
  *
  * <p>Purges are applied in log order. Safe from any thread; lookups take no lock.
@@ -279,6 +279,11 @@ public final class ActivePurges {
         return sinceSwept > maxNames - maxNames / 8;
     }
 
+    /** Returns the number of tags, prefixes and keys in the table. */
+    public int size() {
+        return names.size();
+    }
+
     /** Returns whether there are too many entries. */
     public boolean isFull() {
         return names.size() > maxNames;
@@ -303,11 +308,17 @@ public final class ActivePurges {
     }
 
     /** Drops the entries that no stored object needs. */
-    public synchronized void dropSwept() {
+    public void dropSwept() {
+        dropSweptThrough(Long.MAX_VALUE);
+    }
+
+    /** Drops the entries that no stored object needs, except for those after a log index. */
+    public synchronized void dropSweptThrough(long index) {
+        long through = Math.max(droppedIndex, Math.min(index, sweptIndex));
         // First: a lookup that misses an entry must see the new index.
-        droppedIndex = sweptIndex;
-        names.values().removeIf(epoch -> epoch.latest() <= sweptIndex);
-        if (everything.latest() <= sweptIndex) {
+        droppedIndex = through;
+        names.values().removeIf(epoch -> epoch.latest() <= through);
+        if (everything.latest() <= through) {
             everything = Epoch.NONE;
         }
     }

@@ -12,10 +12,16 @@ import java.util.concurrent.ConcurrentHashMap;
 final class KeyChanges {
     private final ConcurrentHashMap<String, Count> counts = new ConcurrentHashMap<>();
 
-    /** The number of changes to one key. Written only while the map's entry is locked. */
+    /** The number of changes to one key. They are counted only while the map's entry is locked. */
     static final class Count {
         private int fetches;
         private volatile long changes;
+        private volatile long startIndex = Long.MAX_VALUE;
+
+        /** Records the applied log index at which a fetch has started. */
+        synchronized void startedAt(long index) {
+            startIndex = Math.min(startIndex, index);
+        }
 
         long changes() {
             return changes;
@@ -31,6 +37,16 @@ final class KeyChanges {
                     count.fetches++;
                     return count;
                 });
+    }
+
+    /**
+     * Returns a log index at or before the start of all running fetches; the highest if none runs.
+     */
+    long oldestStartIndex() {
+        return counts.values().stream()
+                .mapToLong(count -> count.startIndex)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Ends one {@link #begin}. */

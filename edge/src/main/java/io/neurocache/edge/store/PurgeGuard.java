@@ -38,6 +38,7 @@ public final class PurgeGuard implements AutoCloseable {
         this.activePurges = cluster.activePurges();
         this.index = cluster.appliedIndex();
         this.startIndex = Math.max(index, 0);
+        count.startedAt(startIndex);
     }
 
     /**

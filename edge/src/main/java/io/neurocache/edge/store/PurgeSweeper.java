@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * While more arrive, the interval grows from 5 s to an hour, unless half of the table fills sooner.
  * If all of it fills, the thread that applies the log finishes the sweep itself: the log waits, and
  * no purge is lost.
+ *
+ * <p>The table stays in proportion to the cache. A sweep drops what it has applied unless the table
+ * is small, and a table with more entries than there are objects is swept within five minutes.
  */
 final class PurgeSweeper implements AutoCloseable {
     /** Takes less than a millisecond if the heads are in memory. */
@@ -36,7 +39,11 @@ final class PurgeSweeper implements AutoCloseable {
     private static final long PUT_PAUSE_NANOS = Duration.ofMillis(200).toNanos();
     private static final long MIN_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long MAX_INTERVAL_NANOS = Duration.ofHours(1).toNanos();
+    private static final long CROWDED_INTERVAL_NANOS = Duration.ofMinutes(5).toNanos();
     private static final int INTERVAL_GROWTH = 4;
+
+    /** A table of up to this many entries, about 100 KB, is not worth shrinking. */
+    private static final int FEW_NAMES = 1024;
 
     /** A small part of the cluster's history, so that it always reaches back to the checkpoint. */
     private static final long MAX_UNSAVED_BYTES = 32L << 20;
@@ -59,6 +66,9 @@ final class PurgeSweeper implements AutoCloseable {
 
     /** No object needs a purge up to this index. */
     private volatile long settledIndex;
+
+    /** The number of stored objects after the last sweep. */
+    private volatile long objects;
 
     // The schedule. Guarded by this.
     private @Nullable Future<?> timer;
@@ -148,6 +158,8 @@ final class PurgeSweeper implements AutoCloseable {
             dueNanos = checkpointNanos;
         } else if (activePurges.isSwept()) {
             dueNanos = checkpointNanos + MAX_INTERVAL_NANOS;
+        } else if (activePurges.size() > Math.max(FEW_NAMES, objects)) {
+            dueNanos = sweepNanos + Math.min(intervalNanos, CROWDED_INTERVAL_NANOS);
         } else {
             dueNanos = sweepNanos + intervalNanos;
         }
@@ -192,6 +204,11 @@ final class PurgeSweeper implements AutoCloseable {
             }
         }
         try {
+            objects = store.slab().stats().objects();
+            if (activePurges.size() > FEW_NAMES) {
+                // A fetch that is older than a dropped purge could not be stored.
+                activePurges.dropSweptThrough(variants.changes().oldestStartIndex());
+            }
             saveCheckpoint(settledIndex);
         } finally {
             synchronized (this) {

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +25,7 @@ class PurgeSweeperTest {
     @TempDir Path folder;
 
     private VirtualEdge rig(Routes routes) throws Exception {
-        return VirtualEdge.start(folder, routes, edge -> new FakeCluster(edge::apply));
+        return VirtualEdge.start(folder, routes, edge -> new FakeCluster(edge::apply, 100_000));
     }
 
     @Test
@@ -133,5 +134,42 @@ class PurgeSweeperTest {
                 assertEquals(before + 2, origin.requests());
             }
         }
+    }
+
+    @Test
+    void aSteadyStreamOfPurgesDoesNotAccumulate() throws Exception {
+        try (VirtualEdge rig = rig(Routes.NONE)) {
+            rig.send("PUT", "/cache/kept", "x");
+            rig.send("PUT", "/cache/purged", "x", "Cache-Tag", "t5000");
+            for (int minute = 0; minute < 120; minute++) {
+                purgeTags(rig, 100 * minute, 100);
+                rig.pass(Duration.ofMinutes(1));
+                assertThat(rig.cluster().activePurges().size()).isLessThan(1_600);
+            }
+            assertThat(rig.get("/cache/kept").statusCode()).isEqualTo(200);
+            assertThat(rig.get("/cache/purged").statusCode()).isEqualTo(404);
+        }
+    }
+
+    @Test
+    void aFetchThatOutlastsASweepOfManyPurgesIsStored() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(EdgeRig.routes(origin.origin().address()))) {
+            var rest = origin.hold();
+            var _ = rig.begin("/cache/slow");
+            rig.settle();
+            purgeTags(rig, 0, 1_000);
+            purgeTags(rig, 1_000, 1_000);
+            rig.passUntil(() -> rig.cluster().activePurges().isSwept(), () -> "not swept");
+            rest.countDown();
+            rig.settle();
+
+            assertThat(EdgeRig.status(rig.get("/cache/slow"))).contains("hit");
+        }
+    }
+
+    private static void purgeTags(VirtualEdge rig, int first, int count) {
+        List<String> tags = IntStream.range(first, first + count).mapToObj(i -> "t" + i).toList();
+        rig.cluster().apply(new Purge(Target.TAGS, tags, false));
     }
 }

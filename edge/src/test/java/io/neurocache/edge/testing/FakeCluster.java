@@ -22,7 +22,7 @@ public final class FakeCluster implements Cluster {
     /** A purge that waits for the test. */
     public record Held(Purge purge, Consumer<Outcome> answer) {}
 
-    private final ActivePurges activePurges = new ActivePurges(1000);
+    private final ActivePurges activePurges;
     private final ToIntBiFunction<Long, Purge> executor;
     private final LinkedBlockingQueue<Held> held = new LinkedBlockingQueue<>();
     private final List<Purge> submitted = new CopyOnWriteArrayList<>();
@@ -39,6 +39,12 @@ public final class FakeCluster implements Cluster {
     private volatile @Nullable Purge lastPurge;
 
     public FakeCluster(ToIntBiFunction<Long, Purge> executor) {
+        this(executor, 1000);
+    }
+
+    /** Creates a cluster whose table of purges is full above a number of names. */
+    public FakeCluster(ToIntBiFunction<Long, Purge> executor, int maxNames) {
+        this.activePurges = new ActivePurges(maxNames);
         this.executor = executor;
     }
 
