@@ -24,7 +24,11 @@ final class HistoryRows {
     private final int width;
     private final List<Ring> rings = new ArrayList<>();
 
-    /** The rows of one resolution. The first number of a row is its time in seconds since 1970. */
+    /**
+     * The rows of one resolution. The first number of a row is its time in seconds since 1970.
+     * Zeros at its end are left out, because most columns are for origins that a site does not
+     * have.
+     */
     @SuppressWarnings("ArrayRecordComponent") // Private, and changed in place.
     private record Ring(int step, int[] @Nullable [] rows) {
         int index(long second) {
@@ -51,20 +55,24 @@ final class HistoryRows {
     }
 
     void add(long second, long[] counts) {
+        int used = width;
+        while (used > 0 && counts[used - 1] == 0) {
+            used--;
+        }
         for (Ring ring : rings) {
-            int[] row = row(ring, second);
-            for (int i = 0; i < width; i++) {
+            int[] row = row(ring, second, used + 1);
+            for (int i = 0; i < used; i++) {
                 row[i + 1] = (int) Math.min(Integer.MAX_VALUE, row[i + 1] + counts[i]);
             }
         }
     }
 
-    private int[] row(Ring ring, long second) {
+    private static int[] row(Ring ring, long second, int minLength) {
         int start = (int) (second - second % ring.step);
         int index = ring.index(second);
         int[] row = ring.rows[index];
-        if (row == null) {
-            row = new int[width + 1];
+        if (row == null || row.length < minLength) {
+            row = row == null ? new int[minLength] : Arrays.copyOf(row, minLength);
             ring.rows[index] = row;
         }
         if (row[0] != start) {
@@ -77,8 +85,8 @@ final class HistoryRows {
     void clear(int from, int to) {
         for (Ring ring : rings) {
             for (int[] row : ring.rows) {
-                if (row != null) {
-                    Arrays.fill(row, from + 1, to + 1, 0);
+                if (row != null && from < row.length) {
+                    Arrays.fill(row, from + 1, Math.min(to + 1, row.length), 0);
                 }
             }
         }
@@ -110,7 +118,7 @@ final class HistoryRows {
             }
             int[] sums = found.getLast();
             sums[0] = start;
-            for (int i = 1; i <= width; i++) {
+            for (int i = 1; i < row.length; i++) {
                 sums[i] = (int) Math.min(Integer.MAX_VALUE, (long) sums[i] + row[i]);
             }
         }
@@ -124,8 +132,8 @@ final class HistoryRows {
                     Arrays.stream(ring.rows).filter(row -> row != null).toArray(int[][]::new);
             out.writeInt(used.length);
             for (int[] row : used) {
-                for (int number : row) {
-                    writeNumber(out, number);
+                for (int column = 0; column <= width; column++) {
+                    writeNumber(out, column < row.length ? row[column] : 0);
                 }
             }
         }
@@ -148,13 +156,15 @@ final class HistoryRows {
             }
             for (int i = 0; i < count; i++) {
                 int[] row = new int[width + 1];
+                int length = 1;
                 for (int column = 0; column <= width; column++) {
                     row[column] = readNumber(in);
+                    length = row[column] == 0 ? length : column + 1;
                 }
                 if (row[0] < 0) {
                     throw new IOException("a row without a valid time");
                 }
-                ring.rows[ring.index(row[0])] = row;
+                ring.rows[ring.index(row[0])] = Arrays.copyOf(row, length);
             }
         }
     }

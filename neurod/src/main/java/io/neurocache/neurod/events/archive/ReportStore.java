@@ -38,6 +38,11 @@ public final class ReportStore {
      */
     static final int MAX_PER_KIND = 4_000;
 
+    /**
+     * Of the purges within a day, only the latest are kept, so that a flood spares earlier days.
+     */
+    static final int MAX_PURGES_PER_DAY = 1_000;
+
     static final Duration KEPT = Duration.ofDays(90);
 
     /** As many fit into a frame beside the events of the journal. */
@@ -46,7 +51,7 @@ public final class ReportStore {
     /**
      * The file is written again rather than extended if it has this many more lines than needed.
      */
-    private static final int MAX_SPARE_LINES = 4_000;
+    private static final int MAX_SPARE_LINES = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ReportStore.class);
 
@@ -101,6 +106,14 @@ public final class ReportStore {
         }
         reports.remove(report);
         reports.add(report);
+        if (report.entry().kind().equals(EventArchive.Kind.PURGE.text())) {
+            long dayBefore = reports.getLast().entry().since() - Duration.ofDays(1).toMillis();
+            reports.reversed().stream()
+                    .skip(MAX_PURGES_PER_DAY)
+                    .findFirst()
+                    .filter(each -> each.entry().since() > dayBefore)
+                    .ifPresent(reports::remove);
+        }
         if (reports.size() > MAX_PER_KIND) {
             reports.stream()
                     .limit(MAX_PER_KIND / 2)

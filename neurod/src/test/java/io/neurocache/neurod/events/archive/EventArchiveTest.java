@@ -183,23 +183,27 @@ class EventArchiveTest {
 
     @Test
     @Tag("long")
-    void aFloodOfPurgesDisplacesOnlyPurgesAndTheFileStaysSmall() throws Exception {
+    void aFloodOfPurgesDisplacesOnlyItselfAndTheFileStaysSmall() throws Exception {
         nodes = new Nodes(folder, 1);
         outage(5);
+        nodes.of(1).add(Kind.PURGE, "earlier", "Purged earlier", "");
+        nodes.now += Duration.ofDays(2).toMillis();
         for (int i = 0; i < 4 * ReportStore.MAX_PER_KIND; i++) {
             nodes.now++;
             nodes.of(1).add(Kind.PURGE, "" + i, "Purged " + i, "");
             nodes.run(i % 3_000 == 0 ? 1 : 0);
         }
         nodes.run(1);
-        assertTrue(Files.readAllLines(file(1)).size() < 3 * ReportStore.MAX_PER_KIND);
+        assertThat(Files.readAllLines(file(1))).hasSizeLessThan(4 * ReportStore.MAX_PURGES_PER_DAY);
 
         nodes.start(1);
         assertEquals(List.of("It fails."), texts(1, "kinds=incident"));
         EventArchive.Page purges = nodes.of(1).find(Query.of("/?kinds=purge&limit=4000"));
         assertFalse(purges.more());
         assertEquals("Purged 15999", purges.events().getFirst().text());
-        assertEquals("Purged 12000", purges.events().getLast().text());
+        assertThat(purges.events())
+                .extracting(Archived::text)
+                .endsWith("Purged 15000", "Purged earlier");
     }
 
     @Test
