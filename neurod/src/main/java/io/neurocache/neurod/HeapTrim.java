@@ -4,6 +4,7 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
+import java.time.Duration;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -15,7 +16,8 @@ import java.util.stream.Stream;
  * during an idle period takes 20 to 60 ms and releases the memory. It runs only if the committed
  * size is much larger than the live data of the last idle period. What was live after a collection
  * during a burst says little: requests in progress held most of it. A node that is never idle
- * collects too, but for much more garbage.
+ * collects too: at once for a lot of garbage, and at most every five minutes for a little, which
+ * would otherwise look like a leak for hours.
  *
  * <p>Confined to one thread.
  */
@@ -29,11 +31,13 @@ final class HeapTrim {
     /** The same as {@link #MIN_BYTES} while requests would wait for the pause. */
     private static final long MIN_BUSY_BYTES = 64L << 20;
 
+    private static final Duration BUSY_INTERVAL = Duration.ofMinutes(5);
+
+    private long collectedNanos = System.nanoTime();
     private long lastCollections = Long.MAX_VALUE;
     private long idleLiveBytes;
 
     /** Runs a full collection if it is worthwhile; call it every few seconds. */
-    @SuppressWarnings("DoNotCallSystemGC") // the purpose of this class
     void trim() {
         long collections = 0;
         for (GarbageCollectorMXBean bean : ManagementFactory.getGarbageCollectorMXBeans()) {
@@ -42,12 +46,36 @@ final class HeapTrim {
         long idle = collections - lastCollections;
         lastCollections = collections;
         if (idle >= 0 && isWorthwhile(old(MemoryUsage::getCommitted), idleLiveBytes, idle)) {
-            System.gc();
+            collect();
             // The heap does not shrink below -Xms.
             idleLiveBytes = Math.max(liveBytes(), old(MemoryUsage::getInit) / 2);
-        } else if (old(MemoryUsage::getUsed) > 3 * liveBytes() + MIN_BUSY_BYTES) {
-            System.gc();
+        } else if (isWorthwhileWhenBusy(
+                old(MemoryUsage::getUsed),
+                liveBytes(),
+                Duration.ofNanos(System.nanoTime() - collectedNanos))) {
+            collect();
         }
+    }
+
+    @SuppressWarnings("DoNotCallSystemGC") // the purpose of this class
+    private void collect() {
+        System.gc();
+        collectedNanos = System.nanoTime();
+    }
+
+    /**
+     * Whether a full collection is worthwhile although requests wait for it.
+     *
+     * @param usedBytes live data and garbage in the old generation
+     * @param liveBytes live data after the last full collection
+     * @param elapsed the time since the last collection here
+     */
+    static boolean isWorthwhileWhenBusy(long usedBytes, long liveBytes, Duration elapsed) {
+        long toleratedBytes =
+                elapsed.compareTo(BUSY_INTERVAL) < 0
+                        ? 2 * liveBytes + MIN_BUSY_BYTES
+                        : Math.max(MIN_BYTES, liveBytes / 4);
+        return usedBytes - liveBytes > toleratedBytes;
     }
 
     /**

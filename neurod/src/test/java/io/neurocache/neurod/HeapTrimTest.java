@@ -1,9 +1,11 @@
 package io.neurocache.neurod;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -57,5 +59,14 @@ class HeapTrimTest {
         // The first call never counts as idle.
         new HeapTrim().trim();
         assertTrue(garbage.refersTo(null), "there was no collection");
+    }
+
+    @Test
+    void aBusyNodeCollectsALittleGarbageButRarely() {
+        assertThat(HeapTrim.isWorthwhileWhenBusy(41 * MIB, 32 * MIB, Duration.ofMinutes(5)))
+                .isTrue();
+        assertThat(HeapTrim.isWorthwhileWhenBusy(90 * MIB, 32 * MIB, Duration.ofMinutes(4)))
+                .isFalse();
+        assertThat(HeapTrim.isWorthwhileWhenBusy(39 * MIB, 32 * MIB, Duration.ofDays(1))).isFalse();
     }
 }
