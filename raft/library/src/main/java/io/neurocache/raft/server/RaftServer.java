@@ -116,16 +116,6 @@ public final class RaftServer implements AutoCloseable {
         JsonRecords.load();
         RaftStorage opened = new ServerFiles(config, environment, machine).open(new OnLoop());
         storage = opened;
-        var _ = await(loop().submit(() -> assemble(opened, application)));
-        port = bind();
-        int boundPort = address().getPort();
-        var _ = await(loop().submit(() -> driver().setPort(boundPort)));
-        loop().execute(this::tick);
-        log.info("n{} raft listens on {}", config.id(), NetUtil.toSocketAddressString(address()));
-    }
-
-    private Driver assemble(RaftStorage opened, Function<Driver, RaftListener> application)
-            throws IOException {
         RandomGenerator random = environment.random().get();
         RaftNode node =
                 new RaftNode(
@@ -141,6 +131,20 @@ public final class RaftServer implements AutoCloseable {
                 config.cluster(),
                 config.initialMembers(),
                 node);
+        var _ = await(loop().submit(() -> assemble(opened, node, random, application)));
+        port = bind();
+        int boundPort = address().getPort();
+        var _ = await(loop().submit(() -> driver().setPort(boundPort)));
+        loop().execute(this::tick);
+        log.info("n{} raft listens on {}", config.id(), NetUtil.toSocketAddressString(address()));
+    }
+
+    private Driver assemble(
+            RaftStorage opened,
+            RaftNode node,
+            RandomGenerator random,
+            Function<Driver, RaftListener> application) {
+
         Bootstrap sockets = new Bootstrap().channelFactory(environment.sockets());
         var network =
                 new PeerLink.Network(
