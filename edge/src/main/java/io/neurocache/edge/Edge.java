@@ -295,7 +295,8 @@ public final class Edge extends EdgeCore {
 
     /** Returns why the native library for QUIC cannot be loaded, or "" if it can. */
     public static String quicFailure() {
-        return Quic.isAvailable() ? "" : OriginFailure.reason(Quic.unavailabilityCause());
+        Throwable cause = Quic.unavailabilityCause();
+        return cause == null ? "" : OriginFailure.reason(cause);
     }
 
     public PoolCounters originCounters() {
