@@ -10,13 +10,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Checks how the packages of the whole project depend on each other. */
 class ArchitectureTest {
+    private static final Pattern TEST_CODE =
+            Pattern.compile(".*(/test-classes/|-tests\\.jar!|/io/neurocache/testing/).*");
     private static final JavaClasses PRODUCT =
             new ClassFileImporter()
-                    .withImportOption(location -> !location.contains("test"))
+                    .withImportOption(location -> !location.matches(TEST_CODE))
                     .importPackages("io.neurocache");
 
     @Test

@@ -173,8 +173,10 @@ final class ClientsIT {
     @ParameterizedTest
     @EnumSource(Transport.class)
     void transfersBodiesOfUnknownLength(Transport transport) throws Exception {
-        HttpClient client = transport.client();
         for (int size : new int[] {0, 1, 300_000}) {
+            // The JDK's HTTP/1.1 client leaves a trailer unread, so its connection cannot be
+            // reused.
+            HttpClient client = transport.client();
             HttpResponse<byte[]> response =
                     client.send(
                             HttpRequest.newBuilder(transport.uri("/open/" + size)).build(),
