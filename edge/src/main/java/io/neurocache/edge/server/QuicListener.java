@@ -21,10 +21,12 @@ import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.neurocache.base.Budget;
 import io.neurocache.edge.server.limits.QuicMemory;
+import io.neurocache.edge.server.limits.ServerTimeouts;
 import io.neurocache.loops.Handlers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -129,11 +131,13 @@ record QuicListener(ServerContext serverContext, IoThreads threads, ChannelGroup
         BiPredicate<ByteBuf, InetSocketAddress> needsNoRetry =
                 (id, address) ->
                         serverContext.memory.isQuicPlentiful() && unproven.admit(id, address);
+        // QUIC would end a paused upload in silence. Http3Connection closes idle connections.
+        ServerTimeouts timeouts = serverContext.timeouts;
+        Duration silence = timeouts.idle().plus(timeouts.uploadGrace());
         QuicServerCodecBuilder codec =
                 Http3.newQuicServerCodecBuilder()
                         .sslEngineProvider(channel -> currentContext().newEngine(channel.alloc()))
-                        .maxIdleTimeout(
-                                serverContext.timeouts.idle().toMillis(), TimeUnit.MILLISECONDS)
+                        .maxIdleTimeout(silence.toMillis(), TimeUnit.MILLISECONDS)
                         .initialMaxData(CONNECTION_WINDOW_BYTES)
                         .initialMaxStreamDataBidirectionalRemote(STREAM_WINDOW_BYTES)
                         .initialMaxStreamDataBidirectionalLocal(0)

@@ -12,6 +12,7 @@ import io.neurocache.testing.Patience;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -108,6 +109,16 @@ final class TimeoutsIT {
                 server.exchange("POST /sum HTTP/1.1\r\nHost: a\r\nContent-Length: 9999\r\n\r\nabc");
         assertThat(response).contains("the request body is too slow");
         assertThat(response).contains("Connection: close");
+    }
+
+    @Test
+    @Tag("long")
+    void anHttp3UploadMayPauseForLongerThanTheIdleTimeout() throws Exception {
+        start(new ServerTimeouts(LONG, Duration.ofSeconds(3), LONG, Duration.ofSeconds(5), LONG));
+        try (Http3RawClient client = Http3RawClient.connect(server.secure("/"), "x25519")) {
+            assertThat(client.upload("/sum").get(30, TimeUnit.SECONDS))
+                    .contains("the request body is too slow");
+        }
     }
 
     /** Minutes may pass between the messages of a gRPC call. */

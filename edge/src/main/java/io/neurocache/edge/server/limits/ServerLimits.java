@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * @param uriBytes maximum length of a request target; 414
  * @param connections maximum number of open TCP connections on all listeners together
  * @param streams maximum number of concurrent requests on one HTTP/2 or HTTP/3 connection
- * @param uploadBytesPerSecond minimum rate of a request body that is being received, averaged over
- *     {@link ServerTimeouts#uploadGrace}
+ * @param uploadBytesPerSecond minimum rate of a request body that is being received, which it may
+ *     fall behind by {@link ServerTimeouts#uploadGrace}
  * @param memoryBytes the size of the {@link MemoryBudget} of all listeners together
  */
 public record ServerLimits(

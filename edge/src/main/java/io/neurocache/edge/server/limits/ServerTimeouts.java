@@ -14,7 +14,7 @@ import java.util.List;
  *     request head from its first byte to its last; 408
  * @param idle between requests
  * @param stalledWrite for any progress of a response with pending bytes
- * @param uploadGrace the period over which the minimum upload rate is averaged
+ * @param uploadGrace for a request body that pauses, or falls behind the minimum rate; 408
  * @param silence for any byte of an exchange in either direction, whatever its handler does; 504
  */
 public record ServerTimeouts(
@@ -37,7 +37,7 @@ public record ServerTimeouts(
                 Duration.ofMillis(limits.get(Limit.HEADER_TIMEOUT)),
                 Duration.ofMillis(limits.get(Limit.IDLE_TIMEOUT)),
                 Duration.ofSeconds(60),
-                Duration.ofSeconds(10),
+                Duration.ofSeconds(60),
                 // Longer than any timeout for an origin, which gives the better error.
                 Duration.ofMinutes(65));
     }

@@ -1,19 +1,27 @@
 package io.neurocache.edge.server.limits;
 
 /**
- * Checks that a request body arrives fast enough: at least the minimum rate in every full window of
- * reading time.
+ * Checks that a request body does not fall behind a minimum rate by more than a grace period.
+ *
+ * <p>A client cannot get ahead of the rate, so the grace period is also its longest pause. One that
+ * trickles bytes gains almost nothing over one that is silent.
  */
 public final class UploadRate {
     private final long graceNanos;
-    private final long bytesPerWindow;
-    private long windowStartNanos;
-    private long windowBytes;
+    private final int bytesPerSecond;
+    private long checkedNanos;
+    private long uncheckedBytes;
+    private double behindNanos;
     private boolean running;
 
+    /**
+     * Creates the check for one body.
+     *
+     * @param bytesPerSecond the minimum rate; with 0, no body is too slow
+     */
     public UploadRate(long graceNanos, int bytesPerSecond) {
         this.graceNanos = graceNanos;
-        this.bytesPerWindow = (long) (bytesPerSecond * (graceNanos / 1e9));
+        this.bytesPerSecond = bytesPerSecond;
     }
 
     /** The server stops reading for now, so the client cannot be too slow. */
@@ -22,18 +30,22 @@ public final class UploadRate {
     }
 
     public void received(int bytes) {
-        windowBytes += bytes;
+        uncheckedBytes += bytes;
     }
 
-    /** Checks the window that has ended, if any. The first call after a pause starts one. */
+    /**
+     * Returns whether the client is too far behind. Time counts from the first call after a pause.
+     */
     public boolean tooSlow(long nowNanos) {
-        if (running && nowNanos - windowStartNanos < graceNanos) {
+        if (bytesPerSecond == 0) {
             return false;
         }
-        boolean slow = running && windowBytes < bytesPerWindow;
+        long waitedNanos = running ? nowNanos - checkedNanos : 0;
+        behindNanos =
+                Math.max(0, behindNanos + waitedNanos - uncheckedBytes * 1e9 / bytesPerSecond);
         running = true;
-        windowStartNanos = nowNanos;
-        windowBytes = 0;
-        return slow;
+        checkedNanos = nowNanos;
+        uncheckedBytes = 0;
+        return behindNanos > graceNanos;
     }
 }

@@ -1,41 +1,58 @@
 package io.neurocache.edge.server.limits;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.testing.TestOptions;
+import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 
+/** Uses the default limits: 500 bytes a second, and a grace period of a minute. */
 final class UploadRateTest {
     private static final long SECOND = 1_000_000_000;
-    private final UploadRate rate = new UploadRate(10 * SECOND, 100);
+    private static final int HOUR = 3_600;
 
-    @Test
-    void noClientIsTooSlowWithinTheGracePeriod() {
-        assertFalse(rate.tooSlow(0));
-        assertFalse(rate.tooSlow(10 * SECOND - 1));
+    private final UploadRate rate =
+            new UploadRate(
+                    TestOptions.TIMEOUTS.uploadGrace().toNanos(),
+                    TestOptions.LIMITS.uploadBytesPerSecond());
+
+    /** Returns for how many seconds of an hour a client may go on. */
+    private int secondsAllowed(IntUnaryOperator bytesInSecond) {
+        for (int second = 0; second <= HOUR; second++) {
+            rate.received(bytesInSecond.applyAsInt(second));
+            if (rate.tooSlow(second * SECOND)) {
+                return second - 1;
+            }
+        }
+        return HOUR;
     }
 
     @Test
-    void lessThanTheRateOverAGracePeriodIsTooSlow() {
-        assertFalse(rate.tooSlow(0));
-        rate.received(999);
-        assertTrue(rate.tooSlow(10 * SECOND));
+    void aBodyMayPauseForAMinuteAgainAndAgain() {
+        assertThat(secondsAllowed(second -> second % 61 == 0 ? 32_000 : 0)).isEqualTo(HOUR);
+    }
+
+    @Test
+    void theMinimumRateSufficesAfterAPause() {
+        assertThat(secondsAllowed(second -> second <= 60 ? 0 : 500)).isEqualTo(HOUR);
+    }
+
+    @Test
+    void aTrickleLastsNoLongerThanSilence() {
+        assertThat(secondsAllowed(_ -> 5)).isEqualTo(60);
     }
 
     @Test
     void aBurstDoesNotCompensateForALaterStall() {
-        assertFalse(rate.tooSlow(0));
-        rate.received(1_000_000);
-        assertFalse(rate.tooSlow(10 * SECOND));
-        assertTrue(rate.tooSlow(20 * SECOND));
+        assertThat(secondsAllowed(second -> second == 5 ? 1_000_000 : 0)).isEqualTo(65);
     }
 
     @Test
     void timeWithoutReadingDoesNotCount() {
-        assertFalse(rate.tooSlow(0));
+        assertThat(rate.tooSlow(0)).isFalse();
         rate.pause();
-        assertFalse(rate.tooSlow(100 * SECOND));
-        assertFalse(rate.tooSlow(105 * SECOND));
-        assertTrue(rate.tooSlow(110 * SECOND));
+        assertThat(rate.tooSlow(100 * SECOND)).isFalse();
+        assertThat(rate.tooSlow(160 * SECOND)).isFalse();
+        assertThat(rate.tooSlow(161 * SECOND)).isTrue();
     }
 }
