@@ -9,8 +9,10 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *       Its response is used only if it is for the same object: it has the same strong entity tag
  *       or digest, and neither of them differs. It must be a 206 that begins at N, ends where the
  *       first response would have ended, and has the same total length.
+ *   <li>An upstream that ignores the range may continue a 200 with another 200 for the same object.
+ *       Its first N bytes are skipped, and must have the checksum of those that were passed on.
  *   <li>An upstream that sends more or less than its head announced counts as failed.
  *   <li>If the length of the body is known and only its end is missing, the body is complete.
  * </ul>
@@ -57,6 +61,9 @@ public final class ResumingCall extends ForwardingCall {
 
     /** The offset after the last byte for the listener, or {@link ServedRange#UNKNOWN}. */
     private long end = ServedRange.UNKNOWN;
+
+    /** The checksum of the body so far, as long as there is an upstream that could repeat it. */
+    private final CRC32C passed = new CRC32C();
 
     /** The failure of the first upstream that had started the body. */
     private @Nullable OriginFailure interruption;
@@ -181,6 +188,10 @@ public final class ResumingCall extends ForwardingCall {
     private final class Attempt implements OriginListener {
         private final Upstream source;
         private final RequestHead sent;
+        private final CRC32C skipped = new CRC32C();
+
+        /** How many more bytes of this response the listener already has. */
+        private long bytesToSkip;
 
         Attempt(Upstream source, RequestHead sent) {
             this.source = source;
@@ -231,19 +242,21 @@ public final class ResumingCall extends ForwardingCall {
         private void continuedBy(ResponseHead head, long bodyLength) {
             ServedRange known = part;
             ServedRange carried = ServedRange.of(sent, head, bodyLength);
-            boolean repeated = position == from();
+            boolean repeated = position == from() || head.status() == 200;
             if (known == null
                     || carried == null
                     || head.status() != (repeated ? status : 206)
-                    || carried.from() != position
+                    || carried.from() != (repeated ? from() : position)
                     || !known.isSameObject(carried)
                     || !endsAsBegun(carried)) {
                 reject(Kind.MALFORMED, "its response does not continue this one");
                 return;
             }
-            part = known.completedBy(carried);
-            if (end == ServedRange.UNKNOWN) {
-                end = carried.end();
+            bytesToSkip = position - carried.from();
+            // The length of a repeated body cannot be trusted before its start was compared.
+            if (bytesToSkip == 0) {
+                part = known.completedBy(carried);
+                end = part.end();
             }
         }
 
@@ -259,7 +272,7 @@ public final class ResumingCall extends ForwardingCall {
 
         @Override
         public void data(ByteBuf data) {
-            if (!isCurrent()) {
+            if (!isCurrent() || (bytesToSkip > 0 && !skip(data))) {
                 data.release();
                 return;
             }
@@ -270,7 +283,28 @@ public final class ResumingCall extends ForwardingCall {
                 return;
             }
             position += bytes;
+            if (sources.hasNext()) {
+                update(passed, data);
+            }
             listener.data(data);
+        }
+
+        /** Skips what the listener already has. Returns whether there is a rest to pass on. */
+        private boolean skip(ByteBuf data) {
+            int bytes = (int) Math.min(bytesToSkip, data.readableBytes());
+            update(skipped, data.readSlice(bytes));
+            bytesToSkip -= bytes;
+            if (bytesToSkip == 0 && skipped.getValue() != passed.getValue()) {
+                reject(Kind.MALFORMED, "its body begins differently");
+                return false;
+            }
+            return data.isReadable();
+        }
+
+        private static void update(CRC32C checksum, ByteBuf data) {
+            for (ByteBuffer each : data.nioBuffers()) {
+                checksum.update(each);
+            }
         }
 
         @Override
@@ -278,7 +312,7 @@ public final class ResumingCall extends ForwardingCall {
             if (!isCurrent()) {
                 return;
             }
-            if (end >= 0 && position < end) {
+            if (bytesToSkip > 0 || (end >= 0 && position < end)) {
                 String detail = "the body is shorter than announced";
                 sourceFailed(new OriginFailure(Kind.TRUNCATED, source.name(), detail));
             } else {

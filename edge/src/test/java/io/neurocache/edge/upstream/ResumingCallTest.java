@@ -1,5 +1,6 @@
 package io.neurocache.edge.upstream;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -218,13 +219,31 @@ class ResumingCallTest {
     @Test
     void skipsUpstreamsThatSendAnotherRange() {
         source(Spec.failingUpstreams("a", 4));
-        source(Spec.of("b", Behavior.IGNORES_RANGES));
         source(Spec.of("c", Behavior.MISSES_THE_START));
         source(Spec.of("d", Behavior.REFUSES));
         source(Spec.honest("e"));
         start();
         run();
         assertWhole();
+    }
+
+    @Test
+    void resumesFromAnUpstreamThatIgnoresRanges() {
+        source(Spec.failingUpstreams("a", 4));
+        source(Spec.of("b", Behavior.IGNORES_RANGES));
+        start();
+        run();
+        assertWhole();
+    }
+
+    @Test
+    void doesNotResumeWithABodyThatBeginsDifferentlyDespiteItsTag() {
+        source(Spec.failingUpstreams("a", 4));
+        source(Spec.of("b", Behavior.IGNORES_RANGES), "012defghij", TAG);
+        start();
+        run();
+        assertThat(received.text()).isEqualTo("0123");
+        assertThat(received.detail()).endsWith("its body begins differently");
     }
 
     @Test
