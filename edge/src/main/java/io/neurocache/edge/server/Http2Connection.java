@@ -62,6 +62,12 @@ final class Http2Connection extends Http2ConnectionHandler {
     private final Channel channel;
     private final TcpTurns turns;
     private final Runnable decodeMore = this::decodeMore;
+    private final ReadingTime reading = new ReadingTime(System.nanoTime());
+
+    private boolean isDraining;
+
+    /** Whether a PING follows the last response. Its answer shows that the client has read all. */
+    private boolean hasSentLastPing;
 
     private boolean hasSentData;
     private boolean isCompletingRead;
@@ -110,7 +116,8 @@ final class Http2Connection extends Http2ConnectionHandler {
     }
 
     /** Called for each DATA frame of a response. */
-    void sentData() {
+    void sentData(int bytes) {
+        reading.sent(bytes);
         hasSentData = true;
     }
 
@@ -234,7 +241,11 @@ final class Http2Connection extends Http2ConnectionHandler {
 
         @Override
         public void onPingAckRead(ChannelHandlerContext ctx, long data) {
-            onPingRead(ctx, data);
+            if (hasSentLastPing) {
+                var _ = channel.close();
+            } else {
+                onPingRead(ctx, data);
+            }
         }
 
         @Override
@@ -301,9 +312,10 @@ final class Http2Connection extends Http2ConnectionHandler {
         if (event == ServerContext.Drain.ANNOUNCED) {
             announceDrain();
         } else if (event == ServerContext.Drain.EVENT) {
-            // This GOAWAY names the last stream. Closing waits for open streams to finish.
+            // This GOAWAY names the last stream.
             goAway(connection().remote().lastStreamCreated(), Http2Error.NO_ERROR);
-            var _ = channel.close();
+            isDraining = true;
+            checkIdle(System.nanoTime());
         }
         super.userEventTriggered(ctx, event);
     }
@@ -348,9 +360,18 @@ final class Http2Connection extends Http2ConnectionHandler {
     }
 
     private void checkIdle(long nowNanos) {
-        if (connection().numActiveStreams() == 0
-                && nowNanos - lastBusyNanos > serverContext.timeouts.idle().toNanos()) {
+        boolean isRead = reading.isOver(nowNanos);
+        if (connection().numActiveStreams() > 0) {
+            return;
+        }
+        if (isDraining
+                ? isRead
+                : nowNanos - lastBusyNanos > serverContext.timeouts.idle().toNanos()) {
             var _ = channel.close();
+        } else if (isDraining && !hasSentLastPing) {
+            hasSentLastPing = true;
+            var _ = encoder().writePing(context(), false, 0, context().newPromise());
+            flush(context());
         }
     }
 }

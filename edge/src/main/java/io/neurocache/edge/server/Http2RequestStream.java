@@ -82,7 +82,7 @@ final class Http2RequestStream extends RequestStream {
 
     @Override
     ChannelFuture data(ByteBuf data, boolean end) {
-        connection.sentData();
+        connection.sentData(data.readableBytes());
         return connection.encoder().writeData(ctx, stream.id(), data, 0, end, ctx.newPromise());
     }
 

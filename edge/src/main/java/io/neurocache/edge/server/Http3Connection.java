@@ -50,6 +50,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private final FrequencyLimit waste;
     private final QuicBuffers buffers;
     private final QuicStreamCredit credit;
+    private final ReadingTime reading = new ReadingTime(System.nanoTime());
     private long lastBusyNanos = System.nanoTime();
     private long nextStreamId;
     private int activeStreams;
@@ -94,7 +95,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                     lastBusyNanos = System.nanoTime();
                     credit.closed(stream.streamId());
                 });
-        new Http3RequestStream(client, waste, stream, buffers).start();
+        new Http3RequestStream(client, waste, stream, buffers, reading).start();
         long maxRequests = (long) REQUESTS_PER_STREAM * serverContext.limits.streams();
         if (serverContext.drainAnnounced || nextStreamId / STREAM_ID_STEP >= maxRequests) {
             announceDrain();
@@ -215,13 +216,16 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
 
     private void checkIdle(long nowNanos) {
         long waited = nowNanos - lastBusyNanos;
+        boolean isRead = reading.isOver(nowNanos);
         if (!channel.isActive()) {
             if (waited > serverContext.timeouts.header().toNanos()) {
                 client.count(RejectReason.TOO_SLOW);
                 var _ = channel.close();
             }
         } else if (activeStreams == 0
-                && waited > (draining ? TAIL_NANOS : serverContext.timeouts.idle().toNanos())) {
+                && (draining
+                        ? isRead && waited > TAIL_NANOS
+                        : waited > serverContext.timeouts.idle().toNanos())) {
             end(Http3ErrorCode.H3_NO_ERROR);
         }
     }

@@ -42,6 +42,7 @@ final class Http3RequestStream extends RequestStream {
 
     private final QuicStreamChannel channel;
     private final QuicBuffers buffers;
+    private final ReadingTime reading;
     private final Turns turns;
 
     /** The client whose turn the request takes. */
@@ -60,10 +61,12 @@ final class Http3RequestStream extends RequestStream {
             ClientConnection client,
             FrequencyLimit waste,
             QuicStreamChannel channel,
-            QuicBuffers buffers) {
+            QuicBuffers buffers,
+            ReadingTime reading) {
         super(client, waste);
         this.channel = channel;
         this.buffers = buffers;
+        this.reading = reading;
         this.turns = client.server().turns(channel.eventLoop());
         this.sender = Budget.clientOf(client.address().getAddress());
     }
@@ -209,6 +212,7 @@ final class Http3RequestStream extends RequestStream {
                 if (taken.isSuccess()) {
                     takenBytes += bytes;
                     buffers.written(bytes);
+                    reading.sent(bytes);
                 } else if (takenBytes > 0) {
                     buffers.canceled(takenBytes);
                     takenBytes = 0;

@@ -20,6 +20,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,6 +186,36 @@ final class LifecycleIT {
             server.handler.release();
             assertEquals("released", client.await(Http2Frames.DATA).text());
             assertTrue(drained.get());
+        }
+    }
+
+    @Test
+    void drainKeepsAnHttp2ConnectionUntilTheClientHasReadItsResponse() throws Exception {
+        try (TestServer server = TestServer.plain();
+                Http2Frames client = Http2Frames.connect(server.server.address())) {
+            byte[] window = ByteBuffer.allocate(4).putInt(1_000_000).array();
+            client.headers(
+                    1,
+                    true,
+                    ":method",
+                    "GET",
+                    ":scheme",
+                    "http",
+                    ":path",
+                    "/bytes/1000000",
+                    ":authority",
+                    "a");
+            client.await(Http2Frames.HEADERS);
+            server.server.startDraining();
+            client.await(Http2Frames.GOAWAY);
+            client.send(Http2Frames.WINDOW_UPDATE, 0, 0, window);
+            client.send(Http2Frames.WINDOW_UPDATE, 0, 1, window);
+
+            Http2Frames.Frame ping = client.await(Http2Frames.PING);
+            assertThat(server.server.counters().connectionsOpen.sum()).isOne();
+            client.send(Http2Frames.PING, 1, 0, ping.payload().array());
+
+            assertThat(server.server.awaitDrained(Duration.ofSeconds(20))).as("drained").isTrue();
         }
     }
 

@@ -228,6 +228,23 @@ class PeerFailuresSlowIT {
         }
     }
 
+    /** The whole response fits into the window, so for the peer it has ended. */
+    @Test
+    void aStoppingPeerWaitsUntilItsResponseIsRead() {
+        try (PeerRig rig = PeerRig.with(connectingWithin(SURVIVABLE));
+                TestPeer peer = new TestPeer()) {
+            PeerFetch slow =
+                    rig.fetch(peer.address()).onData(OriginCall::pause).get("/bytes/250000");
+            PeerRig.await("the first bytes", () -> slow.received() > 0);
+
+            assertThat(peer.server.drain(Duration.ofSeconds(3))).as("drained").isFalse();
+            slow.onData(_ -> {}).with(OriginCall::resume);
+
+            assertThat(slow.await().received()).isEqualTo(250_000);
+            assertThat(peer.server.awaitDrained(LONG)).as("drained").isTrue();
+        }
+    }
+
     @Test
     void opensAnotherConnectionAfterGoAway() {
         try (PeerRig rig = PeerRig.with(connectingWithin(SURVIVABLE));

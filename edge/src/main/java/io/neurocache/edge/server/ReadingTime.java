@@ -1,0 +1,37 @@
+package io.neurocache.edge.server;
+
+import java.time.Duration;
+
+/**
+ * Estimates until when a slow client may still be reading what a connection has sent.
+ *
+ * <p>A response that is complete for the server can lie in the buffers of both sides for long.
+ * Closing the connection then destroys it: an HTTP/2 client's next WINDOW_UPDATE causes a TCP
+ * reset, and QUIC discards what was not read. A stopping server therefore waits for the client, but
+ * no longer than this estimate, because an idle client may not react at all.
+ */
+final class ReadingTime {
+    /** A slow client reads 32 KB a second. */
+    private static final long NANOS_PER_BYTE = 1_000_000_000 / 32_000;
+
+    private static final long MAX_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private long uncountedBytes;
+    private long endNanos;
+
+    ReadingTime(long nowNanos) {
+        endNanos = nowNanos;
+    }
+
+    void sent(int bytes) {
+        uncountedBytes += bytes;
+    }
+
+    /** Returns whether the time is over. Call it regularly: bytes count from the next call. */
+    boolean isOver(long nowNanos) {
+        long leftNanos = Math.max(0, endNanos - nowNanos) + uncountedBytes * NANOS_PER_BYTE;
+        uncountedBytes = 0;
+        endNanos = nowNanos + Math.min(leftNanos, MAX_NANOS);
+        return leftNanos == 0;
+    }
+}
