@@ -58,6 +58,7 @@ public final class UploadRepair implements AutoCloseable {
     private volatile UploadStatus status = new UploadStatus(0, 0);
     private long passes;
     private int passesWithoutProgress;
+    private int atRiskInLastPass;
 
     // What the current pass has found so far.
     private int atRisk;
@@ -76,7 +77,10 @@ public final class UploadRepair implements AutoCloseable {
         scheduleBatch("", PASS_PAUSE);
     }
 
-    /** Returns the result of the last complete pass. Passes wait while this edge has no lease. */
+    /**
+     * Returns the result of the last complete pass, or what the current one has found so far if
+     * that is more. Passes wait while this edge has no lease.
+     */
     public UploadStatus status() {
         return status;
     }
@@ -104,6 +108,7 @@ public final class UploadRepair implements AutoCloseable {
             holders.refresh(edges);
             Peer source = shouldCopy(upload, edges) ? source(upload, edges) : null;
             if (source != null) {
+                publishFindings(atRisk + (lacksCopies(upload) && isCurrent(upload) ? 1 : 0));
                 int next = i + 1;
                 EventLoop loop = loops.next();
                 loop.execute(
@@ -113,28 +118,42 @@ public final class UploadRepair implements AutoCloseable {
             count(upload);
         }
         if (batch.size() == ObjectCatalog.MAX_BATCH) {
+            publishFindings(atRisk);
             scheduleBatch(batch.getLast().key(), BATCH_PAUSE);
         } else {
             endPass();
         }
     }
 
+    /** A pass that copies many uploads can take hours, so the status must not wait for its end. */
+    private void publishFindings(int atRiskSoFar) {
+        UploadStatus known = status;
+        status =
+                new UploadStatus(
+                        Math.max(known.atRisk(), atRiskSoFar),
+                        Math.max(known.orphaned(), orphaned));
+    }
+
     private void endPass() {
         passes++;
         passesWithoutProgress =
-                atRisk == 0 || atRisk < status.atRisk() ? 0 : passesWithoutProgress + 1;
+                atRisk == 0 || atRisk < atRiskInLastPass ? 0 : passesWithoutProgress + 1;
+        atRiskInLastPass = atRisk;
         status = new UploadStatus(atRisk, orphaned);
         atRisk = 0;
         orphaned = 0;
         scheduleBatch("", PASS_PAUSE);
     }
 
-    private void count(Known upload) {
+    private boolean isCurrent(Known upload) {
         // An absent holder cannot report that a purge by prefix has removed its copy.
         Verdict verdict =
                 api.cluster.activePurges().verdict(upload.putIndex(), upload.key(), new long[0]);
-        boolean isPurged = verdict != Verdict.CURRENT;
-        if (isPurged || upload.seemsExpired(api.clock.wallMillis())) {
+        return verdict == Verdict.CURRENT && !upload.seemsExpired(api.clock.wallMillis());
+    }
+
+    private void count(Known upload) {
+        if (!isCurrent(upload)) {
             return;
         }
         if (upload.holders().isEmpty()) {

@@ -134,6 +134,28 @@ class UploadRepairSimulationTest {
     }
 
     @SeededTest
+    void aNodeThatIsBusyCopyingReportsTheRisk(Seeds seeds) {
+        simulate(
+                seeds,
+                1,
+                () -> {
+                    cluster.kill(FIRST);
+                    cluster.remove(FIRST);
+                    cluster.life()
+                            .await(
+                                    "no repair starts",
+                                    30,
+                                    () -> sum(edge -> edge.counters().uploadsRepaired.sum()) > 0);
+
+                    assertThat(nodes.edges())
+                            .map(SimEdge::core)
+                            .filteredOn(edge -> edge.counters().uploadsRepaired.sum() > 0)
+                            .allSatisfy(edge -> assertThat(edge.uploads().atRisk()).isPositive());
+                    awaitStatus(new UploadStatus(0, 0));
+                });
+    }
+
+    @SeededTest
     void drainedNodesCanBeRemovedTogetherAfterTwoMinutes(Seeds seeds) {
         simulate(
                 seeds,
