@@ -289,6 +289,69 @@ class RecoverySimulationTest {
 
     @SeededTest
     @Tag("long")
+    void aRecoveredClusterThatRebootsDoesNotGiveWayToItsRival(Seeds seeds) {
+        forEach(
+                seeds,
+                run -> {
+                    List<Integer> pair = run.survivors.subList(0, 2);
+                    run.lost.forEach(run::kill);
+                    run.separate(pair, List.of(LEARNER));
+                    run.life.runFor(3);
+                    run.recover(pair.getFirst());
+                    run.recover(LEARNER);
+                    run.life.runFor(5);
+
+                    pair.forEach(id -> run.life.host(id).losePower());
+                    run.life.network().heal();
+                    pair.forEach(run::start);
+                    run.life.runFor(8);
+
+                    assertThat(run.server(LEARNER).outsiders())
+                            .containsEntry(pair.getFirst(), Lineage.Outsider.RIVAL);
+                    assertThat(run.survivors).allMatch(run::serves);
+                });
+    }
+
+    @SeededTest
+    @Tag("long")
+    void aReachableMajorityIsNotRecoveredEvenWithoutALeader(Seeds seeds) {
+        forEach(
+                seeds,
+                run -> {
+                    run.lost.subList(0, 2).forEach(run::kill);
+                    run.life.messageFaults().allowOnly(_ -> false);
+                    run.life.runFor(10);
+
+                    Reply reply =
+                            run.ask(
+                                    run.survivors.getFirst(),
+                                    new ServerRequest.Recover(
+                                            1, run.lost.subList(0, 2), List.of(), false));
+
+                    assertThat(reply.toString())
+                            .contains("a majority of the voters is reachable", "stop those");
+                });
+    }
+
+    @SeededTest
+    @Tag("long")
+    void aLostMajorityThatReturnsWithEmptyDisksFoundsNoSecondCluster(Seeds seeds) {
+        forEach(
+                seeds,
+                run -> {
+                    run.loseAndRecover();
+
+                    run.lost.forEach(id -> run.life.host(id).loseDisk());
+                    run.lost.forEach(run::start);
+                    run.life.runFor(20);
+
+                    assertThat(run.lost).noneMatch(run::serves);
+                    run.awaitWorking(run.survivors);
+                });
+    }
+
+    @SeededTest
+    @Tag("long")
     void purgesKeepWaitingForAMissingMemberThatStillRuns(Seeds seeds) {
         forEach(
                 seeds,

@@ -125,7 +125,10 @@ public final class Survivors {
             return refusal("the cluster needs no recovery: n" + node.leader() + " is its leader");
         }
         if (node.isRepairing() || members.clusterId() == 0 || !members.contains(node.id())) {
-            return refusal("n" + node.id() + " lacks the cluster's data; use another survivor");
+            return refusal(
+                    "n"
+                            + node.id()
+                            + " lacks the cluster's data; stop it, and use another survivor");
         }
         if (tickNanos - leaderSeenNanos < SETTLE_NANOS || snapshots.isRestoring()) {
             return ErrorReply.overloaded(
@@ -133,7 +136,9 @@ public final class Survivors {
         }
         if (isMajority(members.voters(), this::isReachable)
                 && (!members.isJoint() || isMajority(members.outgoing(), this::isReachable))) {
-            return refusal("the cluster needs no recovery: a majority of its voters is reachable");
+            return refusal(
+                    "a majority of the voters is reachable; if they elect no leader, stop those"
+                            + " whose disks are damaged, full or hanging, and try again");
         }
         // All survivors make the same choice, so concurrent requests end up at one server.
         int best =
