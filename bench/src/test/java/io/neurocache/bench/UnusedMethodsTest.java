@@ -37,7 +37,6 @@ class UnusedMethodsTest {
                     "CacheInspector.inUse",
                     // The simulations check Raft's invariants after each step.
                     "RaftNode.persistedIndex",
-                    "RaftNode.term",
                     "RaftNode.votedFor",
                     // The simulations run the log writer without its thread.
                     "Disk$Writer.idleNanos",

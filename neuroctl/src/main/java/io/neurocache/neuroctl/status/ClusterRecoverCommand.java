@@ -8,7 +8,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.Io;
-import io.neurocache.neuroctl.command.Output;
+import io.neurocache.raft.Configuration;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -28,9 +28,11 @@ import picocli.CommandLine.Option;
         name = "cluster recover",
         header = "Continue with the reachable nodes after a majority is lost.",
         description =
-                "Run it once, on any survivor. It shows what it would do and asks for confirmation."
-                    + " The sites stay up. The missing members must be stopped, and can return only"
-                    + " as new nodes.\n",
+                "Run it once, on any survivor. It shows what it would do and asks for"
+                    + " confirmation.\n"
+                    + "The missing members must be stopped, and can return only as new nodes.\n"
+                    + "Use --keep-caches only if nothing was purged or uploaded since the failure"
+                    + " began.\n",
         footer = {"neuroctl cluster recover", "neuroctl cluster recover --keep-caches --yes"})
 public final class ClusterRecoverCommand implements Action {
     /** A server looks for the other members for some seconds, and an election follows. */
@@ -40,15 +42,10 @@ public final class ClusterRecoverCommand implements Action {
 
     @Option(
             names = "--keep-caches",
-            description =
-                    "Keep cached pages and uploads even if purges may be missing. Use it only if"
-                            + " nothing was purged or uploaded since the failure began.")
+            description = "Keep pages and uploads even if purges may be missing.")
     boolean keepsCaches;
 
-    @Option(
-            names = "--force",
-            description =
-                    "Continue although a missing member responds. It may serve purged content.")
+    @Option(names = "--force", description = "Continue although a missing member responds.")
     boolean isForced;
 
     /** What the operator confirms. */
@@ -86,14 +83,14 @@ public final class ClusterRecoverCommand implements Action {
                     plan,
                     "recovered the cluster with %s; %s"
                             .formatted(
-                                    Output.nodes(plan.members),
+                                    Configuration.names(plan.members),
                                     plan.emptied
                                             ? "the caches were emptied, because purges may be"
                                                     + " missing"
                                             : "the caches were kept"));
             io.info(
                     "do not start "
-                            + Output.nodes(plan.missing())
+                            + Configuration.names(plan.missing())
                             + " with the old data; add new nodes, and check neuroctl token list for"
                             + " tokens that were revoked recently");
         }
@@ -115,7 +112,7 @@ public final class ClusterRecoverCommand implements Action {
         if (!running.isEmpty() && !isForced) {
             throw CommandException.failed(
                     "the survivors cannot work with these members, but they still respond: "
-                            + Output.nodes(running),
+                            + Configuration.names(running),
                     "repair the network or stop them; with --force they may serve purged content");
         }
         return new Plan(
@@ -183,6 +180,9 @@ public final class ClusterRecoverCommand implements Action {
                                 + " (see --keep-caches)"
                         : "The caches would be kept";
         return "The cluster would continue with %s, and lose the writes that only the others have. %s. You must be sure that these members are stopped: %s"
-                .formatted(Output.nodes(plan.members), caches, Output.nodes(plan.missing()));
+                .formatted(
+                        Configuration.names(plan.members),
+                        caches,
+                        Configuration.names(plan.missing()));
     }
 }

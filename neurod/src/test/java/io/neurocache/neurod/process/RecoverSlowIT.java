@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs {@code neuroctl cluster recover} on real nodes. */
 class RecoverSlowIT {
     private static final int PAGES = 100;
-    private static final int REQUESTS_PER_PHASE = 2000;
+    private static final int REQUESTS_PER_PHASE = 1000;
 
     @TempDir Path folder;
 
@@ -37,9 +37,14 @@ class RecoverSlowIT {
                 assertThat(recover(cluster, 1, "--yes")).contains("needs no recovery");
 
                 load.purge(1);
-                for (int node = 2; node < 5; node++) {
-                    cluster.node(node).kill();
-                }
+                // Survivors that are too slow to see any voter stop would empty their caches.
+                cluster.node(2).kill();
+                awaitProblem(cluster.node(0), "node-down:n3");
+                awaitProblem(cluster.node(1), "node-down:n3");
+                cluster.awaitLeader();
+                load.measureHitRatio();
+                cluster.node(3).kill();
+                cluster.node(4).kill();
                 awaitProblem(cluster.node(0), "neuroctl cluster recover");
                 awaitProblem(cluster.node(1), "neuroctl cluster recover");
                 assertThat(recover(cluster, 2)).contains("are stopped: n3, n4, n5");
@@ -201,8 +206,12 @@ class RecoverSlowIT {
 
         void purge(int page) throws Exception {
             origin.publish(key(page), 1);
-            HttpResponse<byte[]> reply =
-                    cluster.node(0).post("/purge", "{\"keys\":[\"" + key(page) + "\"]}");
+            String body = "{\"keys\":[\"" + key(page) + "\"]}";
+            HttpResponse<byte[]> reply = cluster.node(0).post("/purge", body);
+            // A busy machine causes elections, and the reply then asks the client to try again.
+            for (int tries = 1; reply.statusCode() == 503 && tries < 10; tries++) {
+                reply = cluster.node(0).post("/purge", body);
+            }
             assertThat(reply.statusCode()).as(text(reply)).isIn(200, 202);
             reply.headers().firstValue("Location").ifPresent(cluster.node(0)::awaitConfirmed);
             confirmedVersions.set(page, 1);

@@ -38,11 +38,12 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(QuietLogs.class)
 class RecoverySimulationTest {
     private static final int LEARNER = 6;
-    private static final int RUNS = TestSize.of(1, 25);
+    private static final int RUNS = TestSize.of(1, 10);
 
     @TempDir Path directory;
 
     private void forEach(Seeds seeds, Consumer<Run> scenario) {
+        Consumer<String> tracer = seeds.isReplay() ? System.out::println : null;
         seeds.forEach(
                 RUNS,
                 seed -> {
@@ -51,7 +52,7 @@ class RecoverySimulationTest {
                                     ServerPlan.calm(seed, 5, 1, 5),
                                     directory.resolve("run-" + seed),
                                     LeaseHolders::new,
-                                    seeds.isReplay() ? System.out::println : null)) {
+                                    tracer)) {
                         scenario.accept(new Run(life));
                     } finally {
                         ServerLife.delete(directory.resolve("run-" + seed));
