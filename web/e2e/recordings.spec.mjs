@@ -132,7 +132,7 @@ test(
         await page.goto("/ui/cluster");
         const wanted = await openAndCapture();
         expect(wanted[1].html).toMatch(/data-node="1"[^>]*data-role="leader"/);
-        expect(wanted[1].html).toMatch(/data-node="2"[^>]*data-role="down"/);
+        expect(wanted[1].html).toMatch(/data-node="2"[^>]*data-role="unreachable"/);
         expect(wanted[5].pixels, "the canvases of the overview").not.toHaveLength(0);
 
         const other = cluster.nodes[2];

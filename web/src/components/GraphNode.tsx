@@ -91,7 +91,7 @@ function Outline({ role, radius }: { role: DisplayedRole; radius: number }) {
                     <circle {...line} r={radius + 6} />
                 </>
             );
-        case "down":
+        case "unreachable":
             return <circle {...line} r={radius + 1} strokeDasharray="4 4" />;
         default:
             return <circle {...line} r={radius + 1} stroke="var(--strong)" />;

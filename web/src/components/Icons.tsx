@@ -32,7 +32,7 @@ export const ROLE_COLOR: Readonly<Record<DisplayedRole, string>> = {
     candidate: "var(--peer)",
     learner: "var(--good)",
     unknown: "var(--soft)",
-    down: "var(--bad)",
+    unreachable: "var(--bad)",
 };
 
 /** Role icons, centered at (0, 0) and 8 units high. */
@@ -42,7 +42,7 @@ export const ROLE_SIGN: Readonly<Record<DisplayedRole, string>> = {
     candidate: "M-1-4h2v3h3v2H1v3h-2V1h-3v-2h3z",
     learner: "M-5-3h4.4v6.5H-5zM.6-3H5v6.5H.6z",
     unknown: "M-1-1h2v2h-2zM-5-1h2v2h-2zM3-1h2v2H3z",
-    down: "M-4-2.6-2.6-4 0-1.4 2.6-4 4-2.6 1.4 0 4 2.6 2.6 4 0 1.4-2.6 4-4 2.6-1.4 0z",
+    unreachable: "M-4-2.6-2.6-4 0-1.4 2.6-4 4-2.6 1.4 0 4 2.6 2.6 4 0 1.4-2.6 4-4 2.6-1.4 0z",
 };
 
 export function RoleMark({ role }: { role: DisplayedRole }) {

@@ -111,7 +111,7 @@ function useSummary(scene: Scene, traffic: Traffic): string {
         const edges = scene.edges.map((edge) =>
             edge.isUp
                 ? `${edge.name} ${perSecond(edge.total)}, ${wholePercent(edge.by)} from cache`
-                : `${edge.name} down`,
+                : `${edge.name} unreachable`,
         );
         const origins = scene.origins.map((origin) =>
             origin.isFailing

@@ -19,10 +19,10 @@ function upTo(wanted: (each: WireEvent) => boolean): WireEvent[] {
 }
 
 describe("a leader that is killed", () => {
-    test("is shown as down, and there is no leader until the next election", () => {
+    test("is shown as unreachable, and there is no leader until the next election", () => {
         const events = upTo((each) => each.type === "node-down");
         const state = foldAll(events);
-        expect(rolesAfter(events)).toEqual({ 1: "follower", 2: "down", 3: "follower" });
+        expect(rolesAfter(events)).toEqual({ 1: "follower", 2: "unreachable", 3: "follower" });
         expect(state.leader).toBe(0);
         expect(health(state, state.t + 4_000).summary).toBe(
             "No leader for 4 s: writes are rejected, cached objects are still served",
@@ -64,7 +64,7 @@ test("an event of unknown type changes only the id and time", () => {
     expect(foldAll([raw], before)).toEqual({ ...before, seq: raw.seq, t: raw.t });
 });
 
-test("only reports of the serving node mark a node as down", () => {
+test("only reports of the serving node mark a node as unreachable", () => {
     const before = foldAll(SHORT.slice(0, 50));
     const state = foldAll([event("node-down", { node: 2, id: 3, reason: "" })], before);
     expect(state.nodes.find((node) => node.id === 3)?.up).toBe(true);

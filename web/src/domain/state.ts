@@ -1,8 +1,8 @@
 import type { Metrics, NodeView, OriginRoute } from "../api/wire.gen";
 
 export type Role = NodeView["role"];
-/** The role shown in the dashboard, or "down". */
-export type DisplayedRole = Role | "down";
+/** The role shown in the dashboard. A node whose Raft port is silent may still serve visitors. */
+export type DisplayedRole = Role | "unreachable";
 
 /** Usage and size class of each group of slab pages on a node. */
 export interface SlabCells {
@@ -131,7 +131,7 @@ export function unknownNode(id: number): NodeState {
 }
 
 export function displayedRole(node: NodeState, leader: number): DisplayedRole {
-    if (node.up === false) return "down";
+    if (node.up === false) return "unreachable";
     // Reports from other nodes may arrive before the node's own.
     if (node.id === leader) return "leader";
     // A partitioned leader still considers itself the leader; show the one that the others follow.

@@ -133,7 +133,7 @@ function drawEdgeText(stage: Stage, edge: SceneEdge, box: Box): void {
     const cached = wholePercent(edge.by);
     const small = { size: layout.isDown ? 12 : 13, max };
     const second = y + (isCompact ? 17 : 20);
-    if (!edge.isUp) write(stage, "down", x, second, { ...small, color: palette.bad });
+    if (!edge.isUp) write(stage, "unreachable", x, second, { ...small, color: palette.bad });
     else if (layout.isDown) {
         write(stage, `${perSecond(edge.total)}/s`, x, second, { ...small, color: palette.soft });
     } else {
