@@ -24,7 +24,7 @@ final class ProblemTracker {
     /** How often a problem that only counts on is reported. */
     static final long REPORT_MILLIS = 10_000;
 
-    /** A node with more problems has only one: everything. */
+    /** Beyond this number, a problem is only tracked if it is the first of its kind. */
     static final int MAX_PROBLEMS = 100;
 
     enum Change {
@@ -89,7 +89,7 @@ final class ProblemTracker {
     void update(List<Finding> findings, Set<String> ended, long nowMillis, long wallMillis) {
         for (Finding finding : findings) {
             Entry entry = entries.get(finding.id());
-            if (entry == null && entries.size() < MAX_PROBLEMS) {
+            if (entry == null && hasRoomFor(finding)) {
                 entry = new Entry(finding, nowMillis, wallMillis);
                 entries.put(finding.id(), entry);
             }
@@ -117,6 +117,12 @@ final class ProblemTracker {
         }
         current.sort(WORST_FIRST);
         problems = List.copyOf(current);
+    }
+
+    private boolean hasRoomFor(Finding finding) {
+        return entries.size() < MAX_PROBLEMS
+                || entries.values().stream()
+                        .noneMatch(each -> each.finding.kind() == finding.kind());
     }
 
     private void report(Entry entry, long nowMillis) {

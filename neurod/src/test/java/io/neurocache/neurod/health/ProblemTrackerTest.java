@@ -107,4 +107,20 @@ class ProblemTrackerTest {
         tracker.update(List.of(), Set.of(), 4_000, 0);
         assertThat(reports).containsExactly("STARTED no-leader 1");
     }
+
+    @Test
+    void manyProblemsOfOneKindDoNotHideAnotherKind() {
+        List<Finding> found = new ArrayList<>();
+        for (int id = 1; id <= 200; id++) {
+            found.add(Kind.PEER_UNREACHABLE.about("n" + id, "", ""));
+        }
+        found.add(Kind.DISK_STALLED.of("", ""));
+        tracker.update(found, Set.of(), 0, 0);
+        tracker.update(found, Set.of(), 60_000, 0);
+
+        assertThat(tracker.problems())
+                .extracting(Problem::kind)
+                .contains("disk-stalled")
+                .hasSize(ProblemTracker.MAX_PROBLEMS + 1);
+    }
 }
