@@ -222,10 +222,7 @@ final class Node implements AutoCloseable {
                             traffic,
                             () -> accessLog().map(AccessLog::dropped).orElse(0L));
             var probes =
-                    new HttpProbes(
-                            edge,
-                            () -> raft.security().requireSecret().adminTokens().getFirst(),
-                            membership::hasKey);
+                    new HttpProbes(edge, () -> raft.security().requireSecret(), membership::hasKey);
             health =
                     new ClusterHealth(
                             raft,

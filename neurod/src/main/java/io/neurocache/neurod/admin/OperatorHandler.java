@@ -177,10 +177,7 @@ public final class OperatorHandler implements ExchangeHandler {
         switch (path) {
             case "/", "/ui" -> redirect(exchange, "/ui/");
             case "/health", "/health/ready" -> health(exchange);
-            case Probe.PATH ->
-                    Responses.json(
-                            exchange,
-                            metrics.health().cluster().answer(Probe.of(readSecrets(exchange))));
+            case Probe.PATH -> answerProbe(exchange);
             case "/health/live" -> Responses.json(exchange, Map.of("live", true));
             case "/metrics.json" -> sendMetrics(exchange, Responses.JSON, metrics::json);
             case "/metrics" -> sendMetrics(exchange, PROMETHEUS, metrics::prometheus);
@@ -198,6 +195,12 @@ public final class OperatorHandler implements ExchangeHandler {
             }
             default -> ui(exchange, path);
         }
+    }
+
+    private void answerProbe(Exchange exchange) throws RequestException {
+        Probe probe =
+                Probe.of(Query.of(exchange.request().target()), cluster.security().requireSecret());
+        Responses.json(exchange, metrics.health().cluster().answer(probe));
     }
 
     private void admin(Exchange exchange, String path) throws RequestException {

@@ -112,9 +112,20 @@ public final class RaftCluster implements Cluster {
         fenceIndex.accumulateAndGet(index, Math::max);
     }
 
-    /** Returns whether this node has learned of a fence, and has had no new lease since. */
+    /**
+     * Moves the fence back to a log index if it lies beyond it. Leases before that index stay void.
+     */
+    public void limitFence(long index) {
+        fenceIndex.accumulateAndGet(index, Math::min);
+    }
+
+    /**
+     * Returns whether a fence has ended a lease of this node, and there has been no new lease
+     * since.
+     */
     public boolean isFenced() {
-        return isVoid(lease);
+        Lease held = lease;
+        return held.index() > 0 && isVoid(held);
     }
 
     private boolean isVoid(Lease held) {

@@ -8,6 +8,7 @@ import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCluster;
 import io.neurocache.neurod.health.Finding.Kind;
 import io.neurocache.neurod.health.Problem.Severity;
+import io.neurocache.raft.Recovery;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -37,6 +38,9 @@ public final class ClusterHealth {
     private final ClusterCheck members;
     private final long startNanos;
     private final List<Supplier<List<Heartbeat>>> threads = new CopyOnWriteArrayList<>();
+
+    // Guarded by this.
+    private Recovery recovery = Recovery.NONE;
 
     /**
      * Starts to watch a Raft server, which must be running. From now on that server probes a node
@@ -90,6 +94,7 @@ public final class ClusterHealth {
         checkHeartbeats(findings, "n" + status.node());
         raft.vitals().failStalledWrites();
         List<PeerWatch.View> others = peers.check();
+        followRecovery();
         if (cluster.isFenced()) {
             findings.add(
                     Kind.FENCED.about(
@@ -146,9 +151,34 @@ public final class ClusterHealth {
         boolean isAddressee =
                 probe.member() == status.node() && probe.cluster() == status.clusterId();
         if (isAddressee) {
-            cluster.fence(probe.fenceIndex());
+            obeyFence(probe);
         }
         return new Probe.Answer(isAddressee, clock.millis(), raft.vitals().stall(), peers.heard());
+    }
+
+    private synchronized void obeyFence(Probe probe) {
+        followRecovery();
+        // A member that a recovery has left behind no longer speaks for the cluster.
+        if (probe.recoveryTerm() >= recovery.term()) {
+            cluster.fence(probe.fenceIndex());
+            // The sender may have restarted and forgotten the fence. But only a fence
+            // takes the right to serve from a node that still uses it.
+            if (cluster.mayServe(cluster.appliedIndex(), Long.MAX_VALUE)) {
+                cluster.fence(probe.noLeaseIndex());
+            }
+        }
+    }
+
+    /**
+     * A recovery may lose the entry of a fence, and the new log may take very long to reach that
+     * index. The fence therefore moves to the start of the new log.
+     */
+    private synchronized void followRecovery() {
+        Recovery latest = raft.vitals().recovery();
+        if (latest.term() > recovery.term()) {
+            cluster.limitFence(latest.forkIndex() + 1);
+        }
+        recovery = latest;
     }
 
     /**

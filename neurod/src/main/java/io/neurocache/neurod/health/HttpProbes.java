@@ -15,6 +15,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.tls.KeyFingerprint;
+import io.neurocache.raft.auth.SharedSecret;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -33,9 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends probes as HTTP requests. A probe carries the cluster's admin token, so it is only sent to a
- * server that has proved to own one of the keys that the member has announced. Safe from any
- * thread.
+ * Sends probes as HTTP requests. A response counts as the member's answer only if the server has
+ * proved to own one of the keys that the member has announced. Safe from any thread.
  */
 public final class HttpProbes implements Probe.Sender {
     private static final Logger LOG = LoggerFactory.getLogger(HttpProbes.class);
@@ -47,19 +47,19 @@ public final class HttpProbes implements Probe.Sender {
     private static final int MAX_RESPONSE_BYTES = 16 << 10;
 
     private final EdgeCore edge;
-    private final Supplier<String> token;
+    private final Supplier<SharedSecret> secret;
     private final Predicate<KeyFingerprint> isKeyOfMember;
 
     /**
      * Creates a sender.
      *
-     * @param token returns the cluster's current admin token
+     * @param secret returns the cluster's current secret, which signs the probes
      * @param isKeyOfMember tests whether any current member has announced a key
      */
     public HttpProbes(
-            EdgeCore edge, Supplier<String> token, Predicate<KeyFingerprint> isKeyOfMember) {
+            EdgeCore edge, Supplier<SharedSecret> secret, Predicate<KeyFingerprint> isKeyOfMember) {
         this.edge = edge;
-        this.token = token;
+        this.secret = secret;
         this.isKeyOfMember = isKeyOfMember;
     }
 
@@ -74,13 +74,12 @@ public final class HttpProbes implements Probe.Sender {
                     Thread.ofVirtual()
                             .name("probe")
                             .start(() -> callback.accept(overTcp(address, probe)));
-            case QUIC -> {
-                Fields fields = Fields.of("Authorization", "Bearer " + token.get());
-                edge.askPeer(
-                        address,
-                        new RequestHead("GET", "https", HOST, probe.target(), fields),
-                        new QuicResponse(callback));
-            }
+            case QUIC ->
+                    edge.askPeer(
+                            address,
+                            new RequestHead(
+                                    "GET", "https", HOST, probe.target(secret.get()), Fields.EMPTY),
+                            new QuicResponse(callback));
         }
     }
 
@@ -99,8 +98,8 @@ public final class HttpProbes implements Probe.Sender {
             socket.connect(new InetSocketAddress(address.host(), address.port()));
             Socket secure = tls.createSocket(socket, address.host(), address.port(), true);
             String request =
-                    "GET %s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nConnection: close\r\n\r\n"
-                            .formatted(probe.target(), HOST, token.get());
+                    "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n"
+                            .formatted(probe.target(secret.get()), HOST);
             secure.getOutputStream().write(request.getBytes(UTF_8));
             String response =
                     new String(secure.getInputStream().readNBytes(MAX_RESPONSE_BYTES), UTF_8);

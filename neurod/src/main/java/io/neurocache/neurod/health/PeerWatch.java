@@ -259,8 +259,10 @@ final class PeerWatch {
                     peer.address,
                     new Probe(
                             raft.status().clusterId(),
+                            raft.vitals().recovery().term(),
                             peer.member,
-                            raft.fences().indexOf(peer.member)),
+                            raft.fences().indexOf(peer.member),
+                            raft.fences().indexWithoutLease(peer.member)),
                     callback);
         }
     }

@@ -1,10 +1,15 @@
 package io.neurocache.neurod.health;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
+import io.neurocache.raft.auth.SharedSecret;
+import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
@@ -12,33 +17,65 @@ import java.util.function.Consumer;
  * the Raft event loop, so they also reach a node whose Raft server has stalled.
  *
  * @param cluster the ID of the sender's cluster
+ * @param recoveryTerm the term of the latest recovery that the sender knows of, or 0
  * @param member the node that the sender expects at the address
  * @param fenceIndex the log index at which that node was fenced, or 0 if it is not fenced
+ * @param noLeaseIndex a log index at which that node had no right to serve, or 0 if it has that
+ *     right
  */
-public record Probe(long cluster, int member, long fenceIndex) {
-    /** The path on the edge's port. It requires the cluster's admin token. */
+public record Probe(
+        long cluster, long recoveryTerm, int member, long fenceIndex, long noLeaseIndex) {
+    /** The path on the edge's port. */
     public static final String PATH = "/health/probe";
 
-    /** Reads a probe from the query of its request. */
-    public static Probe of(Query query) throws RequestException {
+    /**
+     * Reads a probe from the query of its request.
+     *
+     * @throws RequestException with status 400 if it is malformed, or 403 if none of the secrets
+     *     has signed it
+     */
+    public static Probe of(Query query, SharedSecret secret) throws RequestException {
         if (!query.text("cluster").matches("[0-9a-f]{16}")) {
             throw new RequestException("cluster must have 16 hexadecimal digits.");
         }
-        return new Probe(
-                HexFormat.fromHexDigitsToLong(query.text("cluster")),
-                query.count("member", 0, Integer.MAX_VALUE),
-                query.number("fence", 0));
+        Probe probe =
+                new Probe(
+                        HexFormat.fromHexDigitsToLong(query.text("cluster")),
+                        query.number("recovery", 0),
+                        query.count("member", 0, Integer.MAX_VALUE),
+                        query.number("fence", 0),
+                        query.number("no-lease", 0));
+        byte[] sent = query.text("signature").getBytes(UTF_8);
+        if (probe.signatures(secret).stream()
+                .noneMatch(each -> MessageDigest.isEqual(each.getBytes(UTF_8), sent))) {
+            throw new RequestException(
+                    403, "The probe is not signed with the secret of this cluster.");
+        }
+        return probe;
     }
 
-    /** Returns the path and query of the request. */
-    String target() {
-        return PATH
-                + "?cluster="
-                + HexFormat.of().toHexDigits(cluster)
-                + "&member="
-                + member
-                + "&fence="
-                + fenceIndex;
+    /**
+     * Returns the path and query of the request. The signature is valid for this probe only,
+     * because the receiver may be a removed node that is no longer trusted.
+     */
+    String target(SharedSecret secret) {
+        return PATH + "?" + query() + "&signature=" + signatures(secret).getFirst();
+    }
+
+    private String query() {
+        return String.format(
+                Locale.ROOT,
+                "cluster=%016x&recovery=%d&member=%d&fence=%d&no-lease=%d",
+                cluster,
+                recoveryTerm,
+                member,
+                fenceIndex,
+                noLeaseIndex);
+    }
+
+    /** A key that HKDF derives for a label is an HMAC of that label. */
+    private List<String> signatures(SharedSecret secret) {
+        return secret.keys("probe " + query()).stream().map(HexFormat.of()::formatHex).toList();
     }
 
     /** The ways to reach an edge. Visitors use both, but peers fetch objects only over QUIC. */

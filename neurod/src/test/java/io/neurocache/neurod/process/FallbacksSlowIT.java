@@ -40,8 +40,8 @@ class FallbacksSlowIT {
             assertThat(
                             node.get("/health/probe?cluster=0000000000000001&member=1&fence=99")
                                     .statusCode())
-                    .as("a probe without the token")
-                    .isEqualTo(401);
+                    .as("a probe without a signature")
+                    .isEqualTo(403);
             client.put(ModelNames.ACTIVE_KEY, ByteString.utf8("not a model"));
             node.awaitText("/metrics.json", "models-failed");
             node.awaitText("/metrics.json", "keeps its event archive only in memory");

@@ -2,7 +2,9 @@ package io.neurocache.neurod.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.sim.QuietLogs;
 import io.neurocache.cluster.sim.ServerLife;
 import io.neurocache.cluster.sim.SimHost;
@@ -14,6 +16,7 @@ import io.neurocache.testing.Seeds;
 import io.neurocache.testing.TestSize;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -210,8 +213,9 @@ class HealthSimulationTest {
     void aProbeForAnotherNodeOrClusterFencesNobody() {
         try (WatchedNodes cluster = start(1)) {
             long id = cluster.edge(1).server().status().clusterId();
-            assertThat(cluster.health(1).answer(new Probe(id, 2, 999)).addressee()).isFalse();
-            assertThat(cluster.health(1).answer(new Probe(id + 1, 1, 999)).addressee()).isFalse();
+            assertThat(cluster.health(1).answer(new Probe(id, 0, 2, 999, 0)).addressee()).isFalse();
+            assertThat(cluster.health(1).answer(new Probe(id + 1, 0, 1, 999, 0)).addressee())
+                    .isFalse();
             assertThat(cluster.edge(1).isLeased()).isTrue();
         }
     }
@@ -235,6 +239,124 @@ class HealthSimulationTest {
                     () -> cluster.health(follower).raftState().equals("ok"));
             assertThat(cluster.edge(follower).isLeased()).isTrue();
             assertThat(cluster.health(follower).isCatchingUp()).isFalse();
+        }
+    }
+
+    @Test
+    void aFenceThatARecoveryHasLostEndsWithTheNextLease() {
+        try (WatchedNodes cluster = start(1)) {
+            int survivor = neighbor(cluster.servers.leader());
+            List<Integer> lost = WatchedNodes.IDS.stream().filter(id -> id != survivor).toList();
+            cluster.servers.network().blockRaftPort(survivor);
+            // Each fence is an entry, so the log of the others gets far ahead.
+            for (int i = 0; i < 20; i++) {
+                assertThat(cluster.fence(survivor, true)).isInstanceOf(Reply.Written.class);
+            }
+            lost.forEach(id -> cluster.servers.host(id).losePower());
+            cluster.servers.network().heal();
+            cluster.servers.runFor(9);
+            assertThat(cluster.edge(survivor).mayServe()).isFalse();
+
+            assertThat(
+                            cluster.servers.ask(
+                                    survivor, new ServerRequest.Recover(1, lost, List.of(), false)))
+                    .isEqualTo(new Reply.Done());
+            cluster.servers.await(
+                    "the survivor stays fenced", 10, cluster.edge(survivor)::isLeased);
+
+            long id = cluster.edge(survivor).server().status().clusterId();
+            assertThat(
+                            cluster.health(survivor)
+                                    .answer(new Probe(id, 0, survivor, 999, 0))
+                                    .addressee())
+                    .isTrue();
+            assertThat(cluster.edge(survivor).isLeased())
+                    .as("after the probe of an old member")
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void aNodeThatWasFencedWhileSwitchedOffRaisesNoAlarmAboutIt() {
+        try (WatchedNodes cluster = start(1)) {
+            int victim = neighbor(cluster.servers.leader());
+            cluster.servers.host(victim).losePower();
+            assertThat(cluster.fence(victim, false)).isInstanceOf(Reply.Written.class);
+            cluster.servers.network().blockRaftPort(victim);
+            cluster.servers.host(victim).heal();
+            cluster.servers.runFor(10);
+
+            assertThat(cluster.edge(victim).mayServe()).isFalse();
+            assertThat(cluster.problems(victim))
+                    .extracting(Problem::kind)
+                    .contains("no-leader")
+                    .doesNotContain("fenced");
+        }
+    }
+
+    @Test
+    void aNodeThatMissedItsFenceLearnsOfItAfterTheOthersHaveRestarted() {
+        try (WatchedNodes cluster = start(1)) {
+            int victim = neighbor(cluster.servers.leader());
+            cluster.servers.network().blockRaftPort(victim);
+            cluster.firewalls.put(victim, Set.of(Probe.Transport.values()));
+            assertThat(cluster.fence(victim, false)).isInstanceOf(Reply.Written.class);
+            cluster.servers.runFor(2);
+            for (int other : List.of(neighbor(victim), neighbor(neighbor(victim)))) {
+                assertThat(cluster.servers.ask(other, new ServerRequest.Snapshot(1)))
+                        .isInstanceOf(Reply.Written.class);
+                cluster.servers.host(other).restartGracefully();
+                cluster.servers.runFor(4);
+                cluster.servers.host(other).heal();
+                cluster.servers.runFor(4);
+            }
+            assertThat(cluster.edge(victim).mayServe()).isTrue();
+
+            cluster.firewalls.clear();
+            cluster.servers.await(
+                    "the node keeps serving", 10, () -> !cluster.edge(victim).mayServe());
+        }
+    }
+
+    @Test
+    void aRemovedNodeIsNotFencedWhileItRespondsAndLearnsOfALaterFence() {
+        try (WatchedNodes cluster = start(1)) {
+            int leader = cluster.servers.leader();
+            int victim = neighbor(leader);
+            cluster.servers.network().blockRaftPort(victim);
+            assertThat(cluster.servers.ask(leader, new MemberRequest.RemoveMember(1, victim)))
+                    .isEqualTo(new Reply.Done());
+            cluster.servers.runFor(3);
+            assertThat(cluster.fence(victim, false).toString()).contains("still responds");
+
+            cluster.firewalls.put(victim, Set.of(Probe.Transport.values()));
+            assertThat(cluster.fence(victim, false)).isInstanceOf(Reply.Written.class);
+            assertThat(cluster.edge(victim).mayServe()).isTrue();
+            cluster.firewalls.clear();
+            cluster.servers.await(
+                    "the node keeps serving", 6, () -> !cluster.edge(victim).mayServe());
+        }
+    }
+
+    @Test
+    void aNodeThatOnlyTheLeaderCannotReachIsNotFenced() {
+        try (WatchedNodes cluster = start(1)) {
+            int leader = cluster.servers.leader();
+            int victim = neighbor(leader);
+            cluster.servers.network().cut(victim, leader, true);
+            cluster.servers.runFor(3);
+            assertThat(cluster.fence(victim, false).toString()).contains("still responds");
+        }
+    }
+
+    @Test
+    void aNodeThatHasReturnedItsLeaseDoesNotCountAsFenced() {
+        try (WatchedNodes cluster = start(1)) {
+            int victim = neighbor(cluster.servers.leader());
+            var returned = cluster.edge(victim).server().returnLease();
+            cluster.servers.await("the lease is not returned", 5, returned::isDone);
+            cluster.servers.runFor(10);
+            assertThat(cluster.problems()).extracting(Problem::kind).doesNotContain("fenced");
         }
     }
 }

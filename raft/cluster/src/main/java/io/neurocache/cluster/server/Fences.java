@@ -3,10 +3,10 @@ package io.neurocache.cluster.server;
 import io.neurocache.cluster.protocol.LeaseHolder;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.server.Driver;
 import io.neurocache.raft.wire.ErrorCode;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,9 +37,12 @@ public final class Fences {
         void probe(int member, Consumer<Boolean> responds);
     }
 
+    /** The members that may hold a lease as of a log index. */
+    private record Holders(long index, Set<Integer> members) {}
+
     private final Driver driver;
     private final Map<Integer, Long> indexes = new ConcurrentHashMap<>();
-    private volatile Set<Integer> holders = Set.of();
+    private volatile Holders holders = new Holders(0, Set.of());
     private volatile @Nullable Prober prober;
 
     Fences(Driver driver) {
@@ -64,7 +67,17 @@ public final class Fences {
      * despite a fence.
      */
     public boolean mayBeServing(int member) {
-        return holders.contains(member) || indexes.containsKey(member);
+        return holders.members().contains(member) || indexes.containsKey(member);
+    }
+
+    /**
+     * Returns a log index at which a node had no right to serve, or 0 if it has that right. Unlike
+     * {@link #indexOf}, this survives a restart, but it does not tell a fence from a lease that was
+     * returned or has run out.
+     */
+    public long indexWithoutLease(int member) {
+        Holders known = holders;
+        return known.members().contains(member) ? 0 : known.index();
     }
 
     void serve(LeaseRequest.Fence fence, PendingRequest request) {
@@ -101,9 +114,13 @@ public final class Fences {
         }
     }
 
-    void holdersChanged(List<LeaseHolder> all) {
-        holders = all.stream().map(LeaseHolder::member).collect(Collectors.toUnmodifiableSet());
-        indexes.keySet().removeAll(holders);
+    void holdersChanged(KvStateMachine kv) {
+        Set<Integer> members =
+                kv.edges().holders().stream()
+                        .map(LeaseHolder::member)
+                        .collect(Collectors.toUnmodifiableSet());
+        holders = new Holders(kv.appliedIndex(), members);
+        indexes.keySet().removeAll(members);
     }
 
     private void probe(int member, Consumer<Boolean> onLoop) {

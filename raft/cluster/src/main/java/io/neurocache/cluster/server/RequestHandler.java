@@ -94,7 +94,7 @@ final class RequestHandler implements RaftListener {
             cache.opened(driver.directoryId(), driver.node().lastIndex());
         }
         caches.setStateMachine(state.kv(), driver.nanoTime());
-        fences.holdersChanged(state.kv().edges().holders());
+        fences.holdersChanged(state.kv());
     }
 
     KvStateMachine kv() {
@@ -376,7 +376,7 @@ final class RequestHandler implements RaftListener {
             case EdgeRequest.Supersede upload -> purged(entry, upload.purge(), result, own);
             case LeaseRequest _ -> {
                 caches.holdersChanged(kv(), driver.nanoTime());
-                fences.holdersChanged(kv().edges().holders());
+                fences.holdersChanged(kv());
                 status.refresh(); // A lease may let the node start before the next tick.
             }
             case EdgeRequest.Prefetch prefetch -> caches.prefetch(prefetch);
@@ -404,7 +404,7 @@ final class RequestHandler implements RaftListener {
     @Override
     public void restored() {
         caches.setStateMachine(kv(), driver.nanoTime());
-        fences.holdersChanged(kv().edges().holders());
+        fences.holdersChanged(kv());
         listener.membersChanged(status.members());
     }
 
@@ -450,7 +450,7 @@ final class RequestHandler implements RaftListener {
 
     @Override
     public void membersChanged() {
-        vitals.membersChanged(driver.node().configuration().all());
+        vitals.membersChanged(driver.node().configuration());
         listener.membersChanged(status.members());
         caches.edgesChanged(kv());
     }

@@ -2,10 +2,11 @@ package io.neurocache.cluster.server;
 
 import io.neurocache.base.Heartbeat;
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.raft.Configuration;
+import io.neurocache.raft.Recovery;
 import io.neurocache.raft.wire.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,6 +36,7 @@ public final class Vitals {
     private final Set<Write> writes = Collections.synchronizedSet(new LinkedHashSet<>());
 
     private volatile List<Integer> members = List.of();
+    private volatile Recovery recovery = Recovery.NONE;
 
     Vitals(Heartbeat files) {
         this.files = files;
@@ -69,6 +71,11 @@ public final class Vitals {
     /** Returns the IDs of all members of the cluster, as far as this server knows. */
     public List<Integer> members() {
         return members;
+    }
+
+    /** Returns the latest recovery from a lost majority that this server knows of. */
+    public Recovery recovery() {
+        return recovery;
     }
 
     /**
@@ -124,9 +131,10 @@ public final class Vitals {
         }
     }
 
-    void membersChanged(Collection<Integer> all) {
-        members = List.copyOf(all);
-        messages.keySet().retainAll(all);
+    void membersChanged(Configuration configuration) {
+        members = List.copyOf(configuration.all());
+        recovery = configuration.recovery();
+        messages.keySet().retainAll(members);
     }
 
     void received(int from) {

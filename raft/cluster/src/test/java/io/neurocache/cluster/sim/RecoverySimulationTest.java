@@ -6,7 +6,6 @@ import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.server.ClusterServer;
@@ -548,7 +547,7 @@ class RecoverySimulationTest {
         Reply ask(int first, Request request) {
             int server = first;
             for (int tries = 0; tries < 20; tries++) {
-                Reply reply = exchange(server, request);
+                Reply reply = life.ask(server, request);
                 if (reply instanceof Reply.NotLeader redirect) {
                     server = Network.id(redirect.leader());
                 } else if (reply.hasCode(ErrorCode.OVERLOADED)
@@ -559,31 +558,6 @@ class RecoverySimulationTest {
                 }
             }
             throw new AssertionError("no server accepts " + request + life.describe());
-        }
-
-        private Reply exchange(int server, Request request) {
-            List<Reply> replies = new ArrayList<>();
-            ClientSocket socket =
-                    new ClientSocket(
-                            life.network(),
-                            server,
-                            new ClientSocket.Listener() {
-                                @Override
-                                public void replied(ReplyFrame frame) {
-                                    replies.add(frame.reply());
-                                }
-
-                                @Override
-                                public void lost() {
-                                    replies.add(
-                                            new Reply.Failed(
-                                                    ErrorCode.TIMEOUT, "the connection was lost"));
-                                }
-                            });
-            socket.send(request);
-            life.await("no reply to " + request, 20, () -> !replies.isEmpty());
-            socket.close();
-            return replies.getFirst();
         }
     }
 }

@@ -1,6 +1,8 @@
 package io.neurocache.cluster.sim;
 
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.ReplyFrame;
+import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.server.SimulatedServer;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Leader;
@@ -10,6 +12,7 @@ import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.raft.sim.check.History;
 import io.neurocache.raft.sim.check.LinearizabilityChecker;
 import io.neurocache.raft.sim.check.Violation;
+import io.neurocache.raft.wire.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -376,6 +379,32 @@ public final class ServerLife implements AutoCloseable {
 
     MessageFaults messageFaults() {
         return messageFaults;
+    }
+
+    /** Sends a request to one server as a client, and runs until it has replied. */
+    public Reply ask(int server, Request request) {
+        List<Reply> replies = new ArrayList<>();
+        ClientSocket socket =
+                new ClientSocket(
+                        network(),
+                        server,
+                        new ClientSocket.Listener() {
+                            @Override
+                            public void replied(ReplyFrame frame) {
+                                replies.add(frame.reply());
+                            }
+
+                            @Override
+                            public void lost() {
+                                replies.add(
+                                        new Reply.Failed(
+                                                ErrorCode.TIMEOUT, "the connection was lost"));
+                            }
+                        });
+        socket.send(request);
+        await("no reply to " + request, 20, () -> !replies.isEmpty());
+        socket.close();
+        return replies.getFirst();
     }
 
     public Edges edges() {
