@@ -158,8 +158,9 @@ public final class ClusterHealth {
 
     private synchronized void obeyFence(Probe probe) {
         followRecovery();
-        // A member that a recovery has left behind no longer speaks for the cluster.
-        if (probe.recoveryTerm() >= recovery.term()) {
+        // The sender's log must contain this node's latest recovery. Otherwise the sender was left
+        // behind or recovered separately, and its indexes mean nothing here.
+        if (probe.recoveryTerm() == recovery.term() || probe.forkTerm() >= recovery.term()) {
             cluster.fence(probe.fenceIndex());
             // The sender may have restarted and forgotten the fence. But only a fence
             // takes the right to serve from a node that still uses it.

@@ -6,6 +6,7 @@ import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.upstream.PeerSet;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.health.Probe.Transport;
+import io.neurocache.raft.Recovery;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -254,12 +255,14 @@ final class PeerWatch {
         if (peer.address == null) {
             callback.accept(new Probe.Silence("its address is not known"));
         } else {
+            Recovery recovery = raft.vitals().recovery();
             sender.send(
                     transport,
                     peer.address,
                     new Probe(
                             raft.status().clusterId(),
-                            raft.vitals().recovery().term(),
+                            recovery.term(),
+                            recovery.forkTerm(),
                             peer.member,
                             raft.fences().indexOf(peer.member),
                             raft.fences().indexWithoutLease(peer.member)),

@@ -18,13 +18,19 @@ import java.util.function.Consumer;
  *
  * @param cluster the ID of the sender's cluster
  * @param recoveryTerm the term of the latest recovery that the sender knows of, or 0
+ * @param forkTerm the term of the last entry that this recovery took over, or 0
  * @param member the node that the sender expects at the address
  * @param fenceIndex the log index at which that node was fenced, or 0 if it is not fenced
  * @param noLeaseIndex a log index at which that node had no right to serve, or 0 if it has that
  *     right
  */
 public record Probe(
-        long cluster, long recoveryTerm, int member, long fenceIndex, long noLeaseIndex) {
+        long cluster,
+        long recoveryTerm,
+        long forkTerm,
+        int member,
+        long fenceIndex,
+        long noLeaseIndex) {
     /** The path on the edge's port. */
     public static final String PATH = "/health/probe";
 
@@ -42,6 +48,7 @@ public record Probe(
                 new Probe(
                         HexFormat.fromHexDigitsToLong(query.text("cluster")),
                         query.number("recovery", 0),
+                        query.number("fork", 0),
                         query.count("member", 0, Integer.MAX_VALUE),
                         query.number("fence", 0),
                         query.number("no-lease", 0));
@@ -65,9 +72,10 @@ public record Probe(
     private String query() {
         return String.format(
                 Locale.ROOT,
-                "cluster=%016x&recovery=%d&member=%d&fence=%d&no-lease=%d",
+                "cluster=%016x&recovery=%d&fork=%d&member=%d&fence=%d&no-lease=%d",
                 cluster,
                 recoveryTerm,
+                forkTerm,
                 member,
                 fenceIndex,
                 noLeaseIndex);

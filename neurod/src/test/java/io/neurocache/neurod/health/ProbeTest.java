@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ProbeTest {
     private static final String OLD = "o".repeat(32);
     private static final String NEW = "n".repeat(32);
-    private static final Probe PROBE = new Probe(-1, 5, 3, 70, 80);
+    private static final Probe PROBE = new Probe(-1, 5, 4, 3, 70, 80);
     private static final String TARGET = PROBE.target(SharedSecret.of(List.of(OLD)));
 
     private static Probe read(String target, String... secrets) throws RequestException {
@@ -31,6 +31,7 @@ class ProbeTest {
     @CsvSource({
         "cluster=f,cluster=e",
         "recovery=5,recovery=6",
+        "fork=4,fork=5",
         "member=3,member=2",
         "fence=70,fence=99",
         "signature,other"

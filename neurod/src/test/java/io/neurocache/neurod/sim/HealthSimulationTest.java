@@ -213,8 +213,9 @@ class HealthSimulationTest {
     void aProbeForAnotherNodeOrClusterFencesNobody() {
         try (WatchedNodes cluster = start(1)) {
             long id = cluster.edge(1).server().status().clusterId();
-            assertThat(cluster.health(1).answer(new Probe(id, 0, 2, 999, 0)).addressee()).isFalse();
-            assertThat(cluster.health(1).answer(new Probe(id + 1, 0, 1, 999, 0)).addressee())
+            assertThat(cluster.health(1).answer(new Probe(id, 0, 0, 2, 999, 0)).addressee())
+                    .isFalse();
+            assertThat(cluster.health(1).answer(new Probe(id + 1, 0, 0, 1, 999, 0)).addressee())
                     .isFalse();
             assertThat(cluster.edge(1).isLeased()).isTrue();
         }
@@ -267,12 +268,49 @@ class HealthSimulationTest {
             long id = cluster.edge(survivor).server().status().clusterId();
             assertThat(
                             cluster.health(survivor)
-                                    .answer(new Probe(id, 0, survivor, 999, 0))
+                                    .answer(new Probe(id, 0, 0, survivor, 999, 0))
                                     .addressee())
                     .isTrue();
             assertThat(cluster.edge(survivor).isLeased())
                     .as("after the probe of an old member")
                     .isTrue();
+        }
+    }
+
+    @Test
+    void clustersThatWereRecoveredSeparatelyDoNotFenceEachOther() {
+        try (WatchedNodes cluster = start(1)) {
+            for (int other : List.of(2, 3)) {
+                cluster.servers.network().cut(1, other, true);
+                cluster.servers.network().cut(other, 1, true);
+            }
+            cluster.servers.runFor(4);
+            // These entries put the log of n2 far ahead.
+            for (int i = 0; i < 20; i++) {
+                assertThat(cluster.fence(1, true)).isInstanceOf(Reply.Written.class);
+            }
+            cluster.servers.host(3).losePower();
+            cluster.servers.runFor(9);
+            for (int id : List.of(1, 2)) {
+                List<Integer> others =
+                        WatchedNodes.IDS.stream().filter(other -> other != id).toList();
+                assertThat(
+                                cluster.servers.ask(
+                                        id, new ServerRequest.Recover(1, others, List.of(), false)))
+                        .isEqualTo(new Reply.Done());
+            }
+            cluster.servers.runFor(3);
+
+            cluster.servers.network().heal();
+            cluster.servers.runFor(8);
+
+            for (int id : List.of(1, 2)) {
+                assertThat(cluster.problems(id))
+                        .extracting(Problem::kind)
+                        .contains("split-cluster")
+                        .doesNotContain("fenced");
+                assertThat(cluster.edge(id).isLeased()).isTrue();
+            }
         }
     }
 
