@@ -23,6 +23,7 @@ import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ByteSink;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,8 +93,10 @@ class CatalogReporterTest {
         }
     }
 
+    @TempDir Path folder;
+
     @BeforeEach
-    void start(@TempDir Path folder) throws IOException {
+    void start() throws IOException {
         edge =
                 VirtualEdge.start(
                         folder,
@@ -210,11 +213,10 @@ class CatalogReporterTest {
         upload("a");
         edge.pass(SECOND);
         assertEquals(1, entries());
-        edge.holdWorkers("edge-disk");
-        while (edge.edge().diskFailures().isEmpty()) {
-            edge.edge().checkDisks();
-        }
-        edge.releaseWorkers();
+        Files.delete(folder.resolve("slab"));
+        edge.edge().checkDisks();
+        edge.settle();
+        assertThat(edge.edge().diskFailures()).hasSize(1);
         edge.pass(SECOND);
         assertEquals(0, entries());
         assertThat(edge.edge().counters().uploadsLost.sum()).isOne();

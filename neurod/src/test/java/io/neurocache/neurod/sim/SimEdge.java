@@ -1,5 +1,7 @@
 package io.neurocache.neurod.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.cluster.sim.SimHost;
@@ -33,6 +35,8 @@ import io.neurocache.neurod.health.SimulatedWatchdog;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -236,6 +240,19 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         return new SimulatedWatchdog(
                 new ClusterHealth(server, cluster, membership, probes, this, true),
                 worker("watchdog"));
+    }
+
+    /** Hides the file of the slab until the edge has given its disk up. */
+    void failDisk() {
+        Path hidden = disk.file().resolveSibling("hidden");
+        NodeLife.unchecked(() -> Files.move(disk.file(), hidden));
+        core.checkDisks();
+        long endNanos = world.nowNanos() + 10 * World.SECOND;
+        while (core.diskFailures().isEmpty() && world.nowNanos() < endNanos) {
+            world.step();
+        }
+        assertThat(core.diskFailures()).hasSize(1);
+        NodeLife.unchecked(() -> Files.move(hidden, disk.file()));
     }
 
     EdgeCore core() {

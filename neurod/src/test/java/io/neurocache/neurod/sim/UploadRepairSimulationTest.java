@@ -176,11 +176,7 @@ class UploadRepairSimulationTest {
                 seeds,
                 1,
                 () -> {
-                    EdgeCore broken = Objects.requireNonNull(nodes.edge(3)).core();
-                    // No time passes between these checks, so the disk seems to hang.
-                    while (broken.diskFailures().isEmpty()) {
-                        broken.checkDisks();
-                    }
+                    Objects.requireNonNull(nodes.edge(3)).failDisk();
                     awaitTwoCopies(90);
                 });
     }
