@@ -6,7 +6,8 @@ import io.neurocache.raft.server.Lineage;
 final class RecoveryFindings {
     private static final String REJOIN =
             "To use it again, run neuroctl join --force there with a new invitation. With a"
-                    + " nodes.yaml, empty its data directory and use neuroctl cluster add.";
+                + " nodes.yaml, empty its data directory and use neuroctl cluster add. With --join,"
+                + " empty its data directory and start it again.";
 
     /** The only finding about the cluster on a node that a recovery has left behind. */
     static final Finding LEFT_BEHIND =

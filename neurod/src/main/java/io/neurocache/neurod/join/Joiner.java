@@ -177,7 +177,9 @@ public final class Joiner implements AutoCloseable {
         heartbeat.beat();
         try {
             if (raft.status().role().equals(NodeStatus.LEFT_BEHIND)) {
-                return startOver();
+                // It may have writes that the survivors lack, so only an operator may delete its
+                // data.
+                return false;
             }
             try {
                 if (isWaiting()) {
