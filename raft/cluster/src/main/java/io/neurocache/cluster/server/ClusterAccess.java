@@ -50,7 +50,8 @@ public interface ClusterAccess {
     /**
      * Reads a key from this server's store, which may be slightly out of date.
      *
-     * @param callback runs once; gets nothing if the server is not running
+     * @param callback runs once; gets nothing if the server is not running or its event loop is
+     *     stuck
      */
     void readValue(ByteString key, Consumer<Optional<Content>> callback);
 

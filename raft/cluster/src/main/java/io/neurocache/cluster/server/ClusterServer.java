@@ -230,7 +230,11 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
 
     @Override
     public void readValue(ByteString key, Consumer<Optional<Content>> callback) {
-        query(kv -> Optional.of(kv.content(key)), Optional.empty(), callback);
+        if (vitals.isLoopStalled()) {
+            callback.accept(Optional.empty());
+        } else {
+            query(kv -> Optional.of(kv.content(key)), Optional.empty(), callback);
+        }
     }
 
     /** The callback gets the fallback if the server is not running, or if the query fails. */
