@@ -1,12 +1,10 @@
 package io.neurocache.edge;
 
 import io.netty.channel.ReflectiveChannelFactory;
-import io.netty.handler.codec.quic.Quic;
 import io.neurocache.base.Check;
 import io.neurocache.base.Heartbeat;
 import io.neurocache.base.OpenFiles;
 import io.neurocache.edge.address.OriginAddress;
-import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.client.PeerOptions;
@@ -291,12 +289,6 @@ public final class Edge extends EdgeCore {
     /** Asks the event loops for a sign of life; see {@link IoThreads#ping}. */
     public void pingLoops() {
         sockets.threads().ping();
-    }
-
-    /** Returns why the native library for QUIC cannot be loaded, or "" if it can. */
-    public static String quicFailure() {
-        Throwable cause = Quic.unavailabilityCause();
-        return cause == null ? "" : OriginFailure.reason(cause);
     }
 
     public PoolCounters originCounters() {

@@ -16,6 +16,7 @@ import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.RequestRecord;
+import io.neurocache.edge.server.HttpServer;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.edge.upstream.PeerSet;
@@ -294,7 +295,7 @@ final class Node implements AutoCloseable {
                 Fallback.whileGrowing(
                         edge.counters().diskWritesLate::sum,
                         "writes to the cache take several seconds"));
-        monitor.watch(Fallback.NO_QUIC, Edge::quicFailure);
+        monitor.watch(Fallback.NO_QUIC, HttpServer::quicFailure);
         monitor.watch(Fallback.NO_BROTLI, edge::brotliFailure);
         monitor.watch(Fallback.NO_MODELS, models::problem);
         monitor.watch(

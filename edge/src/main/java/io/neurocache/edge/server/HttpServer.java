@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -146,6 +147,11 @@ public final class HttpServer implements AutoCloseable {
                     Quic.unavailabilityCause());
         }
         return Quic.isAvailable();
+    }
+
+    /** Returns why the native library for QUIC cannot be loaded, or "" if it can. */
+    public static String quicFailure() {
+        return Objects.toString(Quic.unavailabilityCause(), "");
     }
 
     private Channel bindTcp() throws IOException {
