@@ -119,7 +119,7 @@ public final class CacheInspector {
     /**
      * Passes the key of each upload that is stored or removed from now on, on any thread.
      *
-     * @param losses gets the key first if the upload was still valid when it was removed
+     * @param losses is called before the listener if an upload was removed while it was still valid
      */
     public void watchUploads(Consumer<String> listener, Consumer<String> losses) {
         KeyListener uploads =

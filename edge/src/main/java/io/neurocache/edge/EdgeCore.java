@@ -393,7 +393,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         upstreams.replacePeers(peerSet);
     }
 
-    /** Repairs use the event loops, so they have to stop before those do. */
+    /** Repairs use the event loops, so they must stop before the loops shut down. */
     void stopRepairs() {
         repair.close();
     }

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * during an idle period takes 20 to 60 ms and releases the memory. It runs only if the committed
  * size is much larger than the live data of the last idle period. What was live after a collection
  * during a burst says little: requests in progress held most of it. A node that is never idle
- * collects too: at once for a lot of garbage, and at most every five minutes for a little, which
- * would otherwise look like a leak for hours.
+ * collects too: immediately if there is a lot of garbage, and otherwise at most every five minutes.
+ * Without that, slowly accumulating garbage would look like a leak for hours.
  *
  * <p>Confined to one thread.
  */

@@ -521,8 +521,9 @@ public final class Slab implements AutoCloseable {
     }
 
     /**
-     * Returns whether the volume of a key would still {@linkplain #isSpared spare} its objects
-     * after keeping one more with a body of this length.
+     * Returns whether the volume of a key has room for one more object that is {@linkplain
+     * #isSpared spared} from eviction, given the length of its body in bytes. Such objects may fill
+     * half of a volume.
      */
     public boolean canSpare(byte[] key, long bodyBytes) {
         return bodyBytes <= maxBodyBytes && volumeFor(key).store.canSpare(bodyBytes + maxHeadBytes);

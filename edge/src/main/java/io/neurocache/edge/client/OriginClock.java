@@ -11,7 +11,7 @@ public final class OriginClock {
     /** A smaller difference between the two clocks is not reported. */
     public static final Duration TOLERANCE = Duration.ofSeconds(30);
 
-    /** A single page may carry a Date that the application has stored with it. */
+    /** One wrong Date proves nothing, because an application may have cached it with a page. */
     private static final int MIN_RESPONSES = 3;
 
     private final AtomicInteger wrongInARow = new AtomicInteger();

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * has an entry for the hash of each soft-purged key, tag and prefix. A lookup takes time in
  * proportion to the key, whatever the number of entries.
  *
- * <p>An entry is dropped only after a sweep has applied it to all stored objects, and only when
- * there are many. So a verdict holds for what is in the slab. Whatever is outside, such as a
+ * <p>An entry is dropped only after a sweep has applied it to all stored objects, and only when the
+ * table has grown large. So a verdict holds for what is in the slab. Whatever is outside, such as a
  * response in transit, must not be older than {@link #droppedIndex}.
  *
  * <p>Purges are applied in log order. Safe from any thread; lookups take no lock.

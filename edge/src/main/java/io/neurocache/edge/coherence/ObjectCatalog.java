@@ -64,7 +64,7 @@ public interface ObjectCatalog {
             long putIndex,
             long version) {
 
-        /** Returns whether it is an upload that has holders. */
+        /** Returns whether the object is an upload that at least one member holds. */
         public boolean isUpload() {
             return putIndex > 0 && !holders.isEmpty();
         }

@@ -8,7 +8,8 @@ import java.util.List;
  *
  * <p>Its readings are stored with the responses, so it belongs to the slab and continues across
  * restarts. A new slab starts at the time of the wall clock. After that, the host's uptime measures
- * how long no process was running. Only a reboot leaves nothing but the wall clock to go by.
+ * how long no process was running. The wall clock is used for this only after a reboot, or on a
+ * host without a boot ID.
  *
  * <p>A reading means nothing to other nodes, which get ages instead. Any thread may read the clock;
  * one thread at a time may call {@link #update}.

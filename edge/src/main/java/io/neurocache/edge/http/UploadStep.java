@@ -25,7 +25,10 @@ public record UploadStep(Kind kind, long version, long index) {
         READ_STAGED,
         /** Publish it: its entry is confirmed. */
         PUBLISH,
-        /** Drop it: its entry was rejected. No upload has version 0, so that serves as a ping. */
+        /**
+         * Drop it: its entry was rejected. No upload has version 0, so a request to drop that
+         * version serves as a ping.
+         */
         DROP
     }
 

@@ -66,7 +66,10 @@ final class Http2Connection extends Http2ConnectionHandler {
 
     private boolean isDraining;
 
-    /** Whether a PING follows the last response. Its answer shows that the client has read all. */
+    /**
+     * Whether a PING was sent after the last response. Its acknowledgement shows that the client
+     * has read everything.
+     */
     private boolean hasSentLastPing;
 
     private boolean hasSentData;

@@ -131,7 +131,8 @@ record QuicListener(ServerContext serverContext, IoThreads threads, ChannelGroup
         BiPredicate<ByteBuf, InetSocketAddress> needsNoRetry =
                 (id, address) ->
                         serverContext.memory.isQuicPlentiful() && unproven.admit(id, address);
-        // QUIC would end a paused upload in silence. Http3Connection closes idle connections.
+        // QUIC's idle timeout would close a paused upload without a 408, so it is set higher.
+        // Http3Connection closes idle connections itself.
         ServerTimeouts timeouts = serverContext.timeouts;
         Duration silence = timeouts.idle().plus(timeouts.uploadGrace());
         QuicServerCodecBuilder codec =

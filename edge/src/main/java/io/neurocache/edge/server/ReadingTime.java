@@ -5,10 +5,10 @@ import java.time.Duration;
 /**
  * Estimates until when a slow client may still be reading what a connection has sent.
  *
- * <p>A response that is complete for the server can lie in the buffers of both sides for long.
- * Closing the connection then destroys it: an HTTP/2 client's next WINDOW_UPDATE causes a TCP
- * reset, and QUIC discards what was not read. A stopping server therefore waits for the client, but
- * no longer than this estimate, because an idle client may not react at all.
+ * <p>A response that the server has finished writing can stay in the buffers of both sides for a
+ * long time. Closing the connection then destroys it: an HTTP/2 client's next WINDOW_UPDATE causes
+ * a TCP reset, and QUIC discards what was not read. A stopping server therefore waits for the
+ * client, but no longer than this estimate, because an idle client may not react at all.
  */
 final class ReadingTime {
     /** A slow client reads 32 KB a second. */
@@ -27,7 +27,10 @@ final class ReadingTime {
         uncountedBytes += bytes;
     }
 
-    /** Returns whether the time is over. Call it regularly: bytes count from the next call. */
+    /**
+     * Returns whether a slow client should have read everything by now. Call it regularly, because
+     * the reading time for new bytes starts only at the next call.
+     */
     boolean isOver(long nowNanos) {
         long leftNanos = Math.max(0, endNanos - nowNanos) + uncountedBytes * NANOS_PER_BYTE;
         uncountedBytes = 0;

@@ -40,7 +40,8 @@ final class KeyChanges {
     }
 
     /**
-     * Returns a log index at or before the start of all running fetches; the highest if none runs.
+     * Returns a log index at or before the start of all running fetches, or {@link Long#MAX_VALUE}
+     * if none is running.
      */
     long oldestStartIndex() {
         return counts.values().stream()

@@ -250,8 +250,8 @@ public final class Variants {
     }
 
     /**
-     * Publishes a copy of a peer's upload under the same condition, as an object that is evicted
-     * last. Blocks, and returns whether it was published.
+     * Publishes a copy of a peer's upload if the purge guard allows it. Like any upload, the copy
+     * is evicted last. Blocks, and returns whether it was published.
      */
     public boolean publishUpload(
             SlabWriter writer, byte[] meta, String cacheKey, PurgeGuard purgeGuard) {

@@ -91,10 +91,15 @@ public final class CatalogReporter {
     /** The keys to report, with their hits. */
     private final SequencedMap<String, Integer> due = new LinkedHashMap<>();
 
-    /** The due keys whose upload is gone although it was valid. Guarded by this. */
+    /**
+     * The keys in {@link #due} whose upload was removed while it was still valid. Guarded by this.
+     */
     private final Set<String> lostCopies = new HashSet<>();
 
-    /** Such keys from the last report, and its index. They are looked up once that is applied. */
+    /**
+     * The lost copies in the last report. They are looked up in the catalog once the log has been
+     * applied up to {@link #reportedIndex}.
+     */
     private List<String> reportedLosses = List.of();
 
     private long reportedIndex;
@@ -287,7 +292,7 @@ public final class CatalogReporter {
 
     /**
      * No edge reports its own departure, or a purge of everything, so the leader removes what those
-     * leave behind. It waits with an upload, whose holders count again if they rejoin.
+     * leave behind. It keeps an upload listed for at least a week, because its holders may rejoin.
      */
     private void reviewUnheld(CacheEntry entry) {
         String key = entry.key().text();

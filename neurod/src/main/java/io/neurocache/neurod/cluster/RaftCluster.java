@@ -113,7 +113,8 @@ public final class RaftCluster implements Cluster {
     }
 
     /**
-     * Moves the fence back to a log index if it lies beyond it. Leases before that index stay void.
+     * Lowers the log index of the fence to at most {@code index}. Leases that were granted before
+     * the resulting index stay void.
      */
     public void limitFence(long index) {
         fenceIndex.accumulateAndGet(index, Math::min);

@@ -6,9 +6,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The ways in which a node carries on with less when one of its parts fails. Visitors still get
- * their pages, so nobody would notice a fallback unless the node reported it. Each is registered
- * with {@link HealthMonitor#watch}.
+ * The ways in which a node keeps working with reduced function when one of its parts fails.
+ * Visitors still get their pages, so nobody would notice a fallback unless the node reported it.
+ * Each is registered with {@link HealthMonitor#watch}.
  */
 public enum Fallback {
     NO_SHIELD(
@@ -45,7 +45,7 @@ public enum Fallback {
     NO_EVICTION_MODEL(Kind.SAVE_FAILED, "keeps its eviction model only in memory", Hints.FILE),
     NO_ACCESS_LOG(Kind.SAVE_FAILED, "cannot write its access log", Hints.FILE);
 
-    /** An event that happened fewer checks ago still counts as recent. */
+    /** For how many checks a fallback is reported after its counter last grew. */
     private static final int RECENT_CHECKS = 20;
 
     private final Kind kind;

@@ -60,8 +60,8 @@ public final class HealthMonitor {
     private static final int PERIOD = 10;
 
     /**
-     * The kinds of problems that are logged here. The parts that run into the others log them in
-     * more detail.
+     * The kinds of problems that are logged here. Other kinds are left to the code that detects
+     * them.
      */
     private static final Set<String> LOGGED =
             Stream.of(

@@ -40,7 +40,7 @@ final class PeerWatch {
     /** In a large cluster the intervals grow instead of the load. */
     private static final int MAX_PEERS_PER_CHECK = 8;
 
-    /** How long another node's word counts that it hears a silent one. */
+    /** How long to trust another node's report that it can reach a peer that is silent here. */
     private static final int WITNESS_CHECKS = 4;
 
     /** How long a fence waits for a sign of life. It must fit into the timeout of a request. */
@@ -67,7 +67,7 @@ final class PeerWatch {
 
     /** What this node can tell about another member. */
     enum State {
-        /** Its Raft port responds, and nothing is known against its edge. */
+        /** Its Raft port responds, and its edge has no known fault. */
         WELL,
         /** Its Raft port has just fallen silent, and its edge is being probed. */
         UNKNOWN,

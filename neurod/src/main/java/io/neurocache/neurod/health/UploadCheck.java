@@ -9,7 +9,8 @@ import java.util.List;
 final class UploadCheck {
 
     /**
-     * A lost upload leaves no trace that could end the problem, so it is reported for this long.
+     * How long a loss is reported. The catalog forgets a lost upload, so this check cannot tell
+     * when it has been replaced.
      */
     private static final Duration REPORTED_FOR = Duration.ofHours(1);
 

@@ -177,8 +177,8 @@ public final class Joiner implements AutoCloseable {
         heartbeat.beat();
         try {
             if (raft.status().role().equals(NodeStatus.LEFT_BEHIND)) {
-                // It may have writes that the survivors lack, so only an operator may delete its
-                // data.
+                // This node may have writes that the survivors lack, so only an operator may
+                // delete its data.
                 return false;
             }
             try {

@@ -115,8 +115,8 @@ public final class Histories {
     }
 
     /**
-     * Returns the history of an object, or null if it is unknown. That is no use of it. The result
-     * may be a copy, so only {@link #of} is for changes.
+     * Returns the history of an object, or null if it is unknown. This does not affect the LRU
+     * order. The result may be a copy, so use {@link #of} to change a history.
      */
     public @Nullable History find(long keyHash) {
         History history = reused.get(keyHash);

@@ -68,7 +68,10 @@ public final class Warmer {
     /** About 20,000 objects with keys of usual length. */
     private static final int MAX_BYTES = 8 << 20;
 
-    /** This many objects of a single client stay for any time, and further ones for a while. */
+    /**
+     * How many objects that only one client has requested are kept regardless of their age. Any
+     * others are dropped after {@link #UNSHARED_SECONDS} without a request.
+     */
     private static final int KEPT_UNSHARED = 2_048;
 
     private static final double UNSHARED_SECONDS = 900;

@@ -31,7 +31,9 @@ public record Recovery(
     public static final Recovery NONE =
             new Recovery(0, 0, 0, Collections.emptySortedSet(), Collections.emptySortedMap());
 
-    /** This is more than the elections that a lost majority can have held, and more than any id. */
+    /**
+     * Exceeds both the number of elections that a lost majority can have held and every member id.
+     */
     private static final long SKIPPED_TERMS = 1 << 16;
 
     public Recovery {

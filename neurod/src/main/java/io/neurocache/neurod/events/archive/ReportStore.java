@@ -39,7 +39,8 @@ public final class ReportStore {
     static final int MAX_PER_KIND = 4_000;
 
     /**
-     * Of the purges within a day, only the latest are kept, so that a flood spares earlier days.
+     * Only this many purges are kept per day, so that a flood does not displace those of earlier
+     * days.
      */
     static final int MAX_PURGES_PER_DAY = 1_000;
 

@@ -59,7 +59,7 @@ final class RetentionClock {
         return Math.min(millis, wallMillis);
     }
 
-    /** Writes the time to the file if that is an hour behind. Blocks. */
+    /** Writes the time to the file if the saved time is at least an hour behind. Blocks. */
     void save() throws IOException {
         long now = millis;
         if (now - savedMillis >= SAVE_MILLIS) {

@@ -33,7 +33,7 @@ public sealed interface ServerRequest extends Request {
      *
      * @param stopped the missing members that the operator knows to be stopped; they are fenced
      * @param running the other missing members, for which purges keep waiting
-     * @param keepCaches whether to do without the purge of everything
+     * @param keepCaches whether to keep cached pages and uploads; if false, everything is purged
      */
     @JsonTypeName("recover")
     record Recover(

@@ -214,8 +214,7 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     @Override
     public void findCacheEntries(List<ByteString> keys, Consumer<List<CacheEntry>> callback) {
         // Visitors cause these lookups, so they must not pile up behind a stalled loop. Callers
-        // rely on
-        // an empty result only while they hold a lease, which cannot outlast such a long stall.
+        // rely on an empty result only while they hold a lease, and no lease outlasts such a stall.
         if (vitals.isLoopStalledFor(config.lease())) {
             callback.accept(List.of());
         } else {

@@ -276,7 +276,10 @@ final class LeaseRenewer {
                 reply -> registered(request, staleNanos, reply));
     }
 
-    /** Sends a request once the next process of this node would find what the request promises. */
+    /**
+     * Sends a request after the lease has been saved, so that the node still honors what it told
+     * the leader if it restarts.
+     */
     private void sendWhenSaved(
             LongFunction<Request> request,
             long deadlineNanos,

@@ -59,9 +59,9 @@ final class RecoveryRequests {
      * Returns whether the missing members may have replied to a purge that is not in this server's
      * log. The other survivors get that log, so the result holds for them, too.
      *
-     * <p>No such purge can have been confirmed as long as this node may serve. And a leader reports
-     * one as pending only after it has waited for this node, for which it needs its majority until
-     * an election timeout before the end.
+     * <p>No such purge can have been confirmed as long as this node may serve. A leader reports a
+     * purge as pending only after it has waited for this node. To remain the leader that long, it
+     * needs a majority until one election timeout before the wait ends.
      */
     private boolean mayLackPurges() {
         if (!survivors.isMajorityMissing()) {

@@ -103,7 +103,7 @@ public final class Survivors {
         return node.configuration().all().stream().filter(this::isReachable).toList();
     }
 
-    /** Returns the ids of all other members, in order. */
+    /** Returns the ids of the members that this server is not connected to, in ascending order. */
     public List<Integer> missing() {
         return node.configuration().all().stream().filter(id -> !isReachable(id)).toList();
     }
@@ -180,8 +180,8 @@ public final class Survivors {
     }
 
     /**
-     * Returns whether so many of them may have been running after a time on the server's clock. A
-     * voter counts as running unless its port has been closed ever since.
+     * Returns whether enough missing voters to form a majority may have been running after a time
+     * on the server's clock. A voter counts as running unless its port has been closed ever since.
      */
     public boolean mayMajorityHaveRunAfter(long nanos) {
         return isAnyMajority(id -> {
