@@ -156,7 +156,7 @@ public final class ClusterRecoverCommand implements Action {
         boolean responds =
                 status.isPresent()
                         || acceptsConnections(member.edge())
-                        || !EdgeMetrics.fetch(member.edge(), io).equals(EdgeMetrics.NONE);
+                        || EdgeMetrics.fetch(member.edge(), io).hasResponded();
         return new Probe(member.id(), status, responds);
     }
 
