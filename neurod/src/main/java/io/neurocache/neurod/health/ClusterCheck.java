@@ -164,7 +164,7 @@ final class ClusterCheck {
                             Kind.PEER_UNREACHABLE.about(
                                     name,
                                     noFetches,
-                                    "%s responds over TCP but not over QUIC. A firewall probably drops UDP to or from that port."
+                                    "%s responds over TCP but not over QUIC. A firewall probably drops UDP to or from that port; the log has the exact error."
                                             .formatted(other.address()));
                     case EDGE_SILENT ->
                             Kind.PEER_UNREACHABLE.about(

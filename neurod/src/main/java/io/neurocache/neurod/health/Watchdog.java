@@ -78,7 +78,7 @@ public final class Watchdog implements AutoCloseable {
             thread.shutdown();
             try {
                 if (!thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
-                    LOG.warn("the node stops although a file has not been saved yet");
+                    LOG.warn("stopping before all files were saved");
                 }
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
