@@ -94,6 +94,7 @@ final class Nodes {
                         its.store()
                                 .ownAfter(archive.store().revision(other))
                                 .forEach(archive.store()::put));
+                archive.store().save();
                 List<Archived> changed = archive.tick();
                 published.addAll(id == 1 ? changed : List.of());
                 everySecond.accept(id);
