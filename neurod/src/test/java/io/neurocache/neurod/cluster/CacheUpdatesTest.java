@@ -303,6 +303,7 @@ class CacheUpdatesTest {
                 sweeps += node.counters.sweeps.sum();
             }
         }
-        assertThat(sweeps).isBetween((long) hours, hours + runs * 6L);
+        // These purges outnumber the objects, so a sweep shrinks their table every five minutes.
+        assertThat(sweeps).isBetween((long) hours, hours * 12L + runs * 6L);
     }
 }
