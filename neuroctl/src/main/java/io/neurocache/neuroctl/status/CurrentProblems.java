@@ -24,6 +24,7 @@ record CurrentProblems(Health health) {
                     "repairing",
                     "left-behind",
                     "only-member",
+                    "origin-clock",
                     "disk-failed",
                     "disk-full",
                     "disk-read-only");

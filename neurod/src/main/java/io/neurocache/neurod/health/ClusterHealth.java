@@ -95,7 +95,7 @@ public final class ClusterHealth {
         raft.vitals().failStalledWrites();
         List<PeerWatch.View> others = peers.check();
         followRecovery();
-        if (cluster.isFenced()) {
+        if (cluster.isFenced() && !status.role().equals(NodeStatus.LEFT_BEHIND)) {
             findings.add(
                     Kind.FENCED.about(
                             "n" + status.node(),

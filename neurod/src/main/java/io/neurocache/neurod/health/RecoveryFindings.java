@@ -14,7 +14,7 @@ final class RecoveryFindings {
             Finding.Kind.LEFT_BEHIND.of(
                     "The cluster was recovered without this node, so it serves nothing from its"
                             + " cache.",
-                    "Stop this node. " + REJOIN);
+                    "Take this node out of the load balancer. " + REJOIN);
 
     private RecoveryFindings() {}
 
@@ -23,7 +23,8 @@ final class RecoveryFindings {
         String isBack = name + " is running, but the cluster was recovered without it.";
         return switch (outsider) {
             case LEFT_BEHIND ->
-                    Finding.Kind.OLD_MEMBER.about(name, isBack, "Stop that node. " + REJOIN);
+                    Finding.Kind.OLD_MEMBER.about(
+                            name, isBack, "Take that node out of the load balancer. " + REJOIN);
             case DIVERGED ->
                     Finding.Kind.OLD_MEMBER.about(
                             name,
