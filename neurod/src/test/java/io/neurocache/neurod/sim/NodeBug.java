@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 @SuppressWarnings("ImmutableEnumChecker") // a function without state, and a record of strings
 enum NodeBug implements SimulatedBug {
     LEASE_COVERS_AN_EARLIER_LOOKUP(
-            835065,
+            970115,
             NodeBug::hasStalls,
             "edge/cache/Lookup.java",
             "leased = cluster.isLeased([seenIndex])",
@@ -27,25 +27,25 @@ enum NodeBug implements SimulatedBug {
             "boolean isCurrent = [purgeGuard.isCurrent()];",
             "true"),
     PURGED_RESPONSE_REPLACES_AN_ERROR(
-            5314,
+            6127,
             NodeBug::keepsObjects,
             "edge/fill/FillDelivery.java",
             "[isPurged()] ? WaitingRequest::retry",
             "false"),
     COPY_GETS_A_LATER_INDEX(
-            3331,
+            3505,
             NodeBug::isStrict,
             "edge/fill/Fill.java",
             "purgeGuard.lowerIndex([peer.asOfIndex()]);",
             "Long.MAX_VALUE"),
     LAGGING_PEER_SENDS_COPIES(
-            30249,
+            58914,
             NodeBug::hasLongLeases,
             "edge/cache/Cache.java",
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
             "true"),
     PEER_JOINS_ANY_FILL(
-            22010,
+            22423,
             NodeBug::hasOneZone,
             "edge/fill/Fill.java",
             "&& [path.hasReached(firstHop)]",
@@ -63,7 +63,7 @@ enum NodeBug implements SimulatedBug {
             "return [peer.place().zone().equals(place.zone())];",
             "true"),
     FORGOTTEN_PURGES_ARE_VALIDATED(
-            376998,
+            619780,
             NodeBug::hasShortHistory,
             "edge/store/StoredObjects.java",
             "Purge.Target.ALL, List.of(), [false]",
@@ -95,13 +95,13 @@ enum NodeBug implements SimulatedBug {
             "public long index() { return [index];",
             "Math.max(index, activePurges.last())"),
     PURGED_RESPONSE_IS_PUBLISHED(
-            1851,
+            2295,
             NodeBug::isStrict,
             "edge/store/Variants.java",
             "if ([!purgeGuard.mayPublish()])",
             "false"),
     PENDING_PURGE_IS_IGNORED(
-            1046,
+            1676,
             plan -> isStrict(plan) && plan.hasSlowDisks(),
             "edge/store/Variants.java",
             "if ([purges.isEmpty()] ||",
@@ -115,13 +115,13 @@ enum NodeBug implements SimulatedBug {
     SLICES_OUTLIVE_THEIR_HEAD(
             38, NodePlan::hasFilms, "edge/rules/Slices.java", "toHexDigits([generation])", "0L"),
     PURGES_OF_A_SNAPSHOT_ARE_SKIPPED(
-            9019,
+            14577,
             NodeBug::hasRestarts,
             "neurod/cluster/RaftCluster.java",
             "[Math.max(settledIndex, skippedIndex)]",
             "index"),
     OLDER_SLAB_IS_TRUSTED(
-            15422,
+            31810,
             NodeBug::hasOldSlabs,
             "edge/store/SlabPosition.java",
             "[Math.min(volume.mark(CHECKPOINT), appliedIndex)]",
@@ -133,7 +133,7 @@ enum NodeBug implements SimulatedBug {
             "[nowNanos - endNanos] <",
             "-1L"),
     LEASE_STARTS_AT_THE_GRANT(
-            28383,
+            34287,
             NodeBug::hasPartitions,
             "cluster/server/LeaseRenewer.java",
             "hold([granted], kv);",
@@ -151,7 +151,7 @@ enum NodeBug implements SimulatedBug {
             "[each.hold(nowNanos);]",
             ""),
     REQUEST_COUNTS_AS_ACKNOWLEDGEMENT(
-            1676,
+            1851,
             NodeBug::isStrict,
             "cluster/server/LeaseTable.java",
             "holder.acknowledged = [request.applied()];",
@@ -163,7 +163,7 @@ enum NodeBug implements SimulatedBug {
             "nowNanos, [each.logged.staleMillis()]);",
             "0"),
     PURGE_IS_CONFIRMED_AT_COMMIT(
-            19585,
+            20194,
             NodeBug::hasLongLeases,
             "cluster/server/LeaseTable.java",
             "[each.acknowledged < index && all > 0]",

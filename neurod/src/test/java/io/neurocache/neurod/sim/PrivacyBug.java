@@ -15,7 +15,7 @@ enum PrivacyBug implements SimulatedBug {
     MEMBER_GETS_ANY_HIT(
             2, "edge/cache/Lookup.java", "isInAudience = [head.isFor(unkeyedFields())];", "true"),
     REFUSAL_IS_TAKEN_FOR_A_PAGE(
-            210,
+            241,
             "edge/rules/Audience.java",
             "isSuccess = [response.status() < FIRST_REDIRECT];",
             "true"),
@@ -42,7 +42,7 @@ enum PrivacyBug implements SimulatedBug {
             "|| [stale.head().audience().kind() == Audience.Kind.VALIDATED];",
             "true"),
     MEMBERS_304_RENEWS_THE_HEAD(
-            297,
+            492,
             "edge/fill/Validation.java",
             "if ([updated.notStored() == null]) {",
             "updated.notStored() != Storability.Reason.VARY"),

@@ -35,7 +35,7 @@ enum ServerBug implements SimulatedBug {
                     "if ([unansweredHellos == MAX_UNANSWERED_HELLOS]) {",
                     "false")),
     SNAPSHOT_TRANSFER_THAT_CANNOT_RESUME(
-            4781,
+            5436,
             ServerBug::interruptsSnapshots,
             new Place(
                     "raft/SnapshotReceiver.java",
