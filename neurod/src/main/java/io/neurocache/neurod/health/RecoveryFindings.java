@@ -31,7 +31,8 @@ final class RecoveryFindings {
                             isBack
                                     + " It has writes that this cluster lacks, which may include"
                                     + " purges.",
-                            "Stop that node, and repeat any purges that were sent to it. "
+                            "Take that node out of the load balancer, and repeat any purges that"
+                                    + " were sent to it. "
                                     + REJOIN);
             case RIVAL ->
                     Finding.Kind.SPLIT_CLUSTER.about(
