@@ -148,7 +148,8 @@ final class Status {
             String raft = known == null ? "" : known.raft();
             String edge = known == null ? "" : known.service();
             KnownEdge announced = edges.get(member);
-            if (announced != null && edge.isEmpty()) {
+            // Only the edge knows which port it was given for port 0.
+            if (announced != null && (edge.isEmpty() || edge.endsWith(":0"))) {
                 edge = announced.identity().address();
             }
             boolean isDrained = announced != null && announced.isDrained();
