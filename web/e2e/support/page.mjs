@@ -35,6 +35,8 @@ export async function openByLink(page, node, path) {
 
 /** Opens a page, and waits until it also has the events from before it was opened. */
 export async function openWithJournal(page, path) {
+    // The current page may still be loading the same resource.
+    await page.goto("about:blank");
     const response = page.waitForResponse(/\/wire\/history/);
     await page.goto(path);
     const lines = (await (await response).text()).trim().split("\n");
