@@ -91,6 +91,7 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
     private void line(String label, String text) {
         // The text may quote the origin.
         List<String> lines = Explanation.wrapped(text.replaceAll("[^ -~\n]", "?"));
-        out.printf("%-13s%s%n", label, String.join("\n" + " ".repeat(13), lines));
+        // Unlike printf, this is a single write, so a line of the log cannot land inside it.
+        out.print("%-13s%s%n".formatted(label, String.join("\n" + " ".repeat(13), lines)));
     }
 }

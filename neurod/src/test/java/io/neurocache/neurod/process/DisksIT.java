@@ -1,7 +1,6 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -44,7 +43,9 @@ class DisksIT {
                 assertArrayEquals(BODY, node.get("/cache/" + i).body());
             }
             awaitFailures(node, 2);
-            assertThat(node.log()).contains(truncated.resolve("slab.dat") + " is not used");
+            node.await(
+                    () -> node.log().contains(truncated.resolve("slab.dat") + " is not used"),
+                    "the disk is logged");
             assertEquals(8 << 20, node.metric("slab_bytes"));
             node.stop();
         }
