@@ -17,9 +17,9 @@
 
   <modules>
     <module>base/testing</module>
-    <module>slab/base</module>
+    <module>base/core</module>
+    <module>base/loops</module>
     <module>slab</module>
-    <module>edge/loops</module>
     <module>raft/library</module>
     <module>raft/cluster</module>
     <module>edge</module>
@@ -321,7 +321,7 @@
         <artifactId>acme4j-client</artifactId>
         <version>${acme4j.version}</version>
         <exclusions>
-          <!-- 10 MB, only for what io.neurocache.edge.tls.AcmeCertificates does. -->
+          <!-- 10 MB, only for what io.neurocache.edge.model.tls.AcmeCertificates does. -->
           <exclusion>
             <groupId>org.bouncycastle</groupId>
             <artifactId>*</artifactId>

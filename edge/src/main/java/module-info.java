@@ -34,22 +34,22 @@ module io.neurocache.edge {
     requires java.xml;
 
     exports io.neurocache.edge;
-    exports io.neurocache.edge.access;
-    exports io.neurocache.edge.address;
+    exports io.neurocache.edge.handler.access;
+    exports io.neurocache.edge.http.address;
     exports io.neurocache.edge.client;
-    exports io.neurocache.edge.coherence;
-    exports io.neurocache.edge.config;
-    exports io.neurocache.edge.environment;
-    exports io.neurocache.edge.exchange;
-    exports io.neurocache.edge.glob;
+    exports io.neurocache.edge.model.coherence;
+    exports io.neurocache.edge.model.config;
+    exports io.neurocache.edge.model.environment;
+    exports io.neurocache.edge.model.exchange;
+    exports io.neurocache.edge.http.glob;
     exports io.neurocache.edge.http;
-    exports io.neurocache.edge.insight;
-    exports io.neurocache.edge.rules;
+    exports io.neurocache.edge.model.insight;
+    exports io.neurocache.edge.http.rules;
     exports io.neurocache.edge.server;
     exports io.neurocache.edge.server.limits;
-    exports io.neurocache.edge.tls;
-    exports io.neurocache.edge.upstream;
+    exports io.neurocache.edge.model.tls;
+    exports io.neurocache.edge.cache.upstream;
 
-    opens io.neurocache.edge.write to
+    opens io.neurocache.edge.handler.write to
             com.fasterxml.jackson.databind;
 }

@@ -25,8 +25,8 @@ paths:
             all: { const: true }
             soft: { type: boolean, description: Makes the objects stale instead of removing them. }
       responses:
-        "200": &confirmed { description: No node serves the old content., json: { record: edge.write.PurgeReply } }
-        "202": &pending { description: The pending nodes may still serve it., json: { record: edge.write.PurgeReply } }
+        "200": &confirmed { description: No node serves the old content., json: { record: edge.handler.write.PurgeReply } }
+        "202": &pending { description: The pending nodes may still serve it., json: { record: edge.handler.write.PurgeReply } }
         "400": &invalid { description: The request is not valid. The body says why. }
         "413": { description: The body or its names are too large. }
         "503": &unknown { description: The cluster has not confirmed it in time. Repeat it. }
@@ -134,7 +134,7 @@ paths:
       operationId: listEvents
       summary: Returns incidents, purges and changes of up to 90 days.
       query: { from: Milliseconds since 1970., to: Milliseconds since 1970., kinds: See events.md., q: A text to find., limit: How many. }
-      responses: { "200": { description: OK, json: { record: neurod.events.archive.EventArchive$Page } } }
+      responses: { "200": { description: OK, json: { record: neurod.monitoring.events.archive.EventArchive$Page } } }
   /admin/threads:
     get: { operationId: getThreads, summary: Returns the stack traces of the process., responses: *text }
   /admin/profile:

@@ -1,10 +1,10 @@
 package io.neurocache.edge;
 
 import io.neurocache.base.Check;
-import io.neurocache.edge.access.AccessToken;
-import io.neurocache.edge.access.LoopbackRight;
-import io.neurocache.edge.address.HostPort;
-import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.handler.access.AccessToken;
+import io.neurocache.edge.handler.access.LoopbackRight;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.config.Limits;
 
 /**
  * The settings an edge starts with. A change needs a restart.

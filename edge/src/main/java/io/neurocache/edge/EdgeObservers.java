@@ -1,9 +1,9 @@
 package io.neurocache.edge;
 
-import io.neurocache.edge.exchange.RequestRecord;
-import io.neurocache.edge.exchange.ResponseListener;
-import io.neurocache.edge.insight.CacheObserver;
-import io.neurocache.edge.insight.EvictionListener;
+import io.neurocache.edge.model.exchange.RequestRecord;
+import io.neurocache.edge.model.exchange.ResponseListener;
+import io.neurocache.edge.model.insight.CacheObserver;
+import io.neurocache.edge.model.insight.EvictionListener;
 import java.util.function.Consumer;
 
 /**

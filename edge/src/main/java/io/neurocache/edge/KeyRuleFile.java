@@ -3,11 +3,11 @@ package io.neurocache.edge;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.neurocache.base.AtomicFiles;
-import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.config.KeyRule;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.rules.CacheKey;
-import io.neurocache.edge.rules.VariantName;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.VariantName;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.KeyRule;
+import io.neurocache.edge.model.config.Routes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,16 +1,16 @@
 package io.neurocache.edge;
 
-import io.neurocache.edge.address.HostMap;
-import io.neurocache.edge.config.Site;
-import io.neurocache.edge.exchange.Exchange;
-import io.neurocache.edge.exchange.ExchangeHandler;
-import io.neurocache.edge.exchange.Visitor;
+import io.neurocache.edge.handler.write.PurgeMethod;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
-import io.neurocache.edge.tls.ChallengeSource;
-import io.neurocache.edge.write.PurgeMethod;
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.edge.model.exchange.ExchangeHandler;
+import io.neurocache.edge.model.exchange.Visitor;
+import io.neurocache.edge.model.tls.ChallengeSource;
 import java.nio.charset.StandardCharsets;
 
 /**

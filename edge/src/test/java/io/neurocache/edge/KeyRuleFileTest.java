@@ -3,12 +3,12 @@ package io.neurocache.edge;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.address.OriginAddress;
-import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.config.RouteKey;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.config.Rule;
-import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import java.nio.file.Path;

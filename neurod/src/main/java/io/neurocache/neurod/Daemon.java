@@ -4,15 +4,15 @@ import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Heartbeat;
 import io.neurocache.base.Version;
 import io.neurocache.edge.EdgeConfig;
-import io.neurocache.edge.access.AccessToken;
-import io.neurocache.edge.address.HostPort;
-import io.neurocache.edge.exchange.Outcome;
-import io.neurocache.edge.tls.ServerCertificates;
+import io.neurocache.edge.handler.access.AccessToken;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.neurod.admin.Greeting;
-import io.neurocache.neurod.config.CertificateLoader;
-import io.neurocache.neurod.config.ConfigException;
-import io.neurocache.neurod.config.Settings;
-import io.neurocache.neurod.config.StartException;
+import io.neurocache.neurod.common.config.CertificateLoader;
+import io.neurocache.neurod.common.config.ConfigException;
+import io.neurocache.neurod.common.config.Settings;
+import io.neurocache.neurod.common.config.StartException;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  *                stop accepting -> finish requests in flight, at most 30 s -> {@link Node#close}
  *                -> exit 0
  *                during startup: exit 0 immediately; the next start recovers as after a crash
- *   a new identity, by a {@link io.neurocache.neurod.join.Joiner}
+ *   a new identity, by a {@link io.neurocache.neurod.cluster.join.Joiner}
  *                close the node -> {@link DataDirectory#settle} -> start another
  *   Raft fails   the same shutdown without drain-delay -> exit 1
  * </pre>

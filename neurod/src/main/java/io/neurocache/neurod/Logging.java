@@ -4,8 +4,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.ContextInitializer;
 import ch.qos.logback.core.joran.spi.JoranException;
-import io.neurocache.edge.config.Units;
-import io.neurocache.neurod.config.LogSettings;
+import io.neurocache.edge.model.config.Units;
+import io.neurocache.neurod.common.config.LogSettings;
 import org.slf4j.LoggerFactory;
 
 /**

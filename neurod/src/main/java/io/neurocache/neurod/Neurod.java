@@ -2,12 +2,12 @@ package io.neurocache.neurod;
 
 import io.neurocache.base.Suggestion;
 import io.neurocache.base.Version;
-import io.neurocache.edge.tls.CertificateSource;
-import io.neurocache.edge.tls.PemFiles;
-import io.neurocache.neurod.config.ConfigException;
-import io.neurocache.neurod.config.Options;
-import io.neurocache.neurod.config.Settings;
-import io.neurocache.neurod.config.StartException;
+import io.neurocache.edge.model.tls.CertificateSource;
+import io.neurocache.edge.model.tls.PemFiles;
+import io.neurocache.neurod.common.config.ConfigException;
+import io.neurocache.neurod.common.config.Options;
+import io.neurocache.neurod.common.config.Settings;
+import io.neurocache.neurod.common.config.StartException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,11 +1,12 @@
 package io.neurocache.neurod;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks how the packages of the whole project depend on each other. */
 class ArchitectureTest {
+    private static final String DAEMON = "io.neurocache.neurod";
     private static final Pattern TEST_CODE =
             Pattern.compile(".*(/test-classes/|-tests\\.jar!|/io/neurocache/testing/).*");
     private static final JavaClasses PRODUCT =
@@ -27,41 +29,43 @@ class ArchitectureTest {
         assertEquals(Set.of(), inCycles(imports()));
     }
 
-    /** The daemon's packages, lowest first: each uses only those before it. */
-    private static final List<String> DAEMON =
-            List.of(
-                    "io.neurocache.neurod.json",
-                    "io.neurocache.neurod.http",
-                    "io.neurocache.neurod.config",
-                    "io.neurocache.neurod.cluster",
-                    "io.neurocache.neurod.join",
-                    "io.neurocache.neurod.accesslog",
-                    "io.neurocache.neurod.traffic",
-                    "io.neurocache.neurod.acme",
-                    "io.neurocache.neurod.models",
-                    "io.neurocache.neurod.eviction",
-                    "io.neurocache.neurod.prediction",
-                    "io.neurocache.neurod.events.journal",
-                    "io.neurocache.neurod.events.archive",
-                    "io.neurocache.neurod.events",
-                    "io.neurocache.neurod.health",
-                    "io.neurocache.neurod.metrics",
-                    "io.neurocache.neurod.admin",
-                    "io.neurocache.neurod");
-
+    /** Each folder of the daemon is a layer. The root package starts and connects all of them. */
     @Test
-    void packagesOfTheDaemonUseOnlyLowerOnes() {
-        Map<String, Set<String>> wrong = new TreeMap<>();
-        imports()
-                .forEach((name, uses) -> {
-                    int own = DAEMON.indexOf(name);
-                    Set<String> higher = new TreeSet<>(uses);
-                    higher.removeIf(use -> DAEMON.indexOf(use) <= own);
-                    if (own >= 0 && !higher.isEmpty()) {
-                        wrong.put(name, higher);
-                    }
-                });
-        assertEquals(Map.of(), wrong);
+    void layersOfTheDaemonUseOnlyThoseBelowThem() {
+        layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .ensureAllClassesAreContainedInArchitecture()
+                .layer("common")
+                .definedBy(DAEMON + ".common..")
+                .layer("cluster")
+                .definedBy(DAEMON + ".cluster..")
+                .layer("prediction")
+                .definedBy(DAEMON + ".prediction..")
+                .layer("monitoring")
+                .definedBy(DAEMON + ".monitoring..")
+                .layer("admin")
+                .definedBy(DAEMON + ".admin..")
+                .layer("root")
+                .definedBy(DAEMON)
+                .whereLayer("common")
+                .mayNotAccessAnyLayer()
+                .whereLayer("cluster")
+                .mayOnlyAccessLayers("common")
+                .whereLayer("prediction")
+                .mayOnlyAccessLayers("common", "cluster")
+                .whereLayer("monitoring")
+                .mayOnlyAccessLayers("common", "cluster", "prediction")
+                .whereLayer("admin")
+                .mayOnlyAccessLayers("common", "cluster", "prediction", "monitoring")
+                .check(
+                        PRODUCT.that(
+                                describe(
+                                        "belong to the daemon",
+                                        type -> isDaemon(type.getPackageName()))));
+    }
+
+    private static boolean isDaemon(String packageName) {
+        return packageName.startsWith(DAEMON) && !packageName.startsWith(DAEMON + ".demo");
     }
 
     /** Records may have Jackson's annotations and trees anywhere. */
@@ -70,11 +74,11 @@ class ArchitectureTest {
         Set<String> others = new TreeSet<>();
         imports()
                 .forEach((name, uses) -> {
-                    if (DAEMON.contains(name) && uses.contains("com.fasterxml.jackson.core")) {
+                    if (isDaemon(name) && uses.contains("com.fasterxml.jackson.core")) {
                         others.add(name);
                     }
                 });
-        assertEquals(Set.of(DAEMON.getFirst()), others);
+        assertEquals(Set.of(DAEMON + ".common.json"), others);
     }
 
     private static Map<String, Set<String>> imports() {

@@ -3,7 +3,7 @@ package io.neurocache.neurod;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.neurocache.neurod.json.JsonReader;
+import io.neurocache.neurod.common.json.JsonReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

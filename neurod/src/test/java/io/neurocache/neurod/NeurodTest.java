@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.config.Limit;
-import io.neurocache.edge.config.Units;
-import io.neurocache.neurod.config.Options;
-import io.neurocache.neurod.config.StartException;
+import io.neurocache.edge.model.config.Limit;
+import io.neurocache.edge.model.config.Units;
+import io.neurocache.neurod.common.config.Options;
+import io.neurocache.neurod.common.config.StartException;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;

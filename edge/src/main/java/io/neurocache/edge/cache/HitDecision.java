@@ -1,7 +1,7 @@
 package io.neurocache.edge.cache;
 
-import io.neurocache.edge.coherence.ActivePurges.Verdict;
-import io.neurocache.edge.rules.Reuse;
+import io.neurocache.edge.http.rules.Reuse;
+import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 
 /**
  * What to do with a request that found a stored response, given the rules of HTTP, the active

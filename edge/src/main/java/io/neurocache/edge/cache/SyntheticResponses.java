@@ -2,13 +2,13 @@ package io.neurocache.edge.cache;
 
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.client.OriginFailure;
-import io.neurocache.edge.config.FixedResponse;
-import io.neurocache.edge.environment.EdgeClock;
-import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.rules.CacheStatus;
+import io.neurocache.edge.http.rules.CacheStatus;
+import io.neurocache.edge.model.config.FixedResponse;
+import io.neurocache.edge.model.environment.EdgeClock;
+import io.neurocache.edge.model.exchange.Exchange;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 

@@ -1,8 +1,8 @@
 package io.neurocache.edge.client;
 
 import io.neurocache.base.Budget;
-import io.neurocache.edge.config.UrlMap;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.model.config.UrlMap;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package io.neurocache.edge.client;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.model.config.OriginGroup;
 import java.util.List;
 
 /** Sends requests to origins: an {@code OriginPool}, or in tests the origins themselves. */

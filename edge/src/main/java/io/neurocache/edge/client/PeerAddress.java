@@ -1,8 +1,8 @@
 package io.neurocache.edge.client;
 
 import io.neurocache.base.Check;
-import io.neurocache.edge.address.HostPort;
-import io.neurocache.edge.tls.KeyFingerprint;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.tls.KeyFingerprint;
 import java.util.Set;
 
 /**

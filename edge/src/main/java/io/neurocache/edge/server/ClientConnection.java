@@ -1,12 +1,12 @@
 package io.neurocache.edge.server;
 
 import io.netty.channel.Channel;
-import io.neurocache.edge.exchange.ClientCertificate;
-import io.neurocache.edge.exchange.RequestRecord;
-import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.model.exchange.ClientCertificate;
+import io.neurocache.edge.model.exchange.RequestRecord;
+import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.RejectReason;
 import java.net.InetSocketAddress;

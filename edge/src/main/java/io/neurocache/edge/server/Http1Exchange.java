@@ -2,11 +2,11 @@ package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.neurocache.edge.exchange.HeadBuffer;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.model.exchange.HeadBuffer;
 import io.neurocache.edge.server.codec.Http1Decoder.Request;
 import java.util.Objects;
 import java.util.stream.IntStream;

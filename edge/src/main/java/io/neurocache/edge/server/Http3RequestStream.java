@@ -24,7 +24,7 @@ import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.util.AsciiString;
 import io.neurocache.base.Budget;
-import io.neurocache.edge.exchange.MappedCopy;
+import io.neurocache.edge.model.exchange.MappedCopy;
 import io.neurocache.edge.server.limits.InputMeter;
 import io.neurocache.edge.server.limits.QuicBuffers;
 import java.io.IOException;

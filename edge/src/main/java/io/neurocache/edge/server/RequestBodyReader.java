@@ -2,8 +2,8 @@ package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.neurocache.edge.exchange.Exchange.BodyReceiver;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.model.exchange.Exchange.BodyReceiver;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.ServerCounters;
 import io.neurocache.edge.server.limits.UploadRate;
@@ -36,7 +36,7 @@ final class RequestBodyReader {
 
     /** Where a body comes from. */
     interface Source {
-        /** Charges memory; see {@link io.neurocache.edge.exchange.Exchange#hold}. */
+        /** Charges memory; see {@link io.neurocache.edge.model.exchange.Exchange#hold}. */
         boolean hold(long bytes);
 
         void release(long bytes);

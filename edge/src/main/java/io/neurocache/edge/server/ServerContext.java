@@ -4,7 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
-import io.neurocache.edge.exchange.ExchangeHandler;
+import io.neurocache.edge.model.exchange.ExchangeHandler;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.ServerCounters;
 import io.neurocache.edge.server.limits.ServerLimits;

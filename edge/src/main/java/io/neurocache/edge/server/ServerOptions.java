@@ -1,11 +1,11 @@
 package io.neurocache.edge.server;
 
-import io.neurocache.edge.config.Listener;
-import io.neurocache.edge.exchange.ResponseListener;
+import io.neurocache.edge.model.config.Listener;
+import io.neurocache.edge.model.exchange.ResponseListener;
+import io.neurocache.edge.model.tls.ChallengeSource;
+import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.server.limits.ServerTimeouts;
-import io.neurocache.edge.tls.ChallengeSource;
-import io.neurocache.edge.tls.ServerCertificates;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 /**
  * The HTTP server of the edge: HTTP/1.1, HTTP/2 and HTTP/3 on one port number. Each request becomes
- * an {@link io.neurocache.edge.exchange.Exchange}.
+ * an {@link io.neurocache.edge.model.exchange.Exchange}.
  *
  * <pre>{@code
  * try (IoThreads threads = IoThreads.start(IoThreads.Transport.BEST, 2);

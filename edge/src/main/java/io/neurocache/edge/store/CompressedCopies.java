@@ -5,9 +5,9 @@ import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.Tokens;
-import io.neurocache.edge.rules.CompressionRules;
-import io.neurocache.edge.rules.ContentCoding;
-import io.neurocache.edge.rules.DictionaryRules;
+import io.neurocache.edge.http.rules.CompressionRules;
+import io.neurocache.edge.http.rules.ContentCoding;
+import io.neurocache.edge.http.rules.DictionaryRules;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.neurocache.edge.store;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.environment.EdgeEnvironment;
-import io.neurocache.edge.environment.Worker;
-import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.model.environment.EdgeEnvironment;
+import io.neurocache.edge.model.environment.Worker;
+import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.Volume;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.neurocache.edge.store;
 
-import io.neurocache.edge.rules.VariantName;
-import io.neurocache.edge.rules.VariantSet;
-import io.neurocache.edge.rules.VaryKey;
+import io.neurocache.edge.http.rules.VariantName;
+import io.neurocache.edge.http.rules.VariantSet;
+import io.neurocache.edge.http.rules.VaryKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.neurocache.edge.store;
 
-import io.neurocache.edge.coherence.ActivePurges;
-import io.neurocache.edge.coherence.ActivePurges.Verdict;
-import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.model.coherence.ActivePurges;
+import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.model.coherence.Cluster;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**

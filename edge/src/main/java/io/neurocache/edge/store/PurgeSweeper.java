@@ -1,13 +1,13 @@
 package io.neurocache.edge.store;
 
-import io.neurocache.edge.coherence.ActivePurges;
-import io.neurocache.edge.coherence.ActivePurges.Verdict;
-import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.environment.EdgeClock;
-import io.neurocache.edge.environment.EdgeEnvironment;
-import io.neurocache.edge.environment.Worker;
-import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.model.coherence.ActivePurges;
+import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.environment.EdgeClock;
+import io.neurocache.edge.model.environment.EdgeEnvironment;
+import io.neurocache.edge.model.environment.Worker;
+import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.slab.Slab;
 import java.time.Duration;
 import java.util.concurrent.Future;

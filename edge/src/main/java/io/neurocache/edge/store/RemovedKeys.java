@@ -1,6 +1,6 @@
 package io.neurocache.edge.store;
 
-import io.neurocache.edge.exchange.MissReason;
+import io.neurocache.edge.model.exchange.MissReason;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 

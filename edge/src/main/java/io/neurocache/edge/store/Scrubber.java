@@ -2,7 +2,7 @@ package io.neurocache.edge.store;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.neurocache.edge.environment.Worker;
+import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.slab.Slab;
 import java.time.Duration;
 import java.util.Queue;

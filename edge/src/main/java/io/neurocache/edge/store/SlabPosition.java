@@ -42,7 +42,7 @@ final class SlabPosition {
         this.volumes = slab.volumes();
     }
 
-    /** See {@link io.neurocache.edge.coherence.LocalCache#attach}. */
+    /** See {@link io.neurocache.edge.model.coherence.LocalCache#attach}. */
     long attach(long owner, long appliedIndex, long lastIndex, long droppedIndex) {
         volumes.forEach(each -> attach(each, owner, appliedIndex, lastIndex));
         if (volumes.stream().anyMatch(each -> each.mark(CHECKPOINT) >= droppedIndex)) {

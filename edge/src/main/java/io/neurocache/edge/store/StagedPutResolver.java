@@ -1,12 +1,12 @@
 package io.neurocache.edge.store;
 
-import io.neurocache.edge.coherence.Cluster;
-import io.neurocache.edge.coherence.Cluster.Outcome;
-import io.neurocache.edge.coherence.ObjectCatalog;
-import io.neurocache.edge.coherence.ObjectCatalog.Known;
-import io.neurocache.edge.environment.EdgeClock;
-import io.neurocache.edge.environment.EdgeEnvironment;
-import io.neurocache.edge.environment.Worker;
+import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.coherence.Cluster.Outcome;
+import io.neurocache.edge.model.coherence.ObjectCatalog;
+import io.neurocache.edge.model.coherence.ObjectCatalog.Known;
+import io.neurocache.edge.model.environment.EdgeClock;
+import io.neurocache.edge.model.environment.EdgeEnvironment;
+import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.store.StagedPuts.Staged;
 import java.time.Duration;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.neurocache.edge.store;
 
-import io.neurocache.edge.coherence.ActivePurges;
-import io.neurocache.edge.coherence.ActivePurges.Verdict;
-import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.model.coherence.ActivePurges;
+import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabWriter;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.neurocache.edge.store;
 
-import io.neurocache.edge.coherence.ActivePurges;
-import io.neurocache.edge.coherence.LocalCache;
-import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.environment.EdgeEnvironment;
-import io.neurocache.edge.environment.SteadyClock;
-import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.model.coherence.ActivePurges;
+import io.neurocache.edge.model.coherence.LocalCache;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.environment.EdgeEnvironment;
+import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.Volume;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.neurocache.edge.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.config.OriginCost;
-import io.neurocache.edge.exchange.Outcome;
-import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.insight.EvictionPolicy;
-import io.neurocache.edge.insight.ObjectWords;
+import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.insight.EdgeCounters;
+import io.neurocache.edge.model.insight.EvictionPolicy;
+import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.LruPolicy;

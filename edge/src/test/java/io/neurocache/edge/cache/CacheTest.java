@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.exchange.Outcome;
-import io.neurocache.edge.insight.RouteTraffic;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.insight.RouteTraffic;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.neurocache.edge.address.HostMap;
-import io.neurocache.edge.config.Conditions;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.config.Rule;
-import io.neurocache.edge.config.Site;
-import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.Conditions;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;

@@ -2,14 +2,14 @@ package io.neurocache.edge.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.cache.upstream.PeerSet;
+import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.SharedCatalog;
-import io.neurocache.edge.upstream.PeerSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

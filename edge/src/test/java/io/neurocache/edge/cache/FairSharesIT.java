@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.CacheInspector.InUse;
-import io.neurocache.edge.config.Limit;
-import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.model.config.Limit;
+import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.cache.HitDecision.LeaseRule;
 import io.neurocache.edge.cache.HitDecision.Source;
-import io.neurocache.edge.coherence.ActivePurges.Verdict;
-import io.neurocache.edge.rules.Reuse;
+import io.neurocache.edge.http.rules.Reuse;
+import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.address.AddressRange;
-import io.neurocache.edge.address.HostMap;
-import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;

@@ -3,12 +3,12 @@ package io.neurocache.edge.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.config.KeyNormalizer.Parameters;
-import io.neurocache.edge.config.RouteKey;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.config.Rule;
-import io.neurocache.edge.config.UrlChange;
-import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.KeyNormalizer.Parameters;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.UrlChange;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;

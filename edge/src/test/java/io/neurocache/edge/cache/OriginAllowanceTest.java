@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.address.AddressRange;
-import io.neurocache.edge.address.HostMap;
-import io.neurocache.edge.config.Limits;
-import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.neurocache.edge.config.OriginRules.Balance;
-import io.neurocache.edge.config.RouteKey;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.config.Rule;
-import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.OriginRules.Balance;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;

@@ -2,8 +2,8 @@ package io.neurocache.edge.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.config.Limit;
-import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.model.config.Limit;
+import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;

@@ -3,9 +3,9 @@ package io.neurocache.edge.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.address.OriginAddress;
-import io.neurocache.edge.config.Limits;
-import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http3Clients;

@@ -2,11 +2,11 @@ package io.neurocache.edge.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.config.RouteKey;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.config.Rule;
-import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;

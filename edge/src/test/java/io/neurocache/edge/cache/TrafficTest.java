@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.neurocache.edge.client.OriginStats;
-import io.neurocache.edge.exchange.MissReason;
-import io.neurocache.edge.exchange.Outcome;
-import io.neurocache.edge.insight.RouteTraffic;
+import io.neurocache.edge.model.exchange.MissReason;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.insight.RouteTraffic;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;

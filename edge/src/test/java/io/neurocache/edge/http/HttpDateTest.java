@@ -1,6 +1,6 @@
 package io.neurocache.edge.http;
 
-import static io.neurocache.edge.rules.Messages.NOW;
+import static io.neurocache.edge.http.rules.Messages.NOW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.Http3Clients;
 import io.neurocache.edge.testing.TestOptions;
-import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.net.URI;

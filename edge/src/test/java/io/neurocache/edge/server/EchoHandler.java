@@ -2,12 +2,12 @@ package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.neurocache.edge.exchange.BodyAggregator;
-import io.neurocache.edge.exchange.Exchange;
-import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.model.exchange.BodyAggregator;
+import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.edge.model.exchange.ExchangeHandler;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -3,8 +3,8 @@ package io.neurocache.edge.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.exchange.RequestRecord;
-import io.neurocache.edge.exchange.ResponseListener;
+import io.neurocache.edge.model.exchange.RequestRecord;
+import io.neurocache.edge.model.exchange.ResponseListener;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;

@@ -2,7 +2,7 @@ package io.neurocache.edge.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.exchange.ExchangeHandler;
+import io.neurocache.edge.model.exchange.ExchangeHandler;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.ServerCounters;
 import java.net.InetAddress;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
-import io.neurocache.edge.config.RouteKey;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.config.Rule;
-import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;

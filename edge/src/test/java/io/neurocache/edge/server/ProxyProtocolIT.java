@@ -3,7 +3,7 @@ package io.neurocache.edge.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.testing.TestOptions;
 import java.io.ByteArrayOutputStream;

@@ -16,7 +16,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.handler.codec.quic.QuicChannelOption;
-import io.neurocache.edge.exchange.ResponseListener;
+import io.neurocache.edge.model.exchange.ResponseListener;
 import io.neurocache.loops.EventLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;

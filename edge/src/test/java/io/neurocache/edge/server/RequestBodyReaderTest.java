@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.neurocache.edge.exchange.Exchange.BodyReceiver;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.model.exchange.Exchange.BodyReceiver;
 import io.neurocache.edge.server.limits.ServerCounters;
 import io.neurocache.edge.server.limits.UploadRate;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.neurocache.edge.server;
 
+import io.neurocache.edge.model.tls.ServerCertificate;
 import io.neurocache.edge.testing.TestCertificates;
-import io.neurocache.edge.tls.ServerCertificate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.neurocache.edge.server;
 
-import io.neurocache.edge.address.AddressRange;
-import io.neurocache.edge.address.HostPort;
-import io.neurocache.edge.config.Listener;
+import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.testing.TestOptions;
 import io.neurocache.testing.Patience;
 import java.io.IOException;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.config.OriginCost;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.insight.EvictionPolicy;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.TaggedOrigin;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.slab.Slab;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.environment.EdgeEnvironment;
+import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.KeyPurges.KeyPurge;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.FakeCluster;

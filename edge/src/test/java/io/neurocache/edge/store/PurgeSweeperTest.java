@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.coherence.Purge.Target;
-import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.coherence.Purge.Target;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.TaggedOrigin;

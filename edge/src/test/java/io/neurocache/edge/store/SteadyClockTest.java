@@ -2,8 +2,8 @@ package io.neurocache.edge.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.neurocache.edge.environment.EdgeClock;
-import io.neurocache.edge.environment.SteadyClock;
+import io.neurocache.edge.model.environment.EdgeClock;
+import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.slab.Reclaimer;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;

@@ -3,8 +3,8 @@ package io.neurocache.edge.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.config.Limits;
-import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;

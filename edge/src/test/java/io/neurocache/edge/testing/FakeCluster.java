@@ -1,8 +1,8 @@
 package io.neurocache.edge.testing;
 
-import io.neurocache.edge.coherence.ActivePurges;
-import io.neurocache.edge.coherence.Cluster;
-import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.model.coherence.ActivePurges;
+import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.testing.Patience;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

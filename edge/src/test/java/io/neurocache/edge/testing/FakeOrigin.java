@@ -1,6 +1,6 @@
 package io.neurocache.edge.testing;
 
-import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.http.address.OriginAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

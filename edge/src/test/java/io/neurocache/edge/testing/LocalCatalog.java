@@ -1,8 +1,8 @@
 package io.neurocache.edge.testing;
 
-import io.neurocache.edge.coherence.Cluster;
-import io.neurocache.edge.coherence.ObjectCatalog;
-import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.coherence.ObjectCatalog;
+import io.neurocache.edge.model.coherence.Purge;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.neurocache.edge.testing;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.environment.EdgeClock;
-import io.neurocache.edge.environment.EdgeEnvironment;
-import io.neurocache.edge.environment.Worker;
+import io.neurocache.edge.model.environment.EdgeClock;
+import io.neurocache.edge.model.environment.EdgeEnvironment;
+import io.neurocache.edge.model.environment.Worker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

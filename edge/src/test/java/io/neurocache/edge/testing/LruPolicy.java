@@ -1,9 +1,9 @@
 package io.neurocache.edge.testing;
 
-import io.neurocache.edge.config.OriginCost;
-import io.neurocache.edge.insight.EvictionPolicy;
-import io.neurocache.edge.insight.ObjectWords;
-import io.neurocache.edge.insight.ReadBuffer;
+import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.edge.model.insight.EvictionPolicy;
+import io.neurocache.edge.model.insight.ObjectWords;
+import io.neurocache.edge.model.insight.ReadBuffer;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 

@@ -1,9 +1,9 @@
 package io.neurocache.edge.testing;
 
-import io.neurocache.edge.upstream.PeerSet;
-import io.neurocache.edge.upstream.PeerSet.Peer;
-import io.neurocache.edge.upstream.PeerSet.Place;
-import io.neurocache.edge.upstream.PeerSet.Shields;
+import io.neurocache.edge.cache.upstream.PeerSet;
+import io.neurocache.edge.cache.upstream.PeerSet.Peer;
+import io.neurocache.edge.cache.upstream.PeerSet.Place;
+import io.neurocache.edge.cache.upstream.PeerSet.Shields;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -1,6 +1,6 @@
 package io.neurocache.edge.testing;
 
-import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.model.coherence.Purge;
 import java.util.List;
 
 /** Purges for tests. */

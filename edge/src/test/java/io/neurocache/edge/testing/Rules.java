@@ -1,11 +1,11 @@
 package io.neurocache.edge.testing;
 
-import io.neurocache.edge.address.OriginAddress;
-import io.neurocache.edge.config.Conditions;
-import io.neurocache.edge.config.FieldChanges.Target;
-import io.neurocache.edge.config.RouteKey;
-import io.neurocache.edge.config.Rule;
-import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.Conditions;
+import io.neurocache.edge.model.config.FieldChanges.Target;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Rule;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

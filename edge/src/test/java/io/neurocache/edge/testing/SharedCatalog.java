@@ -1,7 +1,7 @@
 package io.neurocache.edge.testing;
 
-import io.neurocache.edge.coherence.Cluster;
-import io.neurocache.edge.coherence.ObjectCatalog;
+import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.coherence.ObjectCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.neurocache.edge.testing;
 
 import io.neurocache.base.Sha256;
 import io.neurocache.base.x509.ClusterAuthority;
-import io.neurocache.edge.tls.DevelopmentCertificates;
+import io.neurocache.edge.model.tls.DevelopmentCertificates;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Arrays;

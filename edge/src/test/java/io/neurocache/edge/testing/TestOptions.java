@@ -1,16 +1,16 @@
 package io.neurocache.edge.testing;
 
-import io.neurocache.edge.address.HostPort;
-import io.neurocache.edge.config.Limit;
-import io.neurocache.edge.config.Limits;
-import io.neurocache.edge.config.Listener;
-import io.neurocache.edge.exchange.ResponseListener;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.config.Limit;
+import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.Listener;
+import io.neurocache.edge.model.exchange.ResponseListener;
+import io.neurocache.edge.model.tls.ChallengeSource;
+import io.neurocache.edge.model.tls.ServerCertificate;
+import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.edge.server.ServerOptions;
 import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.server.limits.ServerTimeouts;
-import io.neurocache.edge.tls.ChallengeSource;
-import io.neurocache.edge.tls.ServerCertificate;
-import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.testing.Patience;
 import java.time.Duration;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.neurocache.neurod.admin;
 
-import io.neurocache.edge.access.AccessControl;
-import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
-import io.neurocache.edge.rules.MediaTypes;
-import io.neurocache.neurod.http.RequestException;
-import io.neurocache.neurod.http.Responses;
+import io.neurocache.edge.http.rules.MediaTypes;
+import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.neurod.common.http.RequestException;
+import io.neurocache.neurod.common.http.Responses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,17 +1,17 @@
 package io.neurocache.neurod.admin;
 
-import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.RouteKey;
-import io.neurocache.edge.config.Units;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
-import io.neurocache.edge.insight.OriginResponse;
-import io.neurocache.edge.insight.StoredCopy;
-import io.neurocache.edge.insight.UrlReport;
-import io.neurocache.edge.rules.Freshness;
-import io.neurocache.edge.rules.Storability;
-import io.neurocache.neurod.config.TrackingParameters;
+import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Units;
+import io.neurocache.edge.model.insight.OriginResponse;
+import io.neurocache.edge.model.insight.StoredCopy;
+import io.neurocache.edge.model.insight.UrlReport;
+import io.neurocache.neurod.common.config.TrackingParameters;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;

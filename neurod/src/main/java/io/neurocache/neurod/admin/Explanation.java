@@ -1,13 +1,13 @@
 package io.neurocache.neurod.admin;
 
 import io.neurocache.cluster.admin.AdminReply;
-import io.neurocache.edge.config.Route;
-import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.insight.OriginError;
-import io.neurocache.edge.insight.OriginResponse;
-import io.neurocache.edge.insight.StoredCopy;
-import io.neurocache.edge.insight.UrlReport;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.insight.OriginError;
+import io.neurocache.edge.model.insight.OriginResponse;
+import io.neurocache.edge.model.insight.StoredCopy;
+import io.neurocache.edge.model.insight.UrlReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

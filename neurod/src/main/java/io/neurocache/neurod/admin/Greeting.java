@@ -2,13 +2,13 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.edge.Edge;
-import io.neurocache.edge.access.AccessControl;
-import io.neurocache.edge.address.HostPort;
-import io.neurocache.edge.exchange.SelectedVariant;
+import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.insight.UrlReport;
-import io.neurocache.neurod.config.Origins;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.exchange.SelectedVariant;
+import io.neurocache.edge.model.insight.UrlReport;
+import io.neurocache.neurod.common.config.Origins;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Set;

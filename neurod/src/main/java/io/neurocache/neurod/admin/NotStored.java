@@ -1,23 +1,23 @@
 package io.neurocache.neurod.admin;
 
-import io.neurocache.edge.address.OriginAddress;
-import io.neurocache.edge.config.AccessRules;
-import io.neurocache.edge.config.CookieFilter;
-import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.http.UrlPath;
-import io.neurocache.edge.insight.OriginError;
-import io.neurocache.edge.insight.OriginResponse;
-import io.neurocache.edge.insight.UrlReport;
-import io.neurocache.edge.rules.CacheTag;
-import io.neurocache.edge.rules.Storability;
-import io.neurocache.edge.rules.StorePolicy;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.rules.CacheTag;
+import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.http.rules.StorePolicy;
+import io.neurocache.edge.model.config.AccessRules;
+import io.neurocache.edge.model.config.CookieFilter;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.insight.OriginError;
+import io.neurocache.edge.model.insight.OriginResponse;
+import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.admin.Diagnosis.Change;
 import io.neurocache.neurod.admin.Diagnosis.Code;
 import io.neurocache.neurod.admin.Diagnosis.Decider;
 import io.neurocache.neurod.admin.Diagnosis.Target;
 import io.neurocache.neurod.admin.Diagnosis.Verdict;
-import io.neurocache.neurod.config.TrackingParameters;
+import io.neurocache.neurod.common.config.TrackingParameters;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

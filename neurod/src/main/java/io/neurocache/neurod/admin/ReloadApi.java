@@ -1,7 +1,7 @@
 package io.neurocache.neurod.admin;
 
-import io.neurocache.edge.exchange.Exchange;
-import io.neurocache.neurod.http.Responses;
+import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.neurod.common.http.Responses;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.neurocache.neurod.cluster;
 
 import io.neurocache.cluster.server.ClusterServerConfig;
-import io.neurocache.edge.address.HostPort;
-import io.neurocache.neurod.config.Identity;
-import io.neurocache.neurod.config.Nodes;
-import io.neurocache.neurod.config.Settings;
-import io.neurocache.neurod.config.StartException;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.neurod.common.config.Identity;
+import io.neurocache.neurod.common.config.Nodes;
+import io.neurocache.neurod.common.config.Settings;
+import io.neurocache.neurod.common.config.StartException;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.server.RaftServerConfig;

@@ -1,8 +1,8 @@
 package io.neurocache.neurod.prediction;
 
 import io.neurocache.base.Check;
-import io.neurocache.edge.config.Route;
-import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.exchange.Outcome;
 import java.net.InetAddress;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;

@@ -6,7 +6,7 @@ import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.neurod.cluster.ClusterStore;
-import io.neurocache.neurod.config.PrefetchBudget;
+import io.neurocache.neurod.common.config.PrefetchBudget;
 import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.forecast.Agent;
 import io.neurocache.predict.warm.Forecast;

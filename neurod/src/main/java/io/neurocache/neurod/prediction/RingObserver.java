@@ -1,16 +1,16 @@
 package io.neurocache.neurod.prediction;
 
 import io.neurocache.base.Hashes;
-import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.config.Route;
-import io.neurocache.edge.exchange.Outcome;
-import io.neurocache.edge.exchange.RequestRecord;
-import io.neurocache.edge.exchange.SelectedVariant;
-import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.insight.CacheObserver;
-import io.neurocache.edge.rules.CacheControl;
+import io.neurocache.edge.http.rules.CacheControl;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.RequestRecord;
+import io.neurocache.edge.model.exchange.SelectedVariant;
+import io.neurocache.edge.model.exchange.Visitor;
+import io.neurocache.edge.model.insight.CacheObserver;
 import io.neurocache.neurod.prediction.EventRing.Event;
 import io.neurocache.neurod.prediction.EventRing.Kind;
 import io.neurocache.predict.warm.Request;

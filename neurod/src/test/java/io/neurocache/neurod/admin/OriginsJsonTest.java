@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.cluster.admin.AdminJson;
-import io.neurocache.edge.address.OriginAddress;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.Rules;
 import java.util.List;
 import org.junit.jupiter.api.Test;

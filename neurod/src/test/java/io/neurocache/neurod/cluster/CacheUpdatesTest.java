@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.cluster.state.SmallMachines;
-import io.neurocache.edge.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.store.StoredHead.Provenance;
 import io.neurocache.slab.SlabConfig;
 import io.neurocache.testing.TestSize;

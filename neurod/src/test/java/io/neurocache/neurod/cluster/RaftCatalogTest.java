@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.CacheObject;
-import io.neurocache.edge.coherence.ObjectCatalog;
+import io.neurocache.edge.model.coherence.ObjectCatalog;
 import io.neurocache.raft.ByteString;
 import java.util.ArrayList;
 import java.util.List;

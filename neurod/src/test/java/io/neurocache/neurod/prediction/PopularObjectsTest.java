@@ -7,7 +7,7 @@ import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.neurod.cluster.FakeClusterAccess;
-import io.neurocache.neurod.config.PrefetchBudget;
+import io.neurocache.neurod.common.config.PrefetchBudget;
 import io.neurocache.raft.ByteString;
 import java.util.ArrayList;
 import java.util.List;

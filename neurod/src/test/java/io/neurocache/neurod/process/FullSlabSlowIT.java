@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.neurocache.edge.config.OriginCost;
-import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Unobserved;
-import io.neurocache.neurod.config.Eviction;
-import io.neurocache.neurod.eviction.EvictionManager;
+import io.neurocache.neurod.common.config.Eviction;
+import io.neurocache.neurod.prediction.eviction.EvictionManager;
 import io.neurocache.predict.eviction.Objective;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.neurod.demo.DemoOrigin;
 import java.io.IOException;
 import java.io.InputStream;

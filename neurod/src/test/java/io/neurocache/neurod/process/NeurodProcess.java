@@ -12,7 +12,7 @@ import io.neurocache.cluster.admin.AdminReply.Top;
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
-import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.raft.testing.Subprocess;

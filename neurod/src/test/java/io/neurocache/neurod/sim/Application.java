@@ -4,7 +4,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
-import io.neurocache.edge.rules.ByteRanges;
+import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.raft.sim.SimRandom;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -17,25 +17,25 @@ enum NodeBug implements SimulatedBug {
     PURGED_RESPONSE_IS_SHARED(
             1277,
             NodeBug::isStrict,
-            "edge/fill/FillDelivery.java",
+            "edge/cache/fill/FillDelivery.java",
             "|| [!purgeGuard.isCurrent()])",
             "false"),
     PURGED_VALIDATION_IS_SHARED(
             19079,
             NodeBug::keepsObjects,
-            "edge/fill/FillDelivery.java",
+            "edge/cache/fill/FillDelivery.java",
             "boolean isCurrent = [purgeGuard.isCurrent()];",
             "true"),
     PURGED_RESPONSE_REPLACES_AN_ERROR(
             6127,
             NodeBug::keepsObjects,
-            "edge/fill/FillDelivery.java",
+            "edge/cache/fill/FillDelivery.java",
             "[isPurged()] ? WaitingRequest::retry",
             "false"),
     COPY_GETS_A_LATER_INDEX(
             3505,
             NodeBug::isStrict,
-            "edge/fill/Fill.java",
+            "edge/cache/fill/Fill.java",
             "purgeGuard.lowerIndex([peer.asOfIndex()]);",
             "Long.MAX_VALUE"),
     LAGGING_PEER_SENDS_COPIES(
@@ -47,19 +47,19 @@ enum NodeBug implements SimulatedBug {
     PEER_JOINS_ANY_FILL(
             22423,
             NodeBug::hasOneZone,
-            "edge/fill/Fill.java",
+            "edge/cache/fill/Fill.java",
             "&& [path.hasReached(firstHop)]",
             "true"),
     REVALIDATION_SKIPS_THE_OWNER(
             38,
             NodeBug::hasOneZone,
-            "edge/fill/Fill.java",
+            "edge/cache/fill/Fill.java",
             "usesPeers = [!fillKey.isEmpty()] &&",
             "!fillKey.isEmpty() && validation == null"),
     OWNER_IS_IN_ANY_ZONE(
             2,
             plan -> !hasOneZone(plan),
-            "edge/upstream/PeerSet.java",
+            "edge/cache/upstream/PeerSet.java",
             "return [peer.place().zone().equals(place.zone())];",
             "true"),
     FORGOTTEN_PURGES_ARE_VALIDATED(
@@ -77,7 +77,7 @@ enum NodeBug implements SimulatedBug {
     UNLEASED_RESPONSE_IS_VALIDATED(
             858,
             NodeBug::hasPartitions,
-            "edge/fill/Fill.java",
+            "edge/cache/fill/Fill.java",
             "[request.mayReuse(cluster, purgeGuard.index())]",
             "true"),
     HIT_WITHOUT_A_LEASE(
@@ -87,7 +87,11 @@ enum NodeBug implements SimulatedBug {
             "boolean isCovered = [mayServe]",
             "true"),
     FILL_IS_JOINED_WITHOUT_A_LEASE(
-            858, NodeBug::hasPartitions, "edge/fill/ActiveFills.java", "if ([mayJoin] ||", "true"),
+            858,
+            NodeBug::hasPartitions,
+            "edge/cache/fill/ActiveFills.java",
+            "if ([mayJoin] ||",
+            "true"),
     RESPONSE_IS_DATED_WHEN_IT_ARRIVES(
             696,
             NodeBug::isStrict,
@@ -109,11 +113,15 @@ enum NodeBug implements SimulatedBug {
     SLICES_OF_TWO_VERSIONS_ARE_MIXED(
             38,
             NodePlan::hasFilms,
-            "edge/rules/Slice.java",
+            "edge/http/rules/Slice.java",
             "return [id.startsWith(Slices.version(response, wholeLength))];",
             "true"),
     SLICES_OUTLIVE_THEIR_HEAD(
-            38, NodePlan::hasFilms, "edge/rules/Slices.java", "toHexDigits([generation])", "0L"),
+            38,
+            NodePlan::hasFilms,
+            "edge/http/rules/Slices.java",
+            "toHexDigits([generation])",
+            "0L"),
     PURGES_OF_A_SNAPSHOT_ARE_SKIPPED(
             14577,
             NodeBug::hasRestarts,

@@ -3,7 +3,7 @@ package io.neurocache.neurod.sim;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.rules.ByteRanges;
+import io.neurocache.edge.http.rules.ByteRanges;
 import java.util.Set;
 
 /**

@@ -9,14 +9,14 @@ import java.util.List;
 enum PrivacyBug implements SimulatedBug {
     RESPONSE_TO_A_MEMBER_IS_STORED(
             2,
-            "edge/rules/Storability.java",
+            "edge/http/rules/Storability.java",
             "[!Audience.of(response, freshness, policy).includes(unkeyed)]",
             "false"),
     MEMBER_GETS_ANY_HIT(
             2, "edge/cache/Lookup.java", "isInAudience = [head.isFor(unkeyedFields())];", "true"),
     REFUSAL_IS_TAKEN_FOR_A_PAGE(
             241,
-            "edge/rules/Audience.java",
+            "edge/http/rules/Audience.java",
             "isSuccess = [response.status() < FIRST_REDIRECT];",
             "true"),
     HARMLESS_COOKIES_PASS_UNNOTICED(
@@ -28,27 +28,27 @@ enum PrivacyBug implements SimulatedBug {
             2, "edge/http/Credentials.java", "|| [line.is(FieldKind.SECRET)] ||", "false"),
     TTL_TRUSTS_UNKNOWN_HEADERS(
             2,
-            "edge/rules/Audience.java",
+            "edge/http/rules/Audience.java",
             "isFromOrigin = [freshness.source().isExplicit()];",
             "!freshness.source().isAssumed()"),
     DIFFERENT_BODIES_ARE_THE_SAME(
             218,
-            "edge/fill/Fingerprint.java",
+            "edge/cache/fill/Fingerprint.java",
             "(length == other.length && [checksum.equals(other.checksum)])",
             "true"),
     MEMBER_IS_COMPARED_BY_A_304(
             218,
-            "edge/fill/Validation.java",
+            "edge/cache/fill/Validation.java",
             "|| [stale.head().audience().kind() == Audience.Kind.VALIDATED];",
             "true"),
     MEMBERS_304_RENEWS_THE_HEAD(
             492,
-            "edge/fill/Validation.java",
+            "edge/cache/fill/Validation.java",
             "if ([updated.notStored() == null]) {",
             "updated.notStored() != Storability.Reason.VARY"),
     GUEST_CHECK_KEEPS_THE_CREDENTIALS(
             52,
-            "edge/fill/GuestChecks.java",
+            "edge/cache/fill/GuestChecks.java",
             "anonymous = [audience.asGuest(member.head().fields(), response.fields())];",
             "member.head().fields()");
 

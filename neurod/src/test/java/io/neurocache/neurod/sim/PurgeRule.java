@@ -1,8 +1,8 @@
 package io.neurocache.neurod.sim;
 
 import io.neurocache.cluster.sim.World;
-import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.model.coherence.Purge;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.netty.util.concurrent.DefaultPromise;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.neurocache.cluster.sim.World;
-import io.neurocache.edge.environment.Worker;
+import io.neurocache.edge.model.environment.Worker;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Delayed;

@@ -1,12 +1,12 @@
 package io.neurocache.neurod.sim;
 
 import io.neurocache.cluster.sim.World;
+import io.neurocache.edge.cache.upstream.PeerSet;
+import io.neurocache.edge.cache.upstream.PeerSet.Peer;
+import io.neurocache.edge.cache.upstream.PeerSet.Place;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.upstream.PeerSet;
-import io.neurocache.edge.upstream.PeerSet.Peer;
-import io.neurocache.edge.upstream.PeerSet.Place;
 import io.neurocache.raft.sim.SimRandom;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.neurocache.neurod.sim;
 
 import io.neurocache.cluster.sim.World;
-import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.raft.sim.check.History;
 import io.neurocache.raft.sim.check.LinearizabilityChecker;

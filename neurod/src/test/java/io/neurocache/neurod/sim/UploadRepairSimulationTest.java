@@ -8,7 +8,7 @@ import io.neurocache.cluster.sim.ServerLife;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.insight.UploadStatus;
+import io.neurocache.edge.model.insight.UploadStatus;
 import io.neurocache.testing.SeededTest;
 import io.neurocache.testing.Seeds;
 import java.nio.file.Path;

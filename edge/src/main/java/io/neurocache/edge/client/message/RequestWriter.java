@@ -3,12 +3,12 @@ package io.neurocache.edge.client.message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.neurocache.base.Check;
-import io.neurocache.edge.exchange.HeadBuffer;
 import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.model.exchange.HeadBuffer;
 import java.util.List;
 import java.util.function.Predicate;
 

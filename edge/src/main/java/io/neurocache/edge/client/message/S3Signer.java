@@ -1,10 +1,10 @@
 package io.neurocache.edge.client.message;
 
 import io.neurocache.base.Sha256;
-import io.neurocache.edge.config.S3Access;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.model.config.S3Access;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -1,6 +1,6 @@
 package io.neurocache.edge.client.pool;
 
-import io.neurocache.edge.address.HostPort;
+import io.neurocache.edge.http.address.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /** The way to one address. Calls with equal connectors share connections. Immutable. */

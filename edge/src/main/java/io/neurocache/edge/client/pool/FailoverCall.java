@@ -1,7 +1,6 @@
 package io.neurocache.edge.client.pool;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
@@ -11,13 +10,14 @@ import io.neurocache.edge.client.message.RequestWriter;
 import io.neurocache.edge.client.message.ResponseFraming;
 import io.neurocache.edge.client.message.S3Signer;
 import io.neurocache.edge.client.transport.OriginTls;
-import io.neurocache.edge.config.OriginGroup;
-import io.neurocache.edge.config.OriginRules;
-import io.neurocache.edge.config.OriginSite;
-import io.neurocache.edge.config.S3Access;
-import io.neurocache.edge.config.UrlMap;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.config.OriginRules;
+import io.neurocache.edge.model.config.OriginSite;
+import io.neurocache.edge.model.config.S3Access;
+import io.neurocache.edge.model.config.UrlMap;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Future;

@@ -3,10 +3,10 @@ package io.neurocache.edge.client.pool;
 import io.netty.buffer.ByteBuf;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.model.config.OriginGroup;
 
 /**
  * A request of the edge's own to one server: for the health path, or {@code HEAD /}. No client has

@@ -1,11 +1,11 @@
 package io.neurocache.edge.client.pool;
 
 import io.neurocache.base.Hashes;
-import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.Caller;
-import io.neurocache.edge.config.OriginGroup;
-import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.config.OriginRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

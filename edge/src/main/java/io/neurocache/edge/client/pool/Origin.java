@@ -1,10 +1,10 @@
 package io.neurocache.edge.client.pool;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginStats.Outage;
-import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.OriginGroup;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
 import io.netty.handler.codec.quic.QuicSslEngine;
 import io.neurocache.base.x509.RejectingTrustManager;
-import io.neurocache.edge.tls.KeyFingerprint;
+import io.neurocache.edge.model.tls.KeyFingerprint;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;

@@ -2,11 +2,11 @@ package io.neurocache.edge.server.limits;
 
 import io.neurocache.base.Check;
 import io.neurocache.base.OpenFiles;
-import io.neurocache.edge.config.Limit;
-import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestCheck;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.model.config.Limit;
+import io.neurocache.edge.model.config.Limits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

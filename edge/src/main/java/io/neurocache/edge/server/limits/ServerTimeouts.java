@@ -1,8 +1,8 @@
 package io.neurocache.edge.server.limits;
 
 import io.neurocache.base.Check;
-import io.neurocache.edge.config.Limit;
-import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.model.config.Limit;
+import io.neurocache.edge.model.config.Limits;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.neurocache.edge.client.pool;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.neurocache.edge.cache.upstream.Upstream;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
@@ -9,8 +10,7 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.rules.ByteRanges;
-import io.neurocache.edge.upstream.Upstream;
+import io.neurocache.edge.http.rules.ByteRanges;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,15 +2,15 @@ package io.neurocache.edge.client.pool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.Caller;
-import io.neurocache.edge.config.OriginCost;
-import io.neurocache.edge.config.OriginGroup;
-import io.neurocache.edge.config.OriginRules;
-import io.neurocache.edge.config.OriginRules.Balance;
-import io.neurocache.edge.config.OriginSite;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.config.OriginRules;
+import io.neurocache.edge.model.config.OriginRules.Balance;
+import io.neurocache.edge.model.config.OriginSite;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

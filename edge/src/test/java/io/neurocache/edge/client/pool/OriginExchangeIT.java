@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.neurocache.edge.client.OriginFailure;
-import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginStats;
-import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.client.OriginCall;
-import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.address.OriginAddress;
-import io.neurocache.edge.config.OriginGroup;
-import io.neurocache.edge.config.OriginSite;
-import io.neurocache.edge.config.TlsSettings;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.config.OriginSite;
+import io.neurocache.edge.model.config.TlsSettings;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
 import java.net.InetAddress;

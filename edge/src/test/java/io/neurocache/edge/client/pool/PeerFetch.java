@@ -2,6 +2,8 @@ package io.neurocache.edge.client.pool;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.Future;
+import io.neurocache.edge.cache.upstream.ResumingCall;
+import io.neurocache.edge.cache.upstream.Upstream;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
@@ -9,8 +11,6 @@ import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.upstream.ResumingCall;
-import io.neurocache.edge.upstream.Upstream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;

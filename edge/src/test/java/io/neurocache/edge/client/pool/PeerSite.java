@@ -2,12 +2,12 @@ package io.neurocache.edge.client.pool;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.neurocache.edge.exchange.Exchange;
-import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.rules.ByteRanges;
+import io.neurocache.edge.http.rules.ByteRanges;
+import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.edge.model.exchange.ExchangeHandler;
 import io.neurocache.edge.server.Pattern;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.PeerAddress;
+import io.neurocache.edge.model.tls.KeyFingerprint;
 import io.neurocache.edge.server.IoThreads;
 import io.neurocache.edge.server.Leaks;
 import io.neurocache.edge.server.TestIdentity;
-import io.neurocache.edge.tls.KeyFingerprint;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
+import io.neurocache.edge.model.tls.KeyFingerprint;
 import io.neurocache.edge.testing.ClientOptions;
-import io.neurocache.edge.tls.KeyFingerprint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.neurocache.edge.client.pool;
 
-import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.client.PeerAddress;
+import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.server.HttpServer;
 import io.neurocache.edge.server.IoThreads;
 import io.neurocache.edge.server.TestIdentity;

@@ -7,8 +7,8 @@ import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.rules.ByteRanges;
-import io.neurocache.edge.rules.Conditional;
+import io.neurocache.edge.http.rules.ByteRanges;
+import io.neurocache.edge.http.rules.Conditional;
 import java.util.HexFormat;
 
 /**

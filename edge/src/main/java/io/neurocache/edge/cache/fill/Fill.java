@@ -1,0 +1,950 @@
+package io.neurocache.edge.cache.fill;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
+import io.neurocache.base.Budget;
+import io.neurocache.base.Check;
+import io.neurocache.edge.cache.upstream.FetchPath;
+import io.neurocache.edge.cache.upstream.FetchPath.Hop;
+import io.neurocache.edge.cache.upstream.FetchRequest;
+import io.neurocache.edge.cache.upstream.UpstreamCall;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginFailure.Kind;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.FieldKind;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.PeerResponseInfo;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.rules.Audience;
+import io.neurocache.edge.http.rules.CacheStatus;
+import io.neurocache.edge.http.rules.Conditional;
+import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.http.rules.Slice;
+import io.neurocache.edge.http.rules.Slices;
+import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.http.rules.VaryKey;
+import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.coherence.TagHashes;
+import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.store.BodyWriter;
+import io.neurocache.edge.store.PurgeGuard;
+import io.neurocache.edge.store.StoredHead;
+import io.neurocache.edge.store.Variants;
+import io.neurocache.slab.SlabWriter;
+import io.neurocache.slab.WriteResult;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One fetch of one object, shared by all requests that wait for it (request collapsing). The first
+ * one is the initiator. A prefetch or a revalidation in the background has none.
+ *
+ * <pre>
+ * State          Event                                    Result
+ * -------------  ---------------------------------------  ---------------------------------------
+ * AWAITING_HEAD  response may be stored                   STREAMING: sent to all waiting requests
+ *                the same, large, and it has ranges       CLOSED: only the head is stored and sent
+ *                any other response                        RELAYING: initiator only, others retry
+ *                304 for the stored response              CLOSED: all get the stored response
+ *                304 for something else                   CLOSED: it is removed, all retry
+ *                error response, stale-if-error applies   CLOSED: each gets its stale response
+ *                bad request, failure, deadline           CLOSED: stale response or an error
+ *                the origin is slow                       continues, for its initiator only
+ *                superseded by a purge, no request waits  CLOSED
+ * STREAMING      body complete                            CLOSED: published, readers finish
+ *                upstream failure                         CLOSED: not stored, responses aborted
+ *                outgrew the slab, superseded, deadline   continues, for its current readers only
+ *                the same, all readers gone               CLOSED: not stored
+ *                large, new, and all readers gone         CLOSED: not stored
+ * RELAYING       no initiator                             CLOSED: response dropped
+ *                200 to a conditional or range request    CLOSED: initiator bypasses the cache
+ *                the same, and it is for one member       continues, with an {@link Excerpt}
+ *                body complete                            CLOSED: response finished
+ *                upstream failure                         CLOSED: error, or response aborted
+ *                client gone, or needs no more            CLOSED: call canceled
+ * </pre>
+ *
+ * <p>A disk thread does the writing, so an event that stores something takes effect when that has
+ * finished or is late.
+ *
+ * <p>A joined request shares the result only if no purge has covered it since the fill started;
+ * otherwise it retries. The same purge keeps a complete response from being published ({@link
+ * PurgeGuard}).
+ *
+ * <p>If only the credentials of the request keep its response from being stored, the fill starts a
+ * {@link GuestCheck} and passes the relayed body to that check.
+ *
+ * <p>Visitors do not join a prefetch. They retry when it has ended, or after a second, and from
+ * then on it continues only for peers.
+ *
+ * <p>The fill owns the upstream call, its account in {@link ActiveFills}, a reference to the stored
+ * response being validated, the space for the new one, and the waiting requests. {@link #close} is
+ * the only way to end it and releases all of them.
+ *
+ * <p>A fill continues when all its clients have left, so that the next ones find the response. That
+ * ends if new requests can no longer join, if too many such fills run, or if much of the body is
+ * missing and no client has requested the object before.
+ *
+ * <p>The bytes that a fill fetches are charged to the client that started it ({@link FetchCharge}).
+ *
+ * <p>Confined to one event loop, that of the initiator, except for the methods that say otherwise.
+ */
+final class Fill implements OriginListener {
+    /** How long a body may take before other requests no longer wait for it. */
+    private static final Duration MAX_BODY_TIME = Duration.ofHours(1);
+
+    /** How long visitors wait for a prefetch, which an origin may delay as a bot's. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    private final ActiveFills fills;
+    private final String fillKey;
+    private final FillRequest request;
+    private final EventLoop loop;
+    private final Object client;
+    private final long number;
+    private final long startMillis;
+    private final PurgeGuard purgeGuard;
+    private final WaitingRequests waiting;
+    private final FillDelivery delivery;
+
+    /** The validation of a stale response; null if nothing usable is stored. */
+    private final @Nullable Validation validation;
+
+    private final FetchPath path;
+    private final FetchCharge charge;
+
+    private final List<Runnable> whenClosed = new ArrayList<>(1);
+    private State state = State.AWAITING_HEAD;
+
+    /** Whether it is counted in {@link ActiveFills#running}. */
+    private boolean isRunning;
+
+    /** Charged once no exchange is charged for the fill. */
+    private Budget.@Nullable Account account;
+
+    /** Whether a large body is worth fetching without a reader. */
+    private boolean isWanted;
+
+    /** Whether the initiator gets more time if the origin is slow. */
+    private boolean mayWaitLonger;
+
+    /** Whether other requests can no longer join, so that only its readers keep it alive. */
+    private boolean isDetached;
+
+    /** Whether the first deadline has passed. */
+    private boolean isSlow;
+
+    /** Whether the upstream sends no more. */
+    private boolean hasEnded;
+
+    private boolean isPaused;
+
+    /** Whether the response has been received completely. */
+    private boolean isComplete;
+
+    /** See {@link #keepForMembers}. */
+    private boolean keepsForMembers;
+
+    /** See {@link #isRefused()}. */
+    private boolean isRefused;
+
+    /** Whether the observer knows of its request to the origin. */
+    private boolean isReported;
+
+    private @Nullable Future<?> deadline;
+    private @Nullable Future<?> patience;
+    private @Nullable UpstreamCall call;
+    private @Nullable OriginListener relay;
+    private @Nullable FillResponse response;
+    private @Nullable GuestCheck guestCheck;
+
+    /** The part of the response that is relayed; null for all of it. */
+    private @Nullable Excerpt excerpt;
+
+    private enum State {
+        AWAITING_HEAD,
+        STREAMING,
+        RELAYING,
+        CLOSED
+    }
+
+    /**
+     * Creates a fill; {@link #start} sends the request.
+     *
+     * @param fillKey key in {@link ActiveFills}; empty if other requests cannot join
+     * @param loop runs the fill
+     * @param number its sequence number
+     * @param stale a stored response to validate, or null; the caller keeps its reference
+     */
+    Fill(
+            ActiveFills fills,
+            String fillKey,
+            FillRequest request,
+            EventLoop loop,
+            long number,
+            @Nullable StaleResponse stale) {
+        this.fills = fills;
+        this.fillKey = fillKey;
+        this.request = request;
+        this.loop = loop;
+        this.client = request.caller().client();
+        this.charge = new FetchCharge(fills.allowance(), request);
+        this.number = number;
+        this.startMillis = fills.clock.millis();
+        this.purgeGuard =
+                new PurgeGuard(
+                        fills.cluster, fills.variants, request.key(), request.routeIdentity());
+        this.waiting = new WaitingRequests(fills.waiting);
+        this.delivery =
+                new FillDelivery(
+                        waiting,
+                        purgeGuard,
+                        stale == null ? CacheStatus.Reason.URI_MISS : CacheStatus.Reason.STALE,
+                        fills.clock.nanoTime());
+        this.validation =
+                stale != null && mayValidate(stale)
+                        ? new Validation(fills, request, purgeGuard, number, stale)
+                        : null;
+        boolean usesPeers = !fillKey.isEmpty() && fills.usesPeers(request, validation);
+        this.path =
+                fills.upstreams.path(
+                        request.client(),
+                        usesPeers ? request.firstHop() : Hop.ORIGIN,
+                        validation == null ? null : validation.stored());
+    }
+
+    /**
+     * Returns whether no confirmed purge can cover a stored response. Otherwise a 304 would bring
+     * it back, as the origin's validators need not change with the content. Later purges meet the
+     * guard. A response that is closed to the request's credentials cannot be validated for this
+     * request either.
+     */
+    private boolean mayValidate(StaleResponse stale) {
+        Cluster cluster = fills.cluster;
+        return stale.head().verdict(cluster.activePurges(), request.key()) != Verdict.PURGED
+                && !fills.variants.isPurging(request.key())
+                && fills.store.isCurrent(stale.handle())
+                && !stale.head().audience().isClosedTo(request.unkeyedFields())
+                && request.mayReuse(cluster, purgeGuard.index());
+    }
+
+    /** Returns its sequence number. Safe from any thread. */
+    long number() {
+        return number;
+    }
+
+    /**
+     * Returns whether a new request may join. It may not once the object was purged or replaced by
+     * a PUT. Safe from any thread.
+     *
+     * @param needsVisitor whether a prefetch does not qualify
+     * @param firstHop that of the request
+     */
+    boolean isJoinable(boolean needsVisitor, Hop firstHop) {
+        return purgeGuard.isCurrent()
+                && path.hasReached(firstHop)
+                && !(needsVisitor && request.isPrefetch());
+    }
+
+    /**
+     * Lets the fill store a response that sets a cookie, without the cookie and only for members.
+     * Many origins set one for each visitor who has none yet, so the request of a {@link
+     * GuestCheck} would never get anything else. Called before {@link #start}.
+     */
+    void keepForMembers() {
+        keepsForMembers = true;
+    }
+
+    /** Sends the request. Called once, before anything else on the fill's event loop. */
+    void start(@Nullable WaitingRequest initiator) {
+        isRunning = true;
+        fills.running.incrementAndGet();
+        isWanted =
+                initiator == null
+                        || validation != null
+                        || Slice.isKey(request.key())
+                        || fills.unread.contains(request.key(), fills.clock.nanoTime());
+        if (initiator == null) {
+            continueUnattended();
+        } else if (initiator.isGone()) {
+            close(initiator::cancel);
+        } else {
+            waiting.setInitiator(initiator);
+            mayWaitLonger = validation == null && request.mayWaitLonger();
+        }
+        if (state == State.CLOSED) {
+            return;
+        }
+        boolean isSent = false;
+        try {
+            OriginGroup origins = request.origins();
+            startDeadline(
+                    mayWaitLonger && origins != null
+                            ? origins.responseTimeout()
+                            : request.timeout());
+            FetchRequest fetch =
+                    request.toFetch(
+                            fills.upstreams.requests(),
+                            path,
+                            validation != null && validation.isConditional() ? validation : null);
+            charge.started();
+            call = fills.upstreams.fetch(loop, fetch, this);
+            isSent = true;
+        } finally {
+            if (!isSent) {
+                fail(Kind.UNREACHABLE, "the request could not be sent");
+            }
+        }
+    }
+
+    private void startDeadline(Duration timeout) {
+        deadline = loop.schedule(this::onDeadline, timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * Ends the wait for a response head, which may include several attempts with a timeout each.
+     * Once the head is here, deferred requests stop waiting; an hour later, no new request may
+     * join.
+     */
+    private void onDeadline() {
+        switch (state) {
+            case AWAITING_HEAD -> {
+                OriginGroup origins = request.origins();
+                if (mayWaitLonger && origins != null) {
+                    mayWaitLonger = false;
+                    waitLonger(origins);
+                } else {
+                    fail(Kind.TIMEOUT, "no address responded in time");
+                }
+            }
+            case STREAMING -> {
+                if (isSlow) {
+                    dismiss();
+                } else {
+                    isSlow = true;
+                    stopDeferring();
+                    startDeadline(MAX_BODY_TIME);
+                }
+            }
+            case RELAYING, CLOSED -> {}
+        }
+    }
+
+    /**
+     * Makes a slow fetch its initiator's own. It may be a report or a long poll, which must not run
+     * twice, or it may hang, which must not delay others. Runs just before the call would time out.
+     */
+    private void waitLonger(OriginGroup origins) {
+        if (waiting.initiator() == null || call == null) {
+            startDeadline(request.timeout().minus(origins.responseTimeout()));
+            return;
+        }
+        startDeadline(request.timeout().plus(origins.rules().headTimeout()));
+        call.waitForClient();
+        detach();
+        delivery.dismissJoined(
+                new OriginFailure(Kind.TIMEOUT, call.upstream(), "no response in time"));
+    }
+
+    /** Adds a request that waits for the result, or retries it. Safe from any thread. */
+    void join(WaitingRequest waitingRequest) {
+        if (!loop.inEventLoop()) {
+            loop.execute(() -> join(waitingRequest));
+            return;
+        }
+        isWanted = true;
+        if (waitingRequest.isGone()) {
+            waitingRequest.cancel();
+        } else if (isPrefetchFor(waitingRequest)) {
+            // A visitor gets only a complete prefetch: its body may be as slow as its head.
+            defer(waitingRequest);
+        } else if (isDetached) {
+            waitingRequest.retry();
+        } else if (response != null && response.isDelivered) {
+            delivery.share(waitingRequest, response, source());
+        } else {
+            waiting.join(waitingRequest);
+        }
+    }
+
+    private boolean isPrefetchFor(WaitingRequest visitor) {
+        return request.isPrefetch() && !visitor.toFetch().isPrefetch();
+    }
+
+    /** Lets the visitors who wait for a prefetch send their own request. */
+    private void endPatience() {
+        patience = null;
+        if (waiting.hasDeferred()) {
+            detach();
+            continueForReaders();
+        }
+    }
+
+    /** Adds a request that retries after the fill. Safe from any thread. */
+    void defer(WaitingRequest waitingRequest) {
+        if (!loop.inEventLoop()) {
+            loop.execute(() -> defer(waitingRequest));
+        } else if (waitingRequest.isGone()) {
+            waitingRequest.cancel();
+        } else if (waiting.isDeferring()) {
+            waiting.defer(waitingRequest);
+            if (isPrefetchFor(waitingRequest)) {
+                waitingRequest.waitsForPrefetch();
+                if (patience == null) {
+                    long nanos = PATIENCE.toNanos();
+                    patience = loop.schedule(this::endPatience, nanos, TimeUnit.NANOSECONDS);
+                }
+            }
+        } else {
+            waitingRequest.retry();
+        }
+    }
+
+    /** Removes a request whose client has left, if it still waits. Safe from any thread. */
+    void leave(WaitingRequest waitingRequest) {
+        if (!loop.inEventLoop()) {
+            loop.execute(() -> leave(waitingRequest));
+            return;
+        }
+        boolean wasInitiator = waitingRequest.equals(waiting.initiator());
+        if (waiting.remove(waitingRequest)) {
+            waitingRequest.cancel();
+        }
+        if (wasInitiator && (isDetached || fillKey.isEmpty())) {
+            close(Fill::deliverNothing);
+        } else if (wasInitiator) {
+            continueUnattended();
+        }
+    }
+
+    private void continueUnattended() {
+        if (account == null) {
+            account = fills.charge(request, this::dismissLater);
+            if (account == null) {
+                dismiss();
+            }
+        }
+    }
+
+    private void dismissLater() {
+        loop.execute(this::dismiss);
+    }
+
+    /** Continues only for the clients that are reading the response. Those that wait retry. */
+    private void dismiss() {
+        if (state == State.AWAITING_HEAD) {
+            close(Fill::deliverNothing);
+        } else if (state == State.STREAMING) {
+            detach();
+            continueForReaders();
+        }
+    }
+
+    /** Calls an action when the fill is closed. Safe from any thread. */
+    void whenClosed(Runnable action) {
+        if (!loop.inEventLoop()) {
+            loop.execute(() -> whenClosed(action));
+        } else if (state == State.CLOSED) {
+            action.run();
+        } else {
+            whenClosed.add(action);
+        }
+    }
+
+    /**
+     * Another fill has taken its place. It continues for those that already use it. Safe from any
+     * thread.
+     */
+    void superseded() {
+        loop.execute(() -> {
+            if (waiting.isEmpty()) {
+                dismiss();
+            }
+        });
+    }
+
+    @Override
+    public void interim(ResponseHead head) {
+        WaitingRequest initiator = waiting.initiator();
+        if (initiator != null) {
+            initiator.interim(head);
+        }
+    }
+
+    @Override
+    public void head(ResponseHead received, long bodyLength) {
+        ResponseHead head = peerInfo() == null ? Slicing.withoutField(received) : received;
+        long now = fills.clock.millis();
+
+        charge.responded(source(), bodyLength);
+        Validation stale = validation;
+        Route route = request.client().route();
+        PeerResponseInfo peer = peerInfo();
+        // The Age of a copy includes the wait for the origin, which each hop would add again.
+        boolean isCopy = peer != null && peer.asOfIndex() != PeerResponseInfo.NOW;
+        ResponseTimes responseTimes =
+                new ResponseTimes(isCopy ? now : startMillis, now, fills.clock.wallMillis());
+        if (peer != null) {
+            fills.counters.peerFills.increment();
+            if (isCopy) {
+                purgeGuard.lowerIndex(peer.asOfIndex());
+            }
+        }
+        Slice slice = Slice.ofKey(request.key());
+        if (slice != null && !slice.isIn(head)) {
+            relay(head, bodyLength, Storability.Reason.PARTIAL);
+        } else if (peer != null && peer.isUpload()) {
+            Storability.Store upload = Storability.ofUpload(head, responseTimes);
+            store(head, upload, StoredHead.Provenance.UPLOAD, Audience.EVERYONE, bodyLength);
+        } else if (head.status() == 304 && stale != null && stale.isConditional()) {
+            reportForwarded(true);
+            boolean isValid =
+                    (peer != null && peer.checksum().isPresent())
+                            ? stale.sameAsPeer(head, responseTimes)
+                            : stale.notModified(head, responseTimes);
+            stopFetching();
+            stale.renewAsGuest(responseTimes, loop);
+            Runnable outcome =
+                    isValid ? () -> delivery.serve(stale, source()) : Fill::deliverNothing;
+            stale.store(loop, () -> close(outcome));
+        } else if (stale != null && stale.canReplace(head.status())) {
+            close(() -> delivery.serveStale(head.status()));
+        } else if (route != null && route.isForOneClient(head.fields())) {
+            relay(head, bodyLength, Storability.Reason.VARY);
+        } else {
+            switch (Storability.decide(
+                    request.head(), head, responseTimes, request.storePolicy())) {
+                case Storability.Store store -> {
+                    reportForwarded(true);
+                    Storability.Store sliced =
+                            peer == null && slice == null
+                                    ? Slicing.headOf(fills, request, store, bodyLength)
+                                    : null;
+                    // A peer gets the head of slices in any case, because it fetches only those.
+                    if (charge.isDenied() && (sliced == null || !request.isForPeer())) {
+                        fills.counters.overAllowance.increment();
+                        relay(head, bodyLength, Storability.Reason.OVER_ALLOWANCE);
+                    } else if (sliced == null) {
+                        store(
+                                head,
+                                store,
+                                StoredHead.Provenance.ORIGIN,
+                                audienceOf(store),
+                                bodyLength);
+                    } else {
+                        store(
+                                sliced.head(),
+                                sliced,
+                                StoredHead.Provenance.ORIGIN,
+                                audienceOf(store),
+                                0);
+                    }
+                }
+                case Storability.DoNotStore(Storability.Reason reason)
+                        when keepsForMembers && reason == Storability.Reason.SET_COOKIE ->
+                        storeForMembers(head, bodyLength, responseTimes);
+                case Storability.DoNotStore(Storability.Reason reason) -> {
+                    if (reason == Storability.Reason.NOT_PUBLIC) {
+                        guestCheck =
+                                fills.guestChecks.start(
+                                        request, head, bodyLength, responseTimes, loop);
+                        reportForwarded(guestCheck != null);
+                    }
+                    relay(head, bodyLength, reason);
+                }
+            }
+        }
+    }
+
+    private Audience audienceOf(Storability.Store store) {
+        return Audience.of(store.head(), store.freshness(), request.storePolicy());
+    }
+
+    /** Stores a response without its cookie, unless it is long or not stored for other reasons. */
+    private void storeForMembers(ResponseHead head, long bodyLength, ResponseTimes times) {
+        ResponseHead plain =
+                head.withFields(head.fields().toBuilder().remove("Set-Cookie").build());
+        // A header such as X-CSRF-Token belongs to the session that this cookie starts.
+        boolean hasSecret =
+                plain.fields()
+                                .findName(line ->
+                                        line.is(FieldKind.SECRET)
+                                                && !Tokens.lower(line.name())
+                                                        .startsWith("access-control-"))
+                        != null;
+        if (bodyLength <= FetchCharge.IN_FLIGHT_BYTES
+                && !hasSecret
+                && Storability.decide(request.head(), plain, times, request.storePolicy())
+                        instanceof Storability.Store store
+                && audienceOf(store).kind() == Audience.Kind.COMPARED) {
+            reportForwarded(true);
+            Audience members = audienceOf(store).withoutGuests();
+            store(plain, store, StoredHead.Provenance.ORIGIN, members, bodyLength);
+        } else {
+            relay(head, bodyLength, Storability.Reason.SET_COOKIE);
+        }
+    }
+
+    private void reportForwarded(boolean isCacheable) {
+        if (!isReported && outcome() == Outcome.MISS) {
+            fills.reportForwarded(request, startMillis, isCacheable);
+        }
+        isReported = true;
+    }
+
+    private @Nullable PeerResponseInfo peerInfo() {
+        return call == null ? null : call.peerInfo();
+    }
+
+    private ResponseSource source() {
+        return ResponseSource.of(peerInfo(), call == null ? "" : call.upstream());
+    }
+
+    /** Returns what it has asked: nothing, a peer's cache, or an origin. */
+    Outcome outcome() {
+        return call == null ? Outcome.HIT : source().isPeerCache() ? Outcome.PEER : Outcome.MISS;
+    }
+
+    /**
+     * Returns whether the response was not stored for a reason that is likely to last. A server
+     * error, a lack of space and the allowance of one client are not such reasons.
+     */
+    boolean isRefused() {
+        return isRefused;
+    }
+
+    private void store(
+            ResponseHead received,
+            Storability.Store store,
+            StoredHead.Provenance provenance,
+            Audience audience,
+            long bodyLength) {
+        if (!VaryKey.isUsable(store.head().fields())) {
+            relay(received, bodyLength, Storability.Reason.VARY);
+            return;
+        }
+        purgeGuard.setTags(
+                peerInfo() == null
+                        ? TagHashes.of(received.fields())
+                        : TagHashes.ofPeer(received.fields()));
+        CompressionChoice choice = CompressionChoice.of(request, store, provenance, bodyLength);
+        byte[] meta =
+                Validation.encode(
+                        provenance,
+                        choice.head(),
+                        store.freshness(),
+                        audience,
+                        purgeGuard,
+                        choice.copies());
+        Variants.Placement placement =
+                fills.variants.place(
+                        request.key(),
+                        request.routeIdentity(),
+                        request.head().fields(),
+                        choice.selecting());
+        Storability.Reason obstacle = fills.makeRoom(client, placement.key(), meta, bodyLength);
+        if (obstacle != null) {
+            relay(received, bodyLength, obstacle);
+            return;
+        }
+        charge.storing(bodyLength);
+        BodyWriter writer =
+                new BodyWriter(fills.store, placement.key(), meta, bodyLength, loop, this::written);
+        FillBody body =
+                new FillBody(fills.store, writer, bodyLength, loop, this::continueForReaders);
+        response = new FillResponse(fills, purgeGuard, placement, writer, meta, body);
+
+        state = State.STREAMING;
+        if (response.isSliced()) {
+            stopFetching();
+            end(Fields.EMPTY);
+        } else if (!response.isShort()) {
+            stopDeferring();
+        }
+    }
+
+    /** Called when the disk has taken bytes, has stored the response, or will not. */
+    private void written() {
+        FillResponse current = Objects.requireNonNull(response);
+        boolean goesOn = false;
+        try {
+            current.reserve(client, this::dismissLater);
+            if (!current.isDelivered) {
+                delivery.stream(current, source());
+                current.isDelivered = true;
+            }
+            if (!hasEnded && current.writer.isActive() && charge.isDenied()) {
+                current.passOnOverAllowance();
+                detach();
+            } else if (current.writer.result() != WriteResult.OK && state == State.STREAMING) {
+                current.overflow(request);
+                detach();
+            } else if (isComplete && current.writer.isDone()) {
+                current.committed(source().peer(), number);
+            }
+            current.body.wakeReaders();
+            continueForReaders();
+            goesOn = !hasEnded || current.writer.isActive();
+        } finally {
+            if (!goesOn) {
+                close(Fill::deliverNothing);
+            }
+        }
+    }
+
+    @Override
+    public void data(ByteBuf data) {
+        FillResponse current = response;
+        if (state == State.RELAYING && relay != null) {
+            if (guestCheck != null) {
+                guestCheck.received(data);
+            }
+            if (excerpt != null) {
+                excerpt.trim(data);
+            }
+            charge.relayed(data.readableBytes());
+            if (guestCheck != null) {
+                guestCheck.sent(data.readableBytes());
+            }
+            relay.data(data);
+            endIfCutOff();
+        } else if (state == State.STREAMING && current != null) {
+            charge.received(data.readableBytes());
+            if (current.body.append(data) && call != null) {
+                isPaused = true;
+                call.pause();
+            }
+            continueForReaders();
+        } else {
+            data.release();
+        }
+    }
+
+    /**
+     * Called when bytes arrived, or readers read or left. Decides whether the fill continues
+     * without readers, and resumes the upstream.
+     */
+    private void continueForReaders() {
+        FillResponse current = response;
+        if (state != State.STREAMING || hasEnded || current == null || !current.isDelivered) {
+            return;
+        }
+        if (isPaused && current.body.wantsMore() && call != null) {
+            isPaused = false;
+            // The call may deliver at once.
+            loop.execute(call::resume);
+        }
+        if (current.body.hasReaders()) {
+            return;
+        }
+        if (isDetached) {
+            close(Fill::deliverNothing);
+        } else if (!isWanted && current.isFarFromComplete()) {
+            fills.unread.add(request.key(), current.status(), fills.clock.nanoTime());
+            current.notStored(Storability.Reason.NOT_READ);
+            close(Fill::deliverNothing);
+        } else {
+            continueUnattended();
+        }
+    }
+
+    @Override
+    public void end(Fields trailers) {
+        FillResponse current = response;
+        OriginListener receiver = relay;
+        isComplete = true;
+        hasEnded = true;
+        if (current != null && current.writer.isActive()) {
+            // Before the fill is removed: the next request then finds one or the other.
+            current.commit(delivery.startNanos(), request.cost());
+        } else {
+            close(receiver == null ? Fill::deliverNothing : () -> receiver.end(trailers));
+        }
+    }
+
+    private void relay(ResponseHead head, long bodyLength, Storability.Reason reason) {
+        if (reason == Storability.Reason.NOT_PUBLIC) {
+            if (guestCheck == null) {
+                fills.markPersonal(request);
+            }
+        } else if (Storability.mayCollapse(request.head())
+                && reason != Storability.Reason.OVER_ALLOWANCE) {
+            fills.markUncacheable(request, head.status());
+        }
+        if (validation != null) {
+            validation.notStored(head.status());
+            validation.excludeIfPersonal(head.status(), reason, loop);
+        }
+        state = State.RELAYING;
+        isRefused =
+                head.status() < 500
+                        && reason != Storability.Reason.NO_ROOM
+                        && reason != Storability.Reason.OVER_ALLOWANCE;
+        detach();
+        WaitingRequest initiator = waiting.takeInitiator();
+        waiting.takeJoined().forEach(WaitingRequest::retry);
+        UpstreamCall running = call;
+        boolean isPartial =
+                head.status() == 200 && Conditional.mayGetPartialResponse(request.head().fields());
+        if (isPartial && reason == Storability.Reason.NOT_PUBLIC && !request.isForPeer()) {
+            excerpt = Excerpt.of(request.head(), head, bodyLength, fills.clock.millis());
+        }
+        if (initiator == null || running == null) {
+            close(Fill::deliverNothing);
+        } else if (head.fields().contains(Slices.FIELD)) {
+            // It has no body to pass on.
+            close(initiator::forward);
+        } else if (isPartial && excerpt == null && !running.isForUpload()) {
+            // The upstream request was for the whole object; the origin must evaluate the original.
+            // Its response to that does not say why the object is not stored.
+            fills.recordWhole(request, head, reason, running.upstream(), startMillis);
+            close(initiator::forward);
+        } else {
+            OriginListener receiver =
+                    initiator.pass(head, running, () -> close(Fill::deliverNothing), reason);
+            relay = receiver;
+            if (receiver == null) {
+                close(Fill::deliverNothing);
+            } else if (excerpt == null) {
+                receiver.head(head, bodyLength);
+            } else {
+                receiver.head(excerpt.head(), excerpt.length());
+                endIfCutOff();
+            }
+        }
+    }
+
+    /** Ends the fill once its client has got the part of the response that it asked for. */
+    private void endIfCutOff() {
+        OriginListener receiver = relay;
+        if (excerpt != null && excerpt.isCutOff() && receiver != null) {
+            close(() -> receiver.end(Fields.EMPTY));
+        }
+    }
+
+    private void fail(Kind kind, String detail) {
+        failed(new OriginFailure(kind, request.key(), detail));
+    }
+
+    @Override
+    public void failed(OriginFailure cause) {
+        boolean isUploadAbsent =
+                state == State.AWAITING_HEAD
+                        && (request.origins() == null || (call != null && call.isForUpload()));
+        var absent = new OriginFailure(Kind.ABSENT, cause.origin(), cause.detail());
+        OriginFailure failure = isUploadAbsent ? absent : cause;
+        fills.recordFailure(request.key(), failure, state == State.STREAMING);
+        OriginListener receiver = relay;
+        switch (state) {
+            case AWAITING_HEAD -> {
+                if (failure.kind().mayDependOnRequest()) {
+                    // As after an error response: the others do not wait for such a request again.
+                    fills.markUncacheable(request, failure.kind().status());
+                }
+                close(() -> delivery.fail(failure));
+            }
+            case STREAMING, CLOSED -> {
+                hasEnded = true;
+                if (response != null && response.writer.isActive()) {
+                    // Its readers still get the bytes that have arrived.
+
+                    response.writer.finish(SlabWriter::abort);
+                    detach();
+                } else {
+                    close(Fill::deliverNothing);
+                }
+            }
+            case RELAYING ->
+                    close(receiver == null ? Fill::deliverNothing : () -> receiver.failed(failure));
+        }
+    }
+
+    /**
+     * Makes the fill invisible to new requests and releases the deferred requests. The response may
+     * continue for its current readers.
+     */
+    private void detach() {
+        isDetached = true;
+        if (!fillKey.isEmpty()) {
+            fills.remove(fillKey, this);
+        }
+        releaseDeferred();
+    }
+
+    /** Ends the wait for a long body. For a prefetch, only {@link #PATIENCE} does. */
+    private void stopDeferring() {
+        if (!request.isPrefetch()) {
+            releaseDeferred();
+        }
+    }
+
+    /** Retries the deferred requests, and from now on any that would be deferred. */
+    private void releaseDeferred() {
+        waiting.stopDeferring().forEach(WaitingRequest::retry);
+    }
+
+    private void stopFetching() {
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
+        if (call != null) {
+            call.cancel();
+        }
+    }
+
+    /** The result when no request is waiting. Any that are left retry. */
+    private static void deliverNothing() {}
+
+    /**
+     * Ends the fill and releases everything it owns. Has no effect the second time. The fill is
+     * removed from {@link ActiveFills} first, because a client may send its next request as soon as
+     * it has the response.
+     *
+     * @param outcome serves the waiting requests; those it leaves over retry
+     */
+    private void close(Runnable outcome) {
+        if (state == State.CLOSED) {
+            return;
+        }
+        state = State.CLOSED;
+        charge.close();
+        reportForwarded(false);
+        if (patience != null) {
+            patience.cancel(false);
+        }
+        stopFetching();
+        try {
+            detach();
+            outcome.run();
+        } finally {
+            waiting.takeAll(WaitingRequest::retry, WaitingRequest::retry);
+            if (response != null) {
+                response.end(isComplete);
+            }
+            if (guestCheck != null) {
+                guestCheck.bodyEnded(isComplete);
+            }
+            if (validation != null) {
+                validation.close();
+            }
+            purgeGuard.close();
+            if (account != null) {
+                fills.release(account);
+            }
+            if (isRunning) {
+                Check.invariant(
+                        fills.running.decrementAndGet() >= 0, "more fills ended than started");
+            }
+            whenClosed.forEach(Runnable::run);
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package io.neurocache.edge.cache.fill;
+
+import io.netty.channel.EventLoop;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.rules.Slice;
+import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.edge.model.insight.CacheObserver;
+import io.neurocache.edge.store.BodyReader;
+import io.neurocache.edge.store.BodyWriter;
+import io.neurocache.edge.store.Pins;
+import io.neurocache.edge.store.PurgeGuard;
+import io.neurocache.edge.store.SelectedResponse;
+import io.neurocache.edge.store.StoredHead;
+import io.neurocache.edge.store.Variants;
+import io.neurocache.slab.Slab;
+import io.neurocache.slab.WriteResult;
+import org.jspecify.annotations.Nullable;
+
+/** A response while it is written to the slab and streamed to clients. */
+final class FillResponse {
+    /** Deferred requests wait for bodies up to this size, and do not wait for longer ones. */
+    private static final long SHORT_BYTES = 1024 * 1024;
+
+    final FillBody body;
+    final BodyWriter writer;
+
+    /** Whether the waiting requests have their readers, which they get after the first write. */
+    boolean isDelivered;
+
+    private final ActiveFills fills;
+    private final PurgeGuard purgeGuard;
+    private final Variants.Placement placement;
+
+    private final StoredHead head;
+    private final byte[] meta;
+    private final long length;
+
+    private Pins.@Nullable Pin pin;
+    private long pinnedBytes = Pins.LARGE_BYTES;
+    private long fetchNanos;
+
+    // Set by the disk thread.
+    private boolean isAdmitted;
+    private boolean isPublished;
+
+    /**
+     * Creates a response whose body is still empty.
+     *
+     * @param writer writes the body to the slab; owned by this instance from now on
+     * @param meta the encoded head, as passed to the writer
+     */
+    FillResponse(
+            ActiveFills fills,
+            PurgeGuard purgeGuard,
+            Variants.Placement placement,
+            BodyWriter writer,
+            byte[] meta,
+            FillBody body) {
+        this.fills = fills;
+        this.purgeGuard = purgeGuard;
+        this.placement = placement;
+        this.writer = writer;
+        this.meta = meta;
+        this.head = StoredHead.of(meta);
+        this.length = body.length();
+        this.body = body;
+    }
+
+    Variants.Placement placement() {
+        return placement;
+    }
+
+    int status() {
+        return head.status();
+    }
+
+    /** Returns whether a request with these fields accepts it without another validation. */
+    boolean isServableTo(Fields request) {
+        return Slice.isKey(placement.cacheKey())
+                || (head.isFor(request) && head.freshness().isServable(fills.clock.millis()));
+    }
+
+    /** Returns whether it is only a head. Other fills fetch its slices. */
+    boolean isSliced() {
+        return head.isSliced();
+    }
+
+    /** Returns whether the body is known to be short, so that it is expected to end soon. */
+    boolean isShort() {
+        return length >= 0 && length <= SHORT_BYTES;
+    }
+
+    /** Returns whether much of the body is still to come, as far as that is known. */
+    boolean isFarFromComplete() {
+        return (length < 0 ? writer.received() : length - writer.received()) > Pins.LARGE_BYTES;
+    }
+
+    /**
+     * Charges a client for a large body before more bytes are written. If there is no space, the
+     * writer stops.
+     *
+     * @param onRevoked see {@link Pins#pin}
+     */
+    void reserve(Object client, Runnable onRevoked) {
+        long needed = Math.max(length, writer.received());
+        Pins pins = fills.store.pins();
+        if (needed <= pinnedBytes || !writer.isActive() || pins.isNegligible(needed)) {
+            return;
+        }
+        long bytes = length < 0 ? needed + Pins.LARGE_BYTES / 4 : length;
+        if (!pins.makeRoom(client, pin == null ? bytes : bytes - pinnedBytes, bytes)) {
+            writer.stop();
+            return;
+        }
+        pinnedBytes = bytes;
+        if (pin == null) {
+            pin = pins.pin(writer.handle(), bytes, client, onRevoked);
+        } else {
+            pin.grow(bytes);
+        }
+    }
+
+    /** Opens the response for another client, which reads it on the given event loop. */
+    SelectedResponse open(EventLoop readersLoop) {
+        return new SelectedResponse(StoredHead.of(meta), body.open(readersLoop), length);
+    }
+
+    /** Continues without the slab, after the writer has stopped. */
+    void overflow(FillRequest request) {
+        if (length < 0 && !request.isPrefetch() && fills.store.isWritable(placement.key())) {
+            fills.tooLarge.add(request.key(), status(), fills.clock.nanoTime());
+        }
+        notStored(
+                writer.result() == WriteResult.TOO_LARGE
+                        ? Storability.Reason.TOO_LARGE
+                        : Storability.Reason.NO_ROOM);
+        body.overflow();
+    }
+
+    /** Stops storing, so that the rest is fetched only as fast as the readers take it. */
+    void passOnOverAllowance() {
+        writer.stop();
+        fills.counters.overAllowance.increment();
+        fills.history.notStored(placement.cacheKey(), Storability.Reason.OVER_ALLOWANCE);
+        body.overflow();
+    }
+
+    void notStored(Storability.Reason reason) {
+        fills.counters.notStored.increment();
+        fills.history.notStored(placement.cacheKey(), reason);
+    }
+
+    /**
+     * Has the writer publish the complete response, unless a purge has covered it or the eviction
+     * policy does not admit it. Current readers get it in any case.
+     *
+     * @param startNanos when the fill started
+     * @param cost of fetches from the origins. It counts for responses of peers, too, which may
+     *     have evicted the object by the next request
+     */
+    void commit(long startNanos, OriginCost cost) {
+        fetchNanos = Math.max(0, fills.clock.nanoTime() - startNanos);
+        writer.finish(object -> {
+            // Without its head, no slice could be found.
+            isAdmitted =
+                    head.isSliced()
+                            || fills.store.admits(
+                                    placement.key(), object.written(), fetchNanos, cost);
+            isPublished =
+                    isAdmitted
+                            && fills.store
+                                    .slab()
+                                    .releaseIfAny(
+                                            fills.variants.publish(object, placement, purgeGuard));
+        });
+    }
+
+    /**
+     * Reports the result of that, when the writer is done.
+     *
+     * @param peer the edge that sent it, or {@link CacheObserver.FillInfo#ORIGIN}
+     * @param number the fill's sequence number
+     */
+    void committed(int peer, long number) {
+        long handle = writer.handle();
+        if (!isAdmitted) {
+            fills.counters.notAdmitted.increment();
+            fills.history.notStored(placement.cacheKey(), Storability.Reason.NOT_ADMITTED);
+        } else if (isPublished) {
+            fills.counters.stored.increment();
+            fills.uncacheable.remove(placement.cacheKey());
+            Slab slab = fills.store.slab();
+            fills.compressor.submit(handle, head);
+            fills.recent.record(slab.sequence(handle), number);
+            CacheObserver.FillInfo how =
+                    new CacheObserver.FillInfo(slab.bodyLength(handle), peer, fetchNanos / 1_000);
+            fills.context.observer().stored(placement.cacheKey(), slab.id(handle), how);
+
+        } else if (purgeGuard.isCurrent()) {
+            notStored(Storability.Reason.NO_ROOM);
+        } else {
+            fills.counters.superseded.increment();
+        }
+    }
+
+    /** Aborts the writer unless it has committed, and lets readers finish or fail. */
+    void end(boolean isReceived) {
+        boolean isWhole = isReceived && (writer.isDone() || body.isOverflowing());
+        if (pin != null) {
+            pin.close();
+        }
+        writer.close();
+        body.end(isWhole ? BodyReader.State.COMPLETE : BodyReader.State.BROKEN);
+    }
+}

@@ -1,0 +1,59 @@
+package io.neurocache.edge.cache.fill;
+
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.ResponseHead;
+import java.util.Objects;
+import java.util.OptionalInt;
+
+/**
+ * The properties by which a response is compared with another one for the same URL.
+ *
+ * @param length the length of the whole body in bytes, or -1 if it is unknown
+ * @param checksum the CRC-32C of the whole body; empty if the body has not passed through the edge
+ */
+record Fingerprint(ResponseHead head, long length, OptionalInt checksum) {
+    enum Comparison {
+        SAME,
+        DIFFERENT,
+        UNKNOWN
+    }
+
+    /** Returns the fingerprint of a response of which only the status counts. */
+    static Fingerprint ofStatus(int status) {
+        return new Fingerprint(new ResponseHead(status, Fields.EMPTY), -1, OptionalInt.empty());
+    }
+
+    /**
+     * Compares two responses by their bytes if both checksums are known, and otherwise by their
+     * validators. Bytes take precedence because an origin may give personal pages the ETag or the
+     * date of their common template.
+     */
+    Comparison compareWith(Fingerprint other) {
+        if (head.status() != other.head.status()) {
+            return Comparison.DIFFERENT;
+        }
+        if (!hasSame("Content-Encoding", other)) {
+            return Comparison.UNKNOWN;
+        }
+        Fields fields = head.fields();
+        boolean hasSameTag = fields.contains("ETag") && hasSame("ETag", other);
+        if (checksum.isPresent() && other.checksum.isPresent()) {
+            // An origin that compresses as it sends need not produce the same bytes twice.
+            boolean isSame =
+                    (length == other.length && checksum.equals(other.checksum))
+                            || (hasSameTag && fields.contains("Content-Encoding"));
+            return isSame ? Comparison.SAME : Comparison.DIFFERENT;
+        }
+        boolean hasSameLength = length >= 0 && length == other.length;
+        boolean hasSameDate = fields.contains("Last-Modified") && hasSame("Last-Modified", other);
+        boolean isSame =
+                fields.contains("ETag")
+                        ? hasSameTag && (hasSameLength || length < 0)
+                        : hasSameDate && hasSameLength;
+        return isSame ? Comparison.SAME : Comparison.UNKNOWN;
+    }
+
+    private boolean hasSame(String name, Fingerprint other) {
+        return Objects.equals(head.fields().combined(name), other.head.fields().combined(name));
+    }
+}

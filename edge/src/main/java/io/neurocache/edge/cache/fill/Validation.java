@@ -1,0 +1,325 @@
+package io.neurocache.edge.cache.fill;
+
+import io.netty.channel.EventLoop;
+import io.neurocache.edge.http.CopyVersion;
+import io.neurocache.edge.http.Credentials;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.rules.Audience;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.CacheTag;
+import io.neurocache.edge.http.rules.CompressionRules;
+import io.neurocache.edge.http.rules.Freshening;
+import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.http.rules.VaryKey;
+import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.model.coherence.TagHashes;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.store.CompressedCopies;
+import io.neurocache.edge.store.PurgeGuard;
+import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.SelectedResponse;
+import io.neurocache.edge.store.StoredHead;
+import io.neurocache.slab.Slab;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The validation of a stored response by a fill: a 304 freshens it, and it may replace an error.
+ * Holds a reference to the stored response until it is closed.
+ */
+final class Validation implements AutoCloseable {
+    private static final Set<Integer> WITHDRAWN = Set.of(401, 403, 404, 410, 451);
+
+    /** Reasons for not storing a response that suggest that it is personal. */
+    private static final Set<Storability.Reason> PERSONAL =
+            Set.of(
+                    Storability.Reason.PRIVATE,
+                    Storability.Reason.NO_STORE,
+                    Storability.Reason.CREDENTIAL,
+                    Storability.Reason.NOT_REUSABLE,
+                    Storability.Reason.STATUS);
+
+    private final ActiveFills fills;
+    private final Slab slab;
+    private final FillRequest request;
+    private final PurgeGuard purgeGuard;
+    private final long number;
+    private final StaleResponse stale;
+
+    /** The head after a 304, encoded. */
+    private byte[] meta = {};
+
+    /** Which joined requests may get it; null if none may. */
+    private @Nullable VaryKey selecting;
+
+    /** Whether only the request's credentials keep the 304 from renewing the stored response. */
+    private boolean needsGuest;
+
+    /**
+     * Takes a reference to the stored response.
+     *
+     * @param number the fill's sequence number
+     * @param stale the caller keeps its own reference
+     */
+    Validation(
+            ActiveFills fills,
+            FillRequest request,
+            PurgeGuard purgeGuard,
+            long number,
+            StaleResponse stale) {
+        this.fills = fills;
+        this.slab = fills.store.slab();
+        this.request = request;
+        this.purgeGuard = purgeGuard;
+        this.number = number;
+        this.stale = stale;
+        slab.retain(stale.handle());
+        purgeGuard.setTags(stale.head().tags());
+    }
+
+    ResponseHead stored() {
+        return stale.head().response();
+    }
+
+    /**
+     * Returns whether the request carries the stored validators. It does not if the two responses
+     * are still to be compared, because a 304 would hide what the origin sends to this member.
+     */
+    boolean isConditional() {
+        return stale.head().isFor(request.unkeyedFields())
+                || stale.head().audience().kind() == Audience.Kind.VALIDATED;
+    }
+
+    /**
+     * Starts a validation without credentials if a 304 was only valid for a member. That 304 renews
+     * nothing, because guests may have lost access in the meantime.
+     */
+    void renewAsGuest(ResponseTimes responseTimes, EventLoop loop) {
+        if (needsGuest) {
+            ResponseHead confirmed = StoredHead.of(meta).response();
+            long length = fills.store.objectLength(stale.handle());
+            GuestCheck check =
+                    fills.guestChecks.start(request, confirmed, length, responseTimes, loop);
+            if (check != null) {
+                check.bodyEnded(false);
+            }
+        }
+    }
+
+    /** Returns what identifies its body for peers. */
+    CopyVersion version() {
+        ResponseStore store = fills.store;
+        return CopyVersion.of(
+                stored(),
+                store.bodyLength(stale.handle()),
+                store.checksum(stale.handle(), stale.head()));
+    }
+
+    /** Returns whether to serve it instead of a response with this status (RFC 5861 §4). */
+    boolean canReplace(int status) {
+        long now = fills.clock.millis();
+        return stale.fallback() == StaleResponse.Fallback.ALLOWED
+                && request.staleIfError().mayReplace(status, stale.head().freshness(), now);
+    }
+
+    /**
+     * Handles a 304. If it identifies another response or one for a single client, removes the
+     * stored one and returns false: the object must be fetched again, without these validators.
+     */
+    boolean notModified(ResponseHead notModified, ResponseTimes responseTimes) {
+        // The body is the old one, so its old tags still describe it.
+        purgeGuard.setTags(TagHashes.of(notModified.fields(), purgeGuard.tags()));
+        return update(stored(), notModified, responseTimes);
+    }
+
+    /**
+     * Handles the 304 of a peer that has the same body. Its head and tags replace the stored ones,
+     * so the result is a copy like any other.
+     */
+    boolean sameAsPeer(ResponseHead notModified, ResponseTimes responseTimes) {
+        purgeGuard.setTags(TagHashes.ofPeer(notModified.fields()));
+        return update(
+                new ResponseHead(stale.head().status(), notModified.fields()),
+                notModified,
+                responseTimes);
+    }
+
+    private boolean update(
+            ResponseHead stored, ResponseHead notModified, ResponseTimes responseTimes) {
+        Route route = request.client().route();
+        if (!Freshening.validates(notModified, stored)
+                || (route != null && route.isForOneClient(notModified.fields()))
+                || purgeGuard.tags().length > CacheTag.MAX_TAGS) {
+            fills.store.discard(stale.handle());
+            return false;
+        }
+        fills.counters.revalidated.increment();
+        Freshening updated =
+                Freshening.of(
+                        request.head(), stored, notModified, responseTimes, request.storePolicy());
+        meta =
+                encode(
+                        StoredHead.Provenance.ORIGIN,
+                        updated.head(),
+                        updated.freshness(),
+                        Audience.of(updated.head(), updated.freshness(), request.storePolicy())
+                                .keeping(stale.head().audience()),
+                        purgeGuard,
+                        stale.head().copies());
+        if (updated.notStored() == null) {
+            select(vary(updated.head()));
+        } else if (updated.notStored() == Storability.Reason.NOT_PUBLIC) {
+            needsGuest = true;
+        } else if (updated.notStored() != Storability.Reason.SET_COOKIE) {
+            notStored(notModified.status());
+        }
+        return true;
+    }
+
+    /**
+     * Removes an expired response if a guest gets one in its place that is not stored. Otherwise a
+     * page that was withdrawn would be served for as long as it may be stale. Clients can provoke a
+     * 403, so it must not cost a fresh response or the slices of a film.
+     */
+    void notStored(int status) {
+        StoredHead old = stale.head();
+        Fields fields = request.unkeyedFields();
+        boolean isExpired =
+                !old.freshness().isFresh(fills.clock.millis())
+                        || old.verdict(fills.cluster.activePurges(), request.key())
+                                != Verdict.CURRENT;
+        boolean isGuest =
+                Storability.mayCollapse(request.head())
+                        && Credentials.find(fields) == null
+                        && !fields.contains("Sec-Purpose");
+        if ((status < 400 || WITHDRAWN.contains(status))
+                && isExpired
+                && isGuest
+                && !old.isSliced()) {
+            fills.store.discard(stale.handle());
+        }
+    }
+
+    /**
+     * Excludes the request's credentials from the stored response if the origin has sent something
+     * personal in its place. Errors do not count because any client can provoke them, and neither
+     * does a cookie, which many origins set when they renew a session.
+     */
+    void excludeIfPersonal(int status, Storability.Reason reason, EventLoop loop) {
+        boolean isPersonal =
+                reason == Storability.Reason.NOT_PUBLIC ? status >= 300 : PERSONAL.contains(reason);
+        Audience before = stale.head().audience();
+        byte[] key = CacheKey.bytes(request.key());
+        if (!isPersonal || status >= 400 || !before.kind().isCompared()) {
+            return;
+        }
+        Audience after = before.excluding(request.unkeyedFields());
+        if (after.equals(before) || !fills.store.isWritable(key)) {
+            return;
+        }
+        byte[] changed = stale.head().withAudience(after);
+        LongPredicate replace =
+                handle ->
+                        fills.variants.replace(
+                                handle,
+                                request.key(),
+                                fills.cluster.activePurges(),
+                                () -> slab.replaceMeta(handle, changed));
+        // The disk thread may outlast the fill.
+        slab.retain(stale.handle());
+        fills.store.change(key, () -> slab.testAndRelease(stale.handle(), replace), loop, () -> {});
+    }
+
+    /** Returns the values of this fill's request that select a response. */
+    private VaryKey vary(ResponseHead response) {
+        Fields fields = request.head().fields();
+        return VaryKey.of(CompressionRules.selecting(response.fields(), fields), fields);
+    }
+
+    private void select(VaryKey vary) {
+        if (!vary(stored()).names().containsAll(vary.names())) {
+            // It depends on a field that does not select it, such as a new permission for Origin.
+            fills.store.discard(stale.handle());
+            return;
+        }
+        // Even if it was purged or replaced, or has no space, it is valid for the waiting requests.
+        selecting = vary;
+    }
+
+    /** Stores the freshened head if that is allowed and no purge has covered it, and continues. */
+    void store(EventLoop loop, Runnable then) {
+        byte[] key = CacheKey.bytes(request.key());
+        if (selecting == null || !fills.store.isWritable(key)) {
+            then.run();
+            return;
+        }
+        // The disk thread may outlast the fill.
+        slab.retain(stale.handle());
+        fills.store.change(key, () -> slab.testAndRelease(stale.handle(), this::renew), loop, then);
+    }
+
+    private boolean renew(long handle) {
+        long renewed = fills.variants.renew(handle, meta, request.key(), purgeGuard);
+        if (renewed != Slab.NONE) {
+            fills.recent.record(slab.sequence(renewed), number);
+        }
+        return slab.releaseIfAny(renewed);
+    }
+
+    /** Returns whether a joined request may get the confirmed response. */
+    boolean isServableTo(WaitingRequest joined) {
+        StoredHead confirmed = StoredHead.of(meta);
+        return selecting != null
+                && selecting.matches(joined.head().fields())
+                && confirmed.isFor(joined.unkeyedFields())
+                && confirmed.freshness().isServable(fills.clock.millis());
+    }
+
+    /** Opens the confirmed response for a request with these fields. */
+    SelectedResponse open(Fields fields) {
+        long handle = stale.handle();
+        slab.retain(handle);
+        return SelectedResponse.published(fills.store, handle, StoredHead.of(meta), fields);
+    }
+
+    /**
+     * Encodes the head of a response for the slab.
+     *
+     * @param copies those that follow the body in the slab, or will follow it
+     */
+    static byte[] encode(
+            StoredHead.Provenance provenance,
+            ResponseHead head,
+            Freshness freshness,
+            Audience audience,
+            PurgeGuard purgeGuard,
+            CompressedCopies copies) {
+        Fields fields =
+                head.fields().toBuilder()
+                        .remove("Content-Length")
+                        .remove(PeerRequestInfo.NAME)
+                        .remove(TagHashes.FIELD)
+                        .set("Accept-Ranges", "bytes")
+                        .build();
+        return StoredHead.encode(
+                provenance,
+                purgeGuard.routeIdentity(),
+                head.status(),
+                freshness,
+                audience,
+                purgeGuard.index(),
+                fields,
+                copies,
+                purgeGuard.tags());
+    }
+
+    @Override
+    public void close() {
+        slab.release(stale.handle());
+    }
+}

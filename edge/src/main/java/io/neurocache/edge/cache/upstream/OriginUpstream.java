@@ -1,0 +1,35 @@
+package io.neurocache.edge.cache.upstream;
+
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.rules.Slice;
+import io.neurocache.edge.model.config.OriginGroup;
+
+/** The origin of an object. */
+record OriginUpstream(UpstreamCall call, OriginGroup group) implements Upstream {
+    @Override
+    public String name() {
+        return group.toString();
+    }
+
+    @Override
+    public OriginCall start(RequestHead request, OriginListener listener) {
+        call.request.path().asking(FetchPath.Hop.ORIGIN);
+        call.selector.counters.originFetches.increment();
+        RequestHead part =
+                UpstreamRequestBuilder.withRange(call.request.toOrigin(), request.fields());
+        Slice slice = Slice.ofKey(call.request.key());
+        if (slice == null) {
+            return send(part, listener);
+        }
+        SliceTranslator translator = new SliceTranslator(slice, part, listener);
+        return send(translator.toOrigin(), translator);
+    }
+
+    private OriginCall send(RequestHead request, OriginListener listener) {
+        return call.selector
+                .origins()
+                .send(call.loop, group, request, 0, call.request.caller(), listener);
+    }
+}

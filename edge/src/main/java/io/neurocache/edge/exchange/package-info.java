@@ -1,2 +1,0 @@
-/** A request and its response in one form for all HTTP versions. */
-package io.neurocache.edge.exchange;

@@ -1,2 +1,0 @@
-/** Immutable patterns for paths and names: matched without backtracking, and compared. */
-package io.neurocache.edge.glob;

@@ -1,0 +1,119 @@
+package io.neurocache.edge.handler.write;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.neurocache.edge.cache.upstream.PeerSet;
+import io.neurocache.edge.cache.upstream.PeerSet.Peer;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.UploadStep;
+import io.neurocache.edge.model.environment.Worker;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Finds out which edges can be relied on to hold uploads. Confined to the worker that it is given.
+ */
+final class HolderWatch {
+
+    /** An absent edge's copies still count for this long, so that a restart causes no copying. */
+    private static final Duration GRACE = Duration.ofMinutes(1);
+
+    private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
+    private static final UploadStep PING = new UploadStep(UploadStep.Kind.DROP, 0, 0);
+
+    private final ObjectApi api;
+    private final EventLoopGroup loops;
+    private final Worker worker;
+    private final Set<Integer> silent = new HashSet<>();
+    private final Set<Integer> pinging = new HashSet<>();
+
+    /** Since when each edge has been silent or drained. */
+    private final Map<Integer, Long> absentNanos = new HashMap<>();
+
+    private long nextPingNanos;
+
+    HolderWatch(ObjectApi api, EventLoopGroup loops, Worker worker) {
+        this.api = api;
+        this.loops = loops;
+        this.worker = worker;
+        this.nextPingNanos = api.clock.nanoTime();
+    }
+
+    /** Pings the peers if that is due. The other methods reflect their replies later. */
+    void refresh(PeerSet edges) {
+        long now = api.clock.nanoTime();
+        if (now - nextPingNanos < 0) {
+            return;
+        }
+        nextPingNanos = now + PING_INTERVAL.toNanos();
+        List<Integer> peers = edges.all().stream().map(Peer::member).toList();
+        silent.retainAll(peers);
+        absentNanos.keySet().removeIf(member -> member != edges.self() && !peers.contains(member));
+        record(edges.self(), true, edges.place());
+        for (Peer peer : edges.all()) {
+            if (pinging.add(peer.member())) {
+                EventLoop loop = loops.next();
+                loop.execute(() -> api.upstreams.ask(loop, peer, "ping", PING, new Pong(peer)));
+            }
+        }
+    }
+
+    private void record(int member, boolean responds, PeerSet.Place place) {
+        pinging.remove(member);
+        if (responds) {
+            silent.remove(member);
+        } else {
+            silent.add(member);
+        }
+        if (responds && place.weight() > 0) {
+            absentNanos.remove(member);
+        } else {
+            absentNanos.putIfAbsent(member, api.clock.nanoTime());
+        }
+    }
+
+    /** Returns whether a peer has answered its last ping. */
+    boolean responds(Peer peer) {
+        return !silent.contains(peer.member());
+    }
+
+    /** Returns whether an edge is in service, or was until recently. */
+    boolean counts(int member) {
+        Long since = absentNanos.get(member);
+        return since == null || api.clock.nanoTime() - since < GRACE.toNanos();
+    }
+
+    private final class Pong implements OriginListener {
+        private final Peer peer;
+
+        Pong(Peer peer) {
+            this.peer = peer;
+        }
+
+        @Override
+        public void head(ResponseHead head, long bodyLength) {}
+
+        @Override
+        public void data(ByteBuf data) {
+            data.release();
+        }
+
+        @Override
+        public void end(Fields trailers) {
+            worker.execute(() -> record(peer.member(), true, peer.place()));
+        }
+
+        @Override
+        public void failed(OriginFailure failure) {
+            worker.execute(() -> record(peer.member(), false, peer.place()));
+        }
+    }
+}

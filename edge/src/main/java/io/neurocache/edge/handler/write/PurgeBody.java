@@ -1,0 +1,160 @@
+package io.neurocache.edge.handler.write;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.rules.CacheTag;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.coherence.Purge.Target;
+import io.neurocache.slab.Slab;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The body of {@code POST /purge}: a JSON object with one of {@code keys}, {@code prefix}, {@code
+ * tags} and {@code all}, and optionally {@code soft}.
+ *
+ * @param names keys and prefixes are as they were written
+ */
+record PurgeBody(Target target, List<String> names, boolean isSoft) {
+    /** Enough to notice one name too many. It bounds the memory of the tree. */
+    private static final int MAX_TOKENS = Purge.MAX_NAMES + 16;
+
+    /** The factory keeps thousands of the field names that it has read. */
+    private static final int MAX_FIELD_NAME_BYTES = 512;
+
+    static final JsonMapper JSON =
+            JsonMapper.builder(
+                            JsonFactory.builder()
+                                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                                    .streamReadConstraints(
+                                            StreamReadConstraints.builder()
+                                                    .maxTokenCount(MAX_TOKENS)
+                                                    .maxNameLength(MAX_FIELD_NAME_BYTES)
+                                                    .build())
+                                    .build())
+                    .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
+                    .build();
+
+    private static final String TARGETS = "\"keys\", \"prefix\", \"tags\" or \"all\"";
+
+    private static final String TOO_MANY = "has more than " + Purge.MAX_NAMES + " strings";
+
+    /**
+     * Parses a body in UTF-8.
+     *
+     * @throws IllegalArgumentException with the message for the client
+     */
+    static PurgeBody read(byte[] body) {
+        List<PurgeBody> found = new ArrayList<>();
+        JsonNode object = parse(body);
+        boolean isSoft = object.has("soft") && bool("soft", object.get("soft"));
+        object.forEachEntry((field, value) -> {
+            switch (field) {
+                case "keys" -> found.add(new PurgeBody(Target.KEYS, list(field, value), isSoft));
+                case "tags" -> found.add(new PurgeBody(Target.TAGS, list(field, value), isSoft));
+                case "prefix" ->
+                        found.add(
+                                new PurgeBody(
+                                        Target.PREFIX, List.of(string(field, value)), isSoft));
+                case "all" -> {
+                    check(bool(field, value), field, "must be true or absent");
+                    found.add(new PurgeBody(Target.ALL, List.of(), isSoft));
+                }
+                default ->
+                        Check.argument(
+                                field.equals("soft"),
+                                "Unknown field \"%s\": use %s, and optionally \"soft\"."
+                                        .formatted(printable(field), TARGETS));
+            }
+        });
+        Check.argument(!found.isEmpty(), "Nothing to purge: the body needs " + TARGETS + ".");
+        Check.argument(found.size() == 1, "Use only one of " + TARGETS + ".");
+        return found.getFirst();
+    }
+
+    private static JsonNode parse(byte[] body) {
+        try (JsonParser parser = JSON.createParser(body)) {
+            Check.argument(
+                    parser.nextToken() == JsonToken.START_OBJECT,
+                    "The body must be a JSON object with " + TARGETS + ".");
+            JsonStreamContext top = parser.getParsingContext();
+            try {
+                JsonNode object = JSON.readTree(parser);
+                Check.argument(
+                        parser.nextToken() == null, "Unexpected content after the JSON object.");
+                return object;
+            } catch (IOException e) {
+                String field = printable(String.valueOf(top.getCurrentName()));
+                check(parser.currentTokenCount() <= MAX_TOKENS, field, TOO_MANY);
+                Check.argument(
+                        !(e instanceof MismatchedInputException),
+                        "Duplicate field \"" + field + "\".");
+                throw e;
+            }
+        } catch (IOException e) {
+            String message =
+                    e instanceof JsonProcessingException json
+                            ? json.getOriginalMessage()
+                            : String.valueOf(e.getMessage());
+            String line = message.lines().findFirst().orElse("");
+            throw new IllegalArgumentException(
+                    "The body is not JSON: " + line + (line.endsWith(".") ? "" : "."), e);
+        }
+    }
+
+    private static List<String> list(String field, JsonNode value) {
+        check(value.isArray(), field, "must be a list of strings");
+        check(value.size() <= Purge.MAX_NAMES, field, TOO_MANY);
+        check(!value.isEmpty(), field, "is empty");
+        return value.valueStream().map(each -> string(field, each)).toList();
+    }
+
+    private static String string(String field, JsonNode value) {
+        boolean isList = !field.equals("prefix");
+        check(value.isTextual(), field, isList ? "must contain strings" : "must be a string");
+        String text = value.textValue();
+        check(!text.isEmpty(), field, isList ? "contains an empty string" : "is empty");
+        int max = field.equals("tags") ? CacheTag.MAX_TAG_CHARS : Slab.MAX_KEY_BYTES;
+        check(text.length() <= max, field, "contains a string of more than " + max + " characters");
+        if (field.equals("tags")) {
+            check(
+                    CacheTag.isValid(text),
+                    field,
+                    "contains an invalid character: use printable ASCII");
+            if (!text.equals(text.strip()) || (text.contains(",") && text.contains(" "))) {
+                throw new IllegalArgumentException(
+                        "No response can have the tag \""
+                                + printable(text)
+                                + "\": list each tag by itself, without spaces around it.");
+            }
+        }
+        return text;
+    }
+
+    private static boolean bool(String field, JsonNode value) {
+        check(value.isBoolean(), field, "must be true or false");
+        return value.booleanValue();
+    }
+
+    private static void check(boolean holds, String field, String problem) {
+        if (!holds) {
+            throw new IllegalArgumentException("\"" + field + "\" " + problem + ".");
+        }
+    }
+
+    /** Returns the start of a text, to be quoted in a message. */
+    static String printable(String name) {
+        String cut = name.length() > 40 ? name.substring(0, 40) + "…" : name;
+        return cut.replaceAll("[^\\x20-\\x7e…]", "?");
+    }
+}

@@ -1,0 +1,366 @@
+package io.neurocache.edge.handler.write;
+
+import io.netty.buffer.ByteBuf;
+import io.neurocache.edge.cache.upstream.PeerSet.Peer;
+import io.neurocache.edge.handler.write.UploadCopies.Result;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HopByHop;
+import io.neurocache.edge.http.HttpDate;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.UploadStep;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.CacheTag;
+import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.MediaTypes;
+import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.coherence.Cluster.Outcome;
+import io.neurocache.edge.model.coherence.ObjectCatalog.Held;
+import io.neurocache.edge.model.coherence.TagHashes;
+import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.edge.model.insight.CacheObserver;
+import io.neurocache.edge.store.BodyWriter;
+import io.neurocache.edge.store.StagedPutResolver;
+import io.neurocache.edge.store.StagedPuts;
+import io.neurocache.edge.store.StagedPuts.Staged;
+import io.neurocache.edge.store.StoredHead;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles {@code PUT /cache/{key}}. The body is written to the slab as it arrives. The complete
+ * object is staged here and on a second node ({@link UploadCopies}). Then one log entry purges the
+ * key and names the new version and its holders, which publish it when the entry is confirmed
+ * ({@link StagedPuts}). No client sees the new version and then the old one, and a crash loses
+ * neither.
+ *
+ * <p>If the client disconnects after the body, the PUT continues.
+ *
+ * <p>Confined to the exchange's event loop.
+ */
+final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
+    /** The field of a response that says on how many nodes the upload is stored. */
+    private static final String COPIES = "NeuroCache-Copies";
+
+    /** The default of {@code curl --data}, which says nothing about the content. */
+    private static final String FORM = "application/x-www-form-urlencoded";
+
+    private static final List<String> KEPT =
+            Stream.concat(
+                            Stream.of(
+                                    "Content-Encoding",
+                                    "Content-Language",
+                                    "Content-Disposition",
+                                    "Cache-Control",
+                                    "CDN-Cache-Control",
+                                    "Expires",
+                                    "Access-Control-Allow-Origin",
+                                    "Link",
+                                    "X-Content-Type-Options"),
+                            CacheTag.ALL_FIELDS.stream())
+                    .toList();
+
+    private final ObjectApi api;
+    private final Exchange exchange;
+    private final String key;
+    private final Fields storedFields;
+    private final BodyWriter writer;
+    private final long startNanos;
+    private final long version;
+    private final UploadCopies copies;
+    private boolean isReceiving = true;
+
+    /** Runs when the writer has staged the upload, or will not. */
+    private @Nullable Runnable whenWritten;
+
+    /** The node with the second copy, and since when it has that. */
+    private @Nullable Peer second;
+
+    private long copiedNanos;
+
+    private PutHandler(ObjectApi api, Exchange exchange, String key) {
+        this.api = api;
+        this.exchange = exchange;
+        this.key = key;
+        this.startNanos = api.clock.nanoTime();
+        this.version = api.environment.random().nextLong(1, UploadStep.MAX_VERSION);
+        this.copies = new UploadCopies(api, exchange.eventLoop(), key, version);
+        this.storedFields = storedFields(exchange.request().fields(), key);
+        this.writer =
+                new BodyWriter(
+                        api.store,
+                        CacheKey.bytes(key),
+                        null,
+                        exchange.requestBodyLength(),
+                        exchange.eventLoop(),
+                        this::written);
+    }
+
+    /** Handles a PUT, or rejects it before the body is sent. */
+    static void start(ObjectApi api, Exchange exchange, String key) {
+        if (exchange.request().fields().contains("Content-Range")) {
+            api.responses.text(exchange, 400, "Partial PUT (Content-Range) is not supported.");
+        } else if (CacheTag.of(exchange.request().fields()).dropped() > 0) {
+            api.responses.text(
+                    exchange,
+                    400,
+                    "A tag may have " + CacheTag.MAX_TAG_CHARS + " printable ASCII characters.");
+        } else if (exchange.requestBodyLength() > api.maxBodyBytes) {
+            tooLarge(api, exchange);
+        } else if (!api.isCold(exchange, key) && !api.meetsPreconditions(exchange, key)) {
+            // Checked again after the body has arrived, because other writes may come first.
+            api.responses.preconditionFailed(exchange);
+        } else {
+            PutHandler putHandler = new PutHandler(api, exchange, key);
+            exchange.setListener(putHandler);
+            exchange.receiveBody(putHandler);
+        }
+    }
+
+    private Fields storedFields(Fields sent, String key) {
+        long now = api.clock.wallMillis();
+        Fields endToEnd = HopByHop.endToEnd(sent);
+        Fields.Builder storedFields = Fields.builder();
+        for (String name : KEPT) {
+            endToEnd.all(name).forEach(value -> storedFields.add(name, value));
+        }
+        String stated = endToEnd.first("Content-Type");
+        String type = stated == null || stated.equals(FORM) ? MediaTypes.ofName(key) : stated;
+        if (type != null) {
+            storedFields.add("Content-Type", type);
+        }
+
+        // The dashboard may share the upload's origin, where a script could use its session.
+        storedFields.add("Content-Security-Policy", "sandbox");
+        storedFields.add("Date", HttpDate.format(now));
+        storedFields.add("Last-Modified", HttpDate.format(now));
+        storedFields.add("ETag", tag());
+        return storedFields.add("Accept-Ranges", "bytes").build();
+    }
+
+    @Override
+    public void data(ByteBuf data) {
+        if (isReceiving && writer.received() + data.readableBytes() > api.maxBodyBytes) {
+            abandon();
+            tooLarge(api, exchange);
+        }
+        if (!isReceiving) {
+            data.release();
+            return;
+        }
+        writer.append(data);
+        if (writer.isFull()) {
+            exchange.pauseBody();
+        }
+    }
+
+    private void written() {
+        if (writer.isActive()) {
+            if (!writer.isFull()) {
+                exchange.resumeBody();
+            }
+        } else if (whenWritten != null) {
+            whenWritten.run();
+        } else if (isReceiving) {
+            noSpace();
+        }
+    }
+
+    @Override
+    public void end(Fields trailers) {
+        if (!isReceiving) {
+            return;
+        }
+        isReceiving = false;
+        if (!api.lock(exchange, key, this::stage)) {
+            abandon();
+        }
+    }
+
+    private void stage() {
+        if (!api.store.isWritable(CacheKey.bytes(key))) {
+            // The previous upload may not be published yet, so preconditions would miss it.
+            writer.stop();
+        }
+        long now = api.clock.millis();
+        Freshness freshness =
+                Freshness.ofUpload(
+                        new ResponseHead(200, storedFields),
+                        new ResponseTimes(now, now, api.clock.wallMillis()));
+        boolean isAllowed = api.meetsPreconditions(exchange, key);
+        if (!isAllowed || !freshness.isServable(now)) {
+            api.keyLocks.unlock(key);
+            abandon();
+            if (isAllowed) {
+                api.responses.text(
+                        exchange,
+                        400,
+                        "Nothing was changed: the object would expire at once. Give it a"
+                                + " longer lifetime, or use no-cache without one.");
+            } else {
+                api.responses.preconditionFailed(exchange);
+            }
+            return;
+        }
+        byte[] meta =
+                StoredHead.encodeUpload(
+                        freshness,
+                        api.cluster.appliedIndex(),
+                        storedFields,
+                        TagHashes.of(storedFields));
+        long expires = Math.max(0, api.clock.wallMillis() / 1000 + freshness.ttlSeconds(now));
+        whenWritten = () -> copy(expires);
+        writer.finish(object -> api.stagedPuts.stage(key, version, object, meta));
+        written();
+    }
+
+    private void copy(long expires) {
+        Staged staged = writer.isDone() ? api.stagedPuts.find(key, version) : null;
+        writer.close();
+        if (staged == null) {
+            api.keyLocks.unlock(key);
+            noSpace();
+            return;
+        }
+        staged.setAttended(true);
+        Held held = new Held(key, writer.written(), writer.slabWriter().checksum(), expires);
+        copies.copy(result -> {
+            switch (result) {
+                case Result.Copied(Peer peer) -> commit(staged, held, peer);
+                case Result.Alone() -> commit(staged, held, null);
+                case Result.Full() -> {
+                    drop(staged);
+                    api.responses.text(
+                            exchange,
+                            507,
+                            "No other node has space for a second copy. Nothing was changed.");
+                }
+                case Result.Unreachable() -> {
+                    drop(staged);
+                    api.responses.unavailable(
+                            exchange,
+                            "This node cannot reach its cluster for a second copy. Nothing"
+                                    + " was changed: try again.");
+                }
+            }
+        });
+    }
+
+    private void commit(Staged staged, Held held, @Nullable Peer peer) {
+        second = peer;
+        copiedNanos = api.clock.nanoTime();
+        List<Integer> others = peer == null ? List.of() : List.of(peer.member());
+        Consumer<Outcome> done = api.ofKey(key, outcome -> committed(staged, outcome));
+        api.catalog.supersede(
+                held, version, others, outcome -> exchange.onLoop(() -> done.accept(outcome)));
+    }
+
+    /** Handles the outcome of the log entry. Unless it is final, the holders find out later. */
+    private void committed(Staged staged, Outcome outcome) {
+        if (outcome instanceof Outcome.Unknown(Cluster.Reason reason, String _)
+                && (reason == Cluster.Reason.REJECTED || reason == Cluster.Reason.OVERLOADED)) {
+            tellSecond(UploadStep.Kind.DROP, 0);
+            api.stagedPuts.drop(staged);
+        }
+        long index = api.resolver.confirm(outcome);
+        if (index == 0) {
+            respond(staged, outcome, StagedPuts.Result.STAGED);
+            return;
+        }
+        tellSecond(UploadStep.Kind.PUBLISH, index);
+        var result = new AtomicReference<>(StagedPuts.Result.STAGED);
+        api.store.change(
+                CacheKey.bytes(key),
+                () -> result.set(api.resolver.publish(staged, index)),
+                exchange.eventLoop(),
+                () -> respond(staged, outcome, Objects.requireNonNull(result.get())));
+    }
+
+    private void respond(Staged staged, Outcome outcome, StagedPuts.Result result) {
+        if (!(outcome instanceof Outcome.Unknown)) {
+            report(result);
+        }
+        staged.setAttended(false);
+        api.keyLocks.unlock(key);
+        // A second node that has waited long for the entry may have dropped its copy.
+        boolean hasSecond =
+                second != null
+                        && api.clock.nanoTime() - copiedNanos
+                                < StagedPutResolver.DROP_AFTER.toNanos() / 2;
+
+        Fields fields = Fields.of("ETag", tag(), COPIES, hasSecond ? "2" : "1");
+        if (result == StagedPuts.Result.LOST) {
+            noSpace();
+        } else {
+            api.respond(
+                    exchange,
+                    outcome,
+                    fields,
+                    entry -> api.responses.empty(exchange, entry.isFound() ? 204 : 201, fields));
+        }
+    }
+
+    private String tag() {
+        return '"' + HexFormat.of().toHexDigits(version) + '"';
+    }
+
+    /** Reports an upload whose entry is committed, also if it is published later. */
+    private void report(StagedPuts.Result result) {
+        if (result == StagedPuts.Result.SUPERSEDED) {
+            api.counters.superseded.increment();
+        } else if (result != StagedPuts.Result.LOST) {
+            api.counters.stored.increment();
+            long micros = Math.max(0, (api.clock.nanoTime() - startNanos) / 1_000);
+            CacheObserver.FillInfo how =
+                    new CacheObserver.FillInfo(
+                            writer.written(), CacheObserver.FillInfo.CLIENT, micros);
+            api.observer.stored(key, CacheObserver.NO_ID, how);
+        }
+    }
+
+    private void tellSecond(UploadStep.Kind kind, long index) {
+        if (second != null) {
+            copies.tell(second, kind, index);
+        }
+    }
+
+    private void drop(Staged staged) {
+        api.stagedPuts.drop(staged);
+        api.keyLocks.unlock(key);
+    }
+
+    @Override
+    public void failed(String reason) {
+        closed(false);
+    }
+
+    @Override
+    public void closed(boolean complete) {
+        if (isReceiving) {
+            abandon();
+        }
+    }
+
+    private void noSpace() {
+        abandon();
+        api.counters.notStored.increment();
+        api.responses.text(
+                exchange, 507, "The cache has no space for this object, or its disk stalls.");
+    }
+
+    private void abandon() {
+        isReceiving = false;
+        writer.close();
+        exchange.resumeBody();
+    }
+
+    private static void tooLarge(ObjectApi api, Exchange exchange) {
+        String text = "The object is larger than the limit of " + api.maxBodyBytes + " bytes.";
+        api.responses.text(exchange, 413, text);
+    }
+}

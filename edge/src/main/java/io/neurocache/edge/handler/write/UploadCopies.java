@@ -1,0 +1,218 @@
+package io.neurocache.edge.handler.write;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.neurocache.edge.cache.upstream.PeerSet.Peer;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.PeerResponseInfo;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.UploadStep;
+import io.neurocache.edge.http.UploadStep.Kind;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.edge.store.StagedPuts.Staged;
+import io.neurocache.slab.SlabWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Both sides of the second copy of an upload. Requests between edges have no body, so the second
+ * node fetches it:
+ *
+ * <pre>
+ * first node                               second node
+ *     |-- COPY ------------------------------->|
+ *     |<------------------------ READ_STAGED --|
+ *     |-- the object, with its checksum ------>|  stages it
+ *     |<-------- a dot for every 64 KiB, then the result in a trailer
+ *     |   the log entry names both nodes       |
+ *     |-- PUBLISH or DROP -------------------->|
+ * </pre>
+ *
+ * <p>Safe from any event loop; each upload is handled on its own.
+ */
+record UploadCopies(ObjectApi api, EventLoop loop, String key, long version) {
+    /** For how long peers that fail are tried again. They may be connecting or starting. */
+    private static final Duration RETRY_FOR = Duration.ofSeconds(10);
+
+    private static final long RETRY_MILLIS = 200;
+    private static final int PROGRESS_BYTES = 64 << 10;
+    private static final String RESULT = "NeuroCache-Copy";
+    private static final String STAGED = "staged";
+    private static final String FULL = "full";
+    private static final String FAILED = "failed";
+
+    /** The result of the search for a second node. */
+    sealed interface Result {
+        /** This peer has staged it. */
+        record Copied(Peer peer) implements Result {}
+
+        /** No other node is in service. */
+        record Alone() implements Result {}
+
+        /** No peer has space. */
+        record Full() implements Result {}
+
+        /** No peer is known or could be reached, or those that could have no space. */
+        record Unreachable() implements Result {}
+    }
+
+    /** Asks one peer after the other to copy the upload, which is staged here. */
+    void copy(Consumer<Result> done) {
+        copy(api.clock.nanoTime() + RETRY_FOR.toNanos(), done);
+    }
+
+    private void copy(long deadlineNanos, Consumer<Result> done) {
+        List<Peer> peers = api.upstreams.rankedPeers(key);
+        // A node without a lease may not know its peers yet, and may have to empty its cache.
+        if (peers.isEmpty() && hasLease()) {
+            boolean isStaged = api.stagedPuts.find(key, version) != null;
+            done.accept(isStaged ? new Result.Alone() : new Result.Unreachable());
+            return;
+        }
+        copy(
+                peers,
+                !peers.isEmpty(),
+                result -> {
+                    if (result instanceof Result.Unreachable
+                            && deadlineNanos - api.clock.nanoTime() > 0
+                            && (peers.isEmpty() || hasLease())) {
+                        Runnable again = () -> copy(deadlineNanos, done);
+                        var _ = loop.schedule(again, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                    } else {
+                        done.accept(result);
+                    }
+                });
+    }
+
+    private boolean hasLease() {
+        return api.cluster.isLeased(api.cluster.appliedIndex());
+    }
+
+    private void copy(List<Peer> peers, boolean wereFull, Consumer<Result> done) {
+        if (peers.isEmpty()) {
+            done.accept(wereFull ? new Result.Full() : new Result.Unreachable());
+            return;
+        }
+        ask(
+                peers.getFirst(),
+                Kind.COPY,
+                0,
+                new Reply(result -> {
+                    if (result.equals(STAGED)) {
+                        done.accept(new Result.Copied(peers.getFirst()));
+                    } else {
+                        copy(peers.subList(1, peers.size()), wereFull && result.equals(FULL), done);
+                    }
+                }));
+    }
+
+    /** Sends the outcome to the second node. If that is lost, it finds out by itself. */
+    void tell(Peer peer, Kind kind, long index) {
+        ask(peer, kind, index, new Reply(_ -> {}));
+    }
+
+    private void ask(Peer peer, Kind kind, long index, OriginListener listener) {
+        api.upstreams.ask(loop, peer, key, new UploadStep(kind, version, index), listener);
+    }
+
+    /** Handles the step that the first node sends. */
+    void handle(Exchange exchange, UploadStep step) {
+        if (step.kind() == Kind.COPY) {
+            new SecondCopy(exchange).start();
+            return;
+        }
+        Staged staged = api.stagedPuts.find(key, version);
+        if (staged != null && step.kind() == Kind.PUBLISH) {
+            api.store.change(
+                    CacheKey.bytes(key),
+                    () -> api.resolver.publish(staged, step.index()),
+                    loop,
+                    () -> {});
+        } else if (staged != null) {
+            api.stagedPuts.drop(staged);
+        }
+        api.responses.empty(exchange, 204, Fields.EMPTY);
+    }
+
+    /** Passes on the result at the end of a response. */
+    private record Reply(Consumer<String> done) implements OriginListener {
+        @Override
+        public void head(ResponseHead head, long bodyLength) {}
+
+        @Override
+        public void data(ByteBuf data) {
+            data.release();
+        }
+
+        @Override
+        public void end(Fields trailers) {
+            done.accept(Objects.requireNonNullElse(trailers.first(RESULT), FAILED));
+        }
+
+        @Override
+        public void failed(OriginFailure failure) {
+            done.accept(FAILED);
+        }
+    }
+
+    /** Fetches and stages the upload on the second node. */
+    private final class SecondCopy implements UploadDownload.Target {
+        private final Exchange exchange;
+        private long reportedBytes;
+
+        SecondCopy(Exchange exchange) {
+            this.exchange = exchange;
+        }
+
+        void start() {
+            exchange.respond(new ResponseHead(202, Fields.EMPTY), Unpooled.EMPTY_BUFFER, true);
+            PeerRequestInfo requester = PeerRequestInfo.of(exchange.request().fields());
+            Peer peer = requester == null ? null : api.upstreams.peer(requester.member());
+            if (peer == null) {
+                ended(UploadDownload.Result.FAILED);
+                return;
+            }
+            UploadDownload download = new UploadDownload(api, loop, key, this);
+            download.start(peer, new UploadStep(Kind.READ_STAGED, version, 0));
+            exchange.setListener(_ -> download.close());
+        }
+
+        @Override
+        public long begin(PeerResponseInfo info, long[] tags) {
+            return api.cluster.appliedIndex();
+        }
+
+        @Override
+        public void received(long bytes) {
+            if (bytes - reportedBytes >= PROGRESS_BYTES && exchange.isWritable()) {
+                reportedBytes = bytes;
+                // The requester abandons a response that stalls.
+                exchange.writeBody(Unpooled.wrappedBuffer(new byte[] {'.'}));
+            }
+        }
+
+        @Override
+        public boolean store(SlabWriter object, byte[] meta) {
+            return api.stagedPuts.stage(key, version, object, meta) != null;
+        }
+
+        @Override
+        public void ended(UploadDownload.Result result) {
+            String text =
+                    switch (result) {
+                        case STORED -> STAGED;
+                        case NOT_STORED -> FULL;
+                        case FAILED -> FAILED;
+                    };
+            exchange.finish(Fields.of(RESULT, text));
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.neurocache.edge.handler.write;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
+import io.neurocache.edge.cache.upstream.PeerSet.Peer;
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.PeerResponseInfo;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.UploadStep;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.model.coherence.TagHashes;
+import io.neurocache.edge.store.BodyWriter;
+import io.neurocache.edge.store.StoredHead;
+import io.neurocache.slab.SlabWriter;
+import java.util.Objects;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a peer's copy of an upload to the slab, and verifies it. Confined to one event loop. */
+final class UploadDownload implements OriginListener {
+
+    private final ObjectApi api;
+    private final EventLoop loop;
+    private final String key;
+    private final Target target;
+    private @Nullable OriginCall call;
+    private @Nullable BodyWriter writer;
+    private byte[] meta = {};
+    private OptionalInt checksum = OptionalInt.empty();
+    private volatile boolean isStored;
+
+    enum Result {
+        STORED,
+        /** There was no space, or the target has declined it. */
+        NOT_STORED,
+        /** The peer did not send an intact copy. */
+        FAILED
+    }
+
+    /** Decides what becomes of the copy. */
+    interface Target {
+        /**
+         * Called when the head has arrived. Returns the log index as of which to store the copy.
+         */
+        long begin(PeerResponseInfo info, long[] tags);
+
+        /** Called with the number of body bytes that have arrived so far. */
+        default void received(long bytes) {}
+
+        /** Commits the verified body on a disk thread, and returns whether that succeeded. */
+        boolean store(SlabWriter object, byte[] meta);
+
+        /** Called once, unless the download is closed first. */
+        void ended(Result result);
+    }
+
+    UploadDownload(ObjectApi api, EventLoop loop, String key, Target target) {
+        this.api = api;
+        this.loop = loop;
+        this.key = key;
+        this.target = target;
+    }
+
+    void start(Peer peer, UploadStep read) {
+        call = api.upstreams.ask(loop, peer, key, read, this);
+    }
+
+    @Override
+    public void head(ResponseHead head, long bodyLength) {
+        PeerResponseInfo info = PeerResponseInfo.of(head.fields());
+        if (info == null || !info.isUpload() || info.checksum().isEmpty() || head.status() != 200) {
+            finish(Result.FAILED);
+        } else if (bodyLength > api.maxBodyBytes) {
+            finish(Result.NOT_STORED);
+        } else {
+            long now = api.clock.millis();
+            Storability.Store store =
+                    Storability.ofUpload(head, new ResponseTimes(now, now, api.clock.wallMillis()));
+            Fields fields =
+                    store.head().fields().toBuilder()
+                            .remove("Content-Length")
+                            .remove(PeerRequestInfo.NAME)
+                            .remove(TagHashes.FIELD)
+                            .build();
+            long[] tags = TagHashes.ofPeer(head.fields());
+            meta =
+                    StoredHead.encodeUpload(
+                            store.freshness(), target.begin(info, tags), fields, tags);
+            checksum = info.checksum();
+            writer =
+                    new BodyWriter(
+                            api.store, CacheKey.bytes(key), null, bodyLength, loop, this::written);
+        }
+    }
+
+    @Override
+    public void data(ByteBuf data) {
+        BodyWriter open = Objects.requireNonNull(writer);
+        open.append(data);
+        if (open.isFull()) {
+            Objects.requireNonNull(call).pause();
+        }
+        target.received(open.received());
+    }
+
+    @Override
+    public void end(Fields trailers) {
+        Objects.requireNonNull(writer)
+                .finish(object -> isStored = isIntact(object) && target.store(object, meta));
+    }
+
+    private boolean isIntact(SlabWriter object) {
+        return checksum.equals(OptionalInt.of(object.checksum()));
+    }
+
+    private void written() {
+        BodyWriter open = Objects.requireNonNull(writer);
+        if (open.isActive()) {
+            if (!open.isFull()) {
+                Objects.requireNonNull(call).resume();
+            }
+        } else if (!open.isDone() || isIntact(open.slabWriter())) {
+            finish(isStored ? Result.STORED : Result.NOT_STORED);
+        } else {
+            api.counters.peerMismatches.increment();
+            finish(Result.FAILED);
+        }
+    }
+
+    @Override
+    public void failed(OriginFailure failure) {
+        finish(Result.FAILED);
+    }
+
+    private void finish(Result result) {
+        close();
+        target.ended(result);
+    }
+
+    /** Cancels the request, and drops the copy unless it has been committed. */
+    void close() {
+        if (call != null) {
+            call.cancel();
+        }
+        if (writer != null) {
+            writer.close();
+        }
+    }
+}

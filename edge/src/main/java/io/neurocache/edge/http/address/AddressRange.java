@@ -1,0 +1,68 @@
+package io.neurocache.edge.http.address;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.Tokens;
+import java.net.InetAddress;
+import java.util.List;
+
+/**
+ * An IP address range such as {@code 10.0.0.0/8}, or a single address.
+ *
+ * @param first any address of the range
+ * @param bits the length of the common prefix, from 0 to the length of the address
+ */
+public record AddressRange(InetAddress first, int bits) {
+    public AddressRange {
+        int length = first.getAddress().length * Byte.SIZE;
+        Check.argument(bits >= 0 && bits <= length, "a prefix length must be 0 to " + length);
+    }
+
+    /** Parses an address or a range in CIDR notation. */
+    public static AddressRange parse(String text) {
+        int slash = text.indexOf('/');
+        String address = slash < 0 ? text : text.substring(0, slash);
+        Check.argument(
+                HostPort.isLiteralAddress(address),
+                "must be an address or a range, such as 127.0.0.1 or 10.0.0.0/8");
+        InetAddress first = InetAddress.ofLiteral(address);
+        if (slash < 0) {
+            return new AddressRange(first, first.getAddress().length * Byte.SIZE);
+        }
+        String bits = text.substring(slash + 1);
+        if (bits.length() > 3 || Tokens.length(bits) < 0) {
+            throw new IllegalArgumentException("\"" + bits + "\" is not a prefix length");
+        }
+        return new AddressRange(first, Integer.parseInt(bits));
+    }
+
+    public boolean contains(InetAddress address) {
+        byte[] mine = first.getAddress();
+        byte[] other = address.getAddress();
+        if (mine.length != other.length) {
+            return false;
+        }
+        for (int bit = 0; bit < bits; bit += Byte.SIZE) {
+            int shared = Math.min(bits - bit, Byte.SIZE);
+            int difference = (mine[bit / Byte.SIZE] ^ other[bit / Byte.SIZE]) & 0xff;
+            if (difference >>> (Byte.SIZE - shared) != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether any range of a list contains an address. Creates no iterator. */
+    public static boolean anyContains(List<AddressRange> ranges, InetAddress address) {
+        for (int index = 0; index < ranges.size(); index++) {
+            if (ranges.get(index).contains(address)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public String toString() {
+        return first.getHostAddress() + "/" + bits;
+    }
+}

@@ -1,0 +1,147 @@
+package io.neurocache.edge.http.address;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.Tokens;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A host name or literal IP address, and a port.
+ *
+ * @param host in lower case; an IPv6 address without brackets
+ * @param port 0 to 65535; 0 binds any free port
+ */
+public record HostPort(String host, int port) {
+    private static final int MAX_PORT = 65_535;
+    private static final int MAX_HOST_CHARS = 253;
+    private static final int MAX_PORT_DIGITS = 5;
+
+    public HostPort {
+        host = host.toLowerCase(Locale.ROOT);
+        @Nullable String error = hostError(host);
+        if (error != null) {
+            throw new IllegalArgumentException(error);
+        }
+        if (port < 0 || port > MAX_PORT) {
+            throw new IllegalArgumentException("port " + port + " is not between 0 and 65535");
+        }
+    }
+
+    /** Parses {@code host:port} or {@code [ipv6]:port}. */
+    public static HostPort parse(String text) {
+        int colon = text.lastIndexOf(':');
+        Check.argument(colon >= 0, "no port; write HOST:PORT, such as 127.0.0.1:8080");
+        String host = text.substring(0, colon);
+        Check.argument(
+                !host.isEmpty() && !host.equals("*"),
+                "no host; write 127.0.0.1:PORT for this machine only, 0.0.0.0:PORT or"
+                        + " [::]:PORT for all interfaces");
+        int port = parsePort(text.substring(colon + 1));
+        if (host.startsWith("[") && host.endsWith("]")) {
+            String literal = host.substring(1, host.length() - 1);
+            Check.argument(literal.indexOf(':') >= 0, "[ ] must enclose an IPv6 address");
+            return new HostPort(literal, port);
+        }
+        Check.argument(host.indexOf(':') < 0, "an IPv6 address needs brackets: [::1]:8080");
+        return new HostPort(host, port);
+    }
+
+    private static int parsePort(String text) {
+        long port = text.length() > MAX_PORT_DIGITS ? -1 : Tokens.digits(text, Integer.MAX_VALUE);
+        if (port < 0 || port > MAX_PORT) {
+            throw new IllegalArgumentException(
+                    "port \"" + text + "\" is not a number from 0 to 65535");
+        }
+        return (int) port;
+    }
+
+    /**
+     * Returns whether the host is a literal loopback address, or {@code localhost} or a name below
+     * it (RFC 6761 §6.3). Does not resolve names.
+     */
+    public boolean isLoopback() {
+        if (isLiteralAddress(host)) {
+            return InetAddress.ofLiteral(host).isLoopbackAddress();
+        }
+        return host.equals("localhost") || host.endsWith(".localhost");
+    }
+
+    /** Returns whether the host is a wildcard address: one to listen on, not to connect to. */
+    public boolean isWildcard() {
+        return isLiteralAddress(host) && InetAddress.ofLiteral(host).isAnyLocalAddress();
+    }
+
+    /**
+     * Resolves the host, which may block on a DNS query. The result is unresolved if that fails.
+     */
+    public InetSocketAddress resolve() {
+        return new InetSocketAddress(host, port);
+    }
+
+    public HostPort withPort(int other) {
+        return new HostPort(host, other);
+    }
+
+    /** Returns {@code host:port}, an IPv6 address in brackets. */
+    @Override
+    public String toString() {
+        return bracketed(host) + ":" + port;
+    }
+
+    static String bracketed(String host) {
+        return host.indexOf(':') >= 0 ? "[" + host + "]" : host;
+    }
+
+    /**
+     * Returns why {@code host} is neither a valid name nor a literal address; null if it is valid.
+     */
+    static @Nullable String hostError(String host) {
+        if (host.isEmpty()) {
+            return "no host";
+        }
+        if (host.length() > MAX_HOST_CHARS) {
+            return "a host may have at most " + MAX_HOST_CHARS + " characters";
+        }
+        if (host.indexOf(':') >= 0) {
+            return isLiteralAddress(host) ? null : "\"" + host + "\" is not an IPv6 address";
+        }
+        if (host.chars().anyMatch(c -> c > 0x7e)) {
+            return "\"" + host + "\" is not ASCII; write an international name in Punycode (xn--)";
+        }
+        // RFC 952 has no underscore, but container networks use it.
+        if (!host.chars().allMatch(c -> Tokens.isAlphanumericOr("-_.", c))) {
+            return "\"" + host + "\" is not a host name";
+        }
+        String last = host.substring(host.lastIndexOf('.') + 1);
+        boolean numeric = !last.isEmpty() && last.chars().allMatch(Tokens::isDigit);
+        if (numeric && !isLiteralAddress(host)) {
+            return "\"" + host + "\" is not an IPv4 address";
+        }
+        return host.matches("([^.]{1,63}\\.)*[^.]{1,63}")
+                ? null
+                : "\"" + host + "\" is not a host name";
+    }
+
+    static boolean isLiteralAddress(String host) {
+        // ofLiteral also accepts "127.1" and "0x7f.1"; allow only four decimal numbers.
+        boolean looksV4 =
+                host.chars().allMatch(c -> c == '.' || Tokens.isDigit(c))
+                        && host.chars().filter(c -> c == '.').count() == 3;
+        boolean looksV6 =
+                host.indexOf(':') < host.lastIndexOf(':')
+                        && host.indexOf('%') < 0
+                        && !host.startsWith("[");
+        if (!looksV4 && !looksV6) {
+            return false;
+        }
+        try {
+            InetAddress.ofLiteral(host);
+            return true;
+        } catch (IllegalArgumentException _) {
+            // The JDK has no check that does not throw; the caller reports the error.
+            return false;
+        }
+    }
+}

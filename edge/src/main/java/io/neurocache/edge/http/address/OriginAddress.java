@@ -1,0 +1,116 @@
+package io.neurocache.edge.http.address;
+
+import io.neurocache.base.Check;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * The address of an origin server: scheme, host and port, and the path below which it has the site.
+ * Or a Unix socket, whose server gets requests for {@code http://localhost}.
+ *
+ * @param tls whether the scheme is https
+ * @param host in lower case; an IPv6 address without brackets
+ * @param port 1 to 65535
+ * @param path empty, or a path such as {@code /base} that precedes that of each request
+ * @param socket the absolute path of a Unix socket; empty for TCP
+ */
+public record OriginAddress(boolean tls, String host, int port, String path, String socket) {
+    private static final String UNIX = "unix:";
+
+    /** The longest path of a socket that all systems accept. */
+    private static final int MAX_SOCKET_CHARS = 103;
+
+    private static final Pattern SOCKET = Pattern.compile("(/(?!\\.+(/|$))[!-~&&[^/:]]+)+");
+
+    private static final int HTTP_PORT = 80;
+    private static final int HTTPS_PORT = 443;
+
+    /**
+     * Matches segments of unreserved characters, except those that consist only of dots. The
+     * repetition is possessive, because a greedy one recurses for each segment.
+     */
+    private static final Pattern PATH = Pattern.compile("(/(?!\\.+(/|$))[A-Za-z0-9._~-]++)++");
+
+    public OriginAddress {
+        host = new HostPort(host, port).host();
+        Check.argument(port != 0, "port 0 is not between 1 and 65535");
+        if (!path.isEmpty() && !PATH.matcher(path).matches()) {
+            throw new IllegalArgumentException("the path of an origin must be like /base/files");
+        }
+    }
+
+    public OriginAddress(boolean tls, String host, int port, String path) {
+        this(tls, host, port, path, "");
+    }
+
+    /**
+     * Parses {@code http://host[:port][/path]} or {@code https://host[:port][/path]}, with or
+     * without a trailing slash, or {@code unix:/path}. With a port, the scheme may be left out: it
+     * is https for 443, else http. A port alone is one of localhost.
+     */
+    public static OriginAddress parse(String url) {
+        if (url.startsWith(UNIX)) {
+            String socket = url.substring(UNIX.length()).replaceFirst("^/+", "/");
+            Check.argument(
+                    socket.length() <= MAX_SOCKET_CHARS && SOCKET.matcher(socket).matches(),
+                    "a socket needs an absolute path of up to 103 characters: unix:/run/app.sock");
+            return new OriginAddress(false, "localhost", HTTP_PORT, "", socket);
+        }
+        if (url.matches(":?\\d+")) {
+            return parse("localhost:" + url.replace(":", ""));
+        }
+        if (url.matches("[^/]+:\\d+(/.*)?")) {
+            return parse((url.matches("[^/]+:443(/.*)?") ? "https://" : "http://") + url);
+        }
+        int schemeEnd = url.indexOf("://");
+        String scheme = schemeEnd < 0 ? "" : url.substring(0, schemeEnd).toLowerCase(Locale.ROOT);
+        Check.argument(
+                scheme.equals("http") || scheme.equals("https"),
+                "an origin must be http://HOST[:PORT][/PATH], the same with https, HOST:PORT or"
+                        + " unix:/PATH");
+        String rest = url.substring(schemeEnd + "://".length());
+        Check.argument(!rest.startsWith(UNIX + "/"), "a socket has no scheme: unix:/run/app.sock");
+        Check.argument(rest.indexOf('@') < 0, "an origin must not contain a user name or password");
+        Check.argument(
+                rest.indexOf('?') < 0 && rest.indexOf('#') < 0,
+                "an origin must not have a query or a fragment");
+        if (rest.endsWith("/")) {
+            rest = rest.substring(0, rest.length() - 1);
+        }
+        int slash = rest.indexOf('/');
+        String authority = slash < 0 ? rest : rest.substring(0, slash);
+        String path = slash < 0 ? "" : rest.substring(slash);
+        boolean tls = scheme.equals("https");
+        Check.argument(!authority.matches("(:\\d*|\\*.*)?"), "no host");
+        Check.argument(!authority.matches("\\[[^]]*"), "[ is not closed");
+        boolean hasPort = authority.lastIndexOf(':') > authority.lastIndexOf(']');
+        HostPort server =
+                HostPort.parse(
+                        hasPort ? authority : authority + ":" + (tls ? HTTPS_PORT : HTTP_PORT));
+        return new OriginAddress(tls, server.host(), server.port(), path);
+    }
+
+    public boolean isSocket() {
+        return !socket.isEmpty();
+    }
+
+    public OriginAddress withoutPath() {
+        return new OriginAddress(tls, host, port, "", socket);
+    }
+
+    /** Returns the value for a Host header: without the port if it is the scheme's default. */
+    public String authority() {
+        String name = HostPort.bracketed(host);
+        return port == (tls ? HTTPS_PORT : HTTP_PORT) ? name : name + ":" + port;
+    }
+
+    /** Returns {@code host:port}, an IPv6 address in brackets; or {@code unix:/path}. */
+    public String hostAndPort() {
+        return isSocket() ? UNIX + socket : HostPort.bracketed(host) + ":" + port;
+    }
+
+    @Override
+    public String toString() {
+        return isSocket() ? UNIX + socket : (tls ? "https://" : "http://") + authority() + path;
+    }
+}

@@ -1,0 +1,290 @@
+package io.neurocache.edge.http.glob;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/**
+ * Matches text against a {@link Glob}: a non-deterministic finite automaton (NFA) whose active
+ * states are a bit set. State {@code i} means "the elements before {@code i} have matched". The
+ * states of all alternatives, such as those of {@code {a,b}}, follow each other in the bit set.
+ * Each alternative ends in a final state that consumes nothing, so that no transition leads into
+ * the next one.
+ *
+ * <p>A character {@code c} changes the active set {@code D} to
+ *
+ * <pre>  close(((D &amp; advance[c]) &lt;&lt; 1) | (D &amp; stay[c]))</pre>
+ *
+ * where {@code close} adds the states that are reached without a character: the one after a star,
+ * and the one after {@code **}{@code /}, which may match no segment. {@code **}{@code /} takes
+ * three states, so that once a segment has begun only a slash ends it: {@code skip} (leads to the
+ * loop, or past everything), the loop, and the slash.
+ */
+final class GlobAutomaton {
+    /**
+     * The maximum number of states, which bounds the work per character and the size of the tables.
+     */
+    static final int MAX_STATES = 2048;
+
+    /** All that a field can contain. Each other character takes time for each state. */
+    private static final int TABLE_CHARS = 256;
+
+    private static final int SKIP_STATES = 3;
+
+    /** Represents all characters beyond the tables, if the pattern names none of them. */
+    private static final int OTHER = TABLE_CHARS;
+
+    /** Servers such as PHP and CGI replace these by an underscore in names. */
+    private static final String LIKE_UNDERSCORE = "_-.+[ ";
+
+    /** Which differences between a text and the pattern do not count. */
+    enum Spelling {
+        /** None. */
+        EXACT,
+        /** The case. */
+        TEXT,
+        /** The case, and a missing slash at the end. */
+        PATH,
+        /** The case, and everything from one of the pattern's own slashes on. */
+        FOLDER,
+        /** The case, and the characters that stand for an underscore. */
+        NAME
+    }
+
+    private final Spelling spelling;
+    private final boolean isLatin1;
+    private final GlobElement[] elementAt;
+    private final int words;
+    private final long[] initial;
+    private final long[] accepting;
+    private final long[] skips;
+    private final long[] loops;
+    private final long[][] advance = new long[OTHER + 1][];
+    private final long[][] stay = new long[OTHER + 1][];
+
+    GlobAutomaton(List<List<GlobElement>> alternatives, Spelling spelling) {
+        this.spelling = spelling;
+        this.isLatin1 = alternatives.stream().flatMap(List::stream).allMatch(each -> each.isLatin1);
+        int states = alternatives.stream().mapToInt(GlobAutomaton::states).sum();
+        if (states > MAX_STATES) {
+            throw new IllegalArgumentException(
+                    "the pattern is too large: " + states + " states, at most " + MAX_STATES);
+        }
+        words = (states + Long.SIZE - 1) / Long.SIZE;
+        elementAt = new GlobElement[states];
+        initial = new long[words];
+        accepting = new long[words];
+        skips = new long[words];
+        loops = new long[words];
+        int state = 0;
+        for (List<GlobElement> alternative : alternatives) {
+            set(initial, state);
+            state = place(alternative, state);
+        }
+        close(initial);
+        for (int c = 0; c <= OTHER; c++) {
+            advance[c] = mask(c, false);
+            stay[c] = mask(c, true);
+        }
+        if (spelling == Spelling.PATH) {
+            acceptBeforeSlash();
+        }
+        for (int at = 1; spelling == Spelling.FOLDER && at < states; at++) {
+            if (elementAt[at] == GlobElement.SLASH && elementAt[at - 1] != GlobElement.ANY) {
+                set(accepting, at);
+            }
+        }
+    }
+
+    /** Also accepts in the states from which a slash leads to a match. */
+    private void acceptBeforeSlash() {
+        long[] finals = accepting.clone();
+        for (int state = 0; state < elementAt.length; state++) {
+            long[] live = new long[words];
+            set(live, state);
+            long[] next = new long[words];
+            step(live, '/', next);
+            if (intersect(next, finals)) {
+                set(accepting, state);
+            }
+        }
+    }
+
+    boolean matches(CharSequence text, int start, int end) {
+        return run(text, start, end, false);
+    }
+
+    /** Returns whether a path matches, or a directory above it. The empty path is the root. */
+    boolean matchesPathOrParent(String path) {
+        return intersect(initial, accepting) || run(path, 0, path.length(), true);
+    }
+
+    private boolean run(CharSequence text, int start, int end, boolean acceptsParent) {
+        return words == 1
+                ? runInOneWord(text, start, end, acceptsParent)
+                : runInWords(text, start, end, acceptsParent);
+    }
+
+    private boolean runInOneWord(CharSequence text, int start, int end, boolean acceptsParent) {
+        long live = initial[0];
+        int index = start;
+        while (index < end && live != 0) {
+            int c = codePoint(text, index, end);
+            index += Character.charCount(c);
+            if (acceptsParent && c == '/' && (live & accepting[0]) != 0) {
+                return true;
+            }
+            live = ((live & forward(c)[0]) << 1) | (live & back(c)[0]);
+            long skipped = live & skips[0];
+            live |= (skipped << 1) | (skipped << SKIP_STATES);
+            live |= (live & loops[0]) << 1;
+        }
+        return (live & accepting[0]) != 0;
+    }
+
+    private boolean runInWords(CharSequence text, int start, int end, boolean acceptsParent) {
+        long[] live = initial.clone();
+        long[] next = new long[words];
+        int index = start;
+        while (index < end && intersect(live, live)) {
+            int c = codePoint(text, index, end);
+            index += Character.charCount(c);
+            if (acceptsParent && c == '/' && intersect(live, accepting)) {
+                return true;
+            }
+            step(live, c, next);
+            long[] swapped = live;
+            live = next;
+            next = swapped;
+        }
+        return intersect(live, accepting);
+    }
+
+    private void step(long[] live, int c, long[] next) {
+        Arrays.fill(next, 0);
+        orShifted(next, live, forward(c), 1);
+        long[] back = back(c);
+        for (int word = 0; word < words; word++) {
+            next[word] |= live[word] & back[word];
+        }
+        close(next);
+    }
+
+    private long[] forward(int c) {
+        if (c < TABLE_CHARS) {
+            return advance[c];
+        }
+        // A few characters, such as the Kelvin sign, are a case of an ASCII letter.
+        int same = spelling == Spelling.EXACT ? c : lower(c);
+        return isLatin1 ? advance[Math.min(same, OTHER)] : mask(c, false);
+    }
+
+    private long[] back(int c) {
+        return stay[Math.min(c, OTHER)];
+    }
+
+    private static boolean intersect(long[] some, long[] others) {
+        for (int word = 0; word < some.length; word++) {
+            if ((some[word] & others[word]) != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns the code point at {@code index}; a surrogate pair split by {@code end} counts as its
+     * first half.
+     */
+    private static int codePoint(CharSequence text, int index, int end) {
+        char first = text.charAt(index);
+        if (Character.isHighSurrogate(first) && index + 1 < end) {
+            return Character.codePointAt(text, index);
+        }
+        return first;
+    }
+
+    private static int states(List<GlobElement> alternative) {
+        int states = 1;
+        for (GlobElement element : alternative) {
+            states += element == GlobElement.SEGMENTS ? SKIP_STATES : 1;
+        }
+        return states;
+    }
+
+    /** Places an alternative at {@code state}; returns the state after its final one. */
+    private int place(List<GlobElement> alternative, int state) {
+        int next = state;
+        for (GlobElement element : alternative) {
+            if (element == GlobElement.SEGMENTS) {
+                elementAt[next] = element;
+                set(skips, next++);
+                elementAt[next] = GlobElement.ANY;
+                set(loops, next++);
+                elementAt[next++] = GlobElement.SLASH;
+                continue;
+            }
+            if (element.isLoop) {
+                set(loops, next);
+            }
+            elementAt[next++] = element;
+        }
+        set(accepting, next);
+        // Consumes nothing, so that no character leads into the next alternative.
+        elementAt[next] = GlobElement.SEGMENTS;
+        return next + 1;
+    }
+
+    /** Returns the states whose elements are loops, or are not, and accept a character. */
+    private long[] mask(int character, boolean ofLoops) {
+        long[] mask = new long[words];
+        for (int state = 0; state < elementAt.length; state++) {
+            if (elementAt[state].isLoop == ofLoops
+                    && accepts(elementAt[state].accepts, character)) {
+                set(mask, state);
+            }
+        }
+        return mask;
+    }
+
+    private boolean accepts(IntPredicate element, int character) {
+        if (spelling == Spelling.NAME && LIKE_UNDERSCORE.indexOf(character) >= 0) {
+            return LIKE_UNDERSCORE.chars().anyMatch(element);
+        }
+        return element.test(character)
+                || (spelling != Spelling.EXACT
+                        && (element.test(lower(character))
+                                || element.test(Character.toUpperCase(character))));
+    }
+
+    private static int lower(int character) {
+        return Character.toLowerCase(Character.toUpperCase(character));
+    }
+
+    /**
+     * Adds the states reached without a character. Two rounds are enough: a skip never leads to a
+     * skip and a loop never to a loop, because the parser merges adjacent ones of the same kind.
+     */
+    private void close(long[] live) {
+        orShifted(live, live, skips, 1);
+        orShifted(live, live, skips, SKIP_STATES);
+        orShifted(live, live, loops, 1);
+    }
+
+    /**
+     * Computes {@code into |= (from & mask) << distance} across words, for a distance below 64.
+     * Each word is read before it is written, so {@code into} may be {@code from}.
+     */
+    private static void orShifted(long[] into, long[] from, long[] mask, int distance) {
+        long carried = 0;
+        for (int word = 0; word < into.length; word++) {
+            long moved = from[word] & mask[word];
+            into[word] |= (moved << distance) | carried;
+            carried = moved >>> (Long.SIZE - distance);
+        }
+    }
+
+    private static void set(long[] bits, int index) {
+        bits[index / Long.SIZE] |= 1L << index;
+    }
+}

@@ -1,0 +1,138 @@
+package io.neurocache.edge.http.glob;
+
+import io.neurocache.base.Check;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/**
+ * Parses a pattern in one pass.
+ *
+ * <p>Confined to the thread that compiles the pattern.
+ */
+final class GlobScanner {
+    /** The maximum number of plain patterns that the braces of one pattern expand to. */
+    static final int MAX_ALTERNATIVES = 256;
+
+    static final int MAX_DEPTH = 8;
+
+    private final String pattern;
+    private int at;
+
+    GlobScanner(String pattern) {
+        this.pattern = pattern;
+    }
+
+    /**
+     * Returns the elements of each plain pattern that the braces expand to, with one {@link
+     * GlobElement#STAR} for each star. Their meaning is decided afterwards, because it depends on
+     * the alternative next to them.
+     */
+    List<List<GlobElement>> scan() {
+        List<List<GlobElement>> alternatives = sequence(0);
+        if (at < pattern.length()) {
+            throw malformed("} without {", at);
+        }
+        return alternatives;
+    }
+
+    /** Reads up to the end of the pattern, or inside braces up to the end of the alternative. */
+    private List<List<GlobElement>> sequence(int depth) {
+        List<List<GlobElement>> expanded = List.of(new ArrayList<>());
+        while (at < pattern.length() && peek() != '}' && (peek() != ',' || depth == 0)) {
+            List<List<GlobElement>> choices =
+                    peek() == '{' ? group(depth + 1) : List.of(List.of(element()));
+            checkCount(expanded.size() * choices.size());
+            List<List<GlobElement>> longer = new ArrayList<>();
+            for (List<GlobElement> head : expanded) {
+                for (List<GlobElement> tail : choices) {
+                    // A copy for every character would take quadratic time.
+                    longer.add(choices.size() == 1 ? head : new ArrayList<>(head));
+                    longer.getLast().addAll(tail);
+                }
+            }
+            expanded = longer;
+        }
+        return expanded;
+    }
+
+    private static void checkCount(int alternatives) {
+        Check.argument(
+                alternatives <= MAX_ALTERNATIVES,
+                "the braces expand to more than " + MAX_ALTERNATIVES + " patterns");
+    }
+
+    private GlobElement element() {
+        if (peek() == '*' || peek() == '?') {
+            return pattern.charAt(at++) == '*' ? GlobElement.STAR : GlobElement.ANY_BUT_SLASH;
+        }
+        return peek() == '[' ? characterClass() : GlobElement.literal(character());
+    }
+
+    private List<List<GlobElement>> group(int depth) {
+        int start = at;
+        if (depth > MAX_DEPTH) {
+            throw malformed("braces are nested deeper than " + MAX_DEPTH, start);
+        }
+        List<List<GlobElement>> alternatives = new ArrayList<>();
+        do {
+            at++;
+            alternatives.addAll(sequence(depth));
+            checkCount(alternatives.size());
+        } while (at < pattern.length() && pattern.charAt(at) == ',');
+        if (at == pattern.length()) {
+            throw malformed("{ is not closed", start);
+        }
+        at++;
+        return alternatives;
+    }
+
+    private GlobElement characterClass() {
+        int start = at++;
+        boolean negated = at < pattern.length() && (peek() == '!' || peek() == '^');
+        if (negated) {
+            at++;
+        }
+        IntPredicate members = _ -> false;
+        int highest = -1;
+        while (at < pattern.length() && (peek() != ']' || highest < 0)) {
+            int low = character();
+            boolean isRange =
+                    at + 1 < pattern.length() && peek() == '-' && pattern.charAt(at + 1) != ']';
+            at += isRange ? 1 : 0;
+            int high = isRange ? character() : low;
+            if (high < low) {
+                throw malformed("the range in [ ] is reversed", start);
+            }
+            members = members.or(c -> c >= low && c <= high);
+            highest = Math.max(highest, high);
+        }
+        if (at == pattern.length()) {
+            throw malformed("[ is not closed", start);
+        }
+        at++;
+        IntPredicate accepts = negated ? members.negate() : members;
+        return new GlobElement(accepts.and(c -> c != '/'), false, highest <= 0xff);
+    }
+
+    private char peek() {
+        return pattern.charAt(at);
+    }
+
+    private int character() {
+        int start = at;
+        if (peek() == '\\') {
+            at++;
+            if (at == pattern.length()) {
+                throw malformed("\\ at the end escapes nothing", start);
+            }
+        }
+        int character = pattern.codePointAt(at);
+        at += Character.charCount(character);
+        return character;
+    }
+
+    private static IllegalArgumentException malformed(String message, int index) {
+        return new IllegalArgumentException(message + " (character " + (index + 1) + ")");
+    }
+}

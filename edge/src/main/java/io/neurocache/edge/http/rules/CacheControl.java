@@ -1,0 +1,259 @@
+package io.neurocache.edge.http.rules;
+
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.StructuredDictionary;
+import io.neurocache.edge.http.StructuredDictionary.BooleanItem;
+import io.neurocache.edge.http.StructuredDictionary.IntegerItem;
+import io.neurocache.edge.http.StructuredDictionary.Item;
+import io.neurocache.edge.http.StructuredDictionary.StringItem;
+import io.neurocache.edge.http.StructuredDictionary.TokenItem;
+import io.neurocache.edge.http.Tokens;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongBinaryOperator;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses cache directives (RFC 9111 §5.2, RFC 5861, RFC 9213). Never throws on input.
+ *
+ * <p>Unknown directives are ignored. If a known one is malformed or contradictory, the stricter
+ * reading applies: an invalid lifetime is 0, and of two lifetimes the shorter one counts (§4.2.1).
+ */
+public final class CacheControl {
+
+    /** The value of a number that is absent. */
+    public static final long ABSENT = -1;
+
+    /** The largest delta-seconds value; larger ones are reduced to it (RFC 9111 §1.2.2). */
+    public static final long MAX_DELTA_SECONDS = 1L << 31;
+
+    private static final String CACHE_CONTROL = "Cache-Control";
+    private static final String CDN_CACHE_CONTROL = "CDN-Cache-Control";
+    private static final Set<String> DURATIONS =
+            Set.of("max-age", "s-maxage", "stale-while-revalidate", "stale-if-error");
+    private static final Set<String> FLAGS =
+            Set.of(
+                    "no-store",
+                    "no-cache",
+                    "private",
+                    "public",
+                    "must-revalidate",
+                    "proxy-revalidate",
+                    "must-understand",
+                    "immutable");
+
+    private CacheControl() {}
+
+    /** The directives of a request (§5.2.1). Seconds are {@link #ABSENT} or 0 to 2^31. */
+    public record Request(
+            boolean noCache, boolean noStore, boolean onlyIfCached, long maxAge, long minFresh) {
+
+        public static final Request NONE = new Request(false, false, false, ABSENT, ABSENT);
+    }
+
+    /**
+     * The directives of a response (§5.2.2). Seconds are {@link #ABSENT} or 0 to 2^31.
+     *
+     * @param noCache no-cache without field names
+     * @param noCacheFields the fields that no-cache names; only these need validation
+     * @param isPrivate private without field names
+     * @param privateFields the fields that private names; only these must not be stored
+     * @param targeted whether the directives come from CDN-Cache-Control, in which case Expires is
+     *     ignored
+     */
+    public record Response(
+            boolean noStore,
+            boolean noCache,
+            List<String> noCacheFields,
+            boolean isPrivate,
+            List<String> privateFields,
+            boolean isPublic,
+            boolean mustRevalidate,
+            boolean proxyRevalidate,
+            boolean mustUnderstand,
+            long maxAge,
+            long sharedMaxAge,
+            long staleWhileRevalidate,
+            long staleIfError,
+            boolean targeted) {
+        public Response {
+            noCacheFields = List.copyOf(noCacheFields);
+            privateFields = List.copyOf(privateFields);
+        }
+
+        /** Returns whether it may be served to others without validation, if some do not count. */
+        boolean allowsReuse(Set<StorePolicy.Directive> ignored) {
+            return (!noStore || mustUnderstand || ignored.contains(StorePolicy.Directive.NO_STORE))
+                    && (!noCache || ignored.contains(StorePolicy.Directive.NO_CACHE))
+                    && (!isPrivate || ignored.contains(StorePolicy.Directive.PRIVATE));
+        }
+    }
+
+    /** Parses the directives of a request. Without any, {@code Pragma: no-cache} counts (§5.4). */
+    public static Request ofRequest(Fields fields) {
+        if (!fields.contains(CACHE_CONTROL)) {
+            return Tokens.has(fields, "Pragma", "no-cache")
+                    ? new Request(true, false, false, ABSENT, ABSENT)
+                    : Request.NONE;
+        }
+        Directives all = Directives.of(fields);
+        return new Request(
+                all.has("no-cache"),
+                all.has("no-store"),
+                all.has("only-if-cached"),
+                all.seconds("max-age"),
+                all.strictest("min-fresh", Math::max, each -> each.seconds(MAX_DELTA_SECONDS)));
+    }
+
+    /**
+     * Parses the directives for this cache: those of CDN-Cache-Control if it is present and valid
+     * (RFC 9213 §2.2), otherwise those of Cache-Control.
+     */
+    public static Response ofResponse(Fields fields) {
+        Directives targeted = targeted(fields);
+        Directives all = targeted == null ? Directives.of(fields) : targeted;
+        return new Response(
+                all.has("no-store"),
+                all.has("no-cache", each -> each.fieldNames().isEmpty()),
+                all.fieldNames("no-cache"),
+                all.has("private", each -> each.fieldNames().isEmpty()),
+                all.fieldNames("private"),
+                all.has("public", each -> !each.malformed),
+                all.has("must-revalidate"),
+                all.has("proxy-revalidate"),
+                all.has("must-understand", each -> !each.malformed),
+                all.seconds("max-age"),
+                all.seconds("s-maxage"),
+                all.seconds("stale-while-revalidate"),
+                all.seconds("stale-if-error"),
+                targeted != null);
+    }
+
+    /**
+     * Returns the directives of CDN-Cache-Control; null if it is empty, not a dictionary, or has a
+     * known member of a wrong type.
+     */
+    private static @Nullable Directives targeted(Fields fields) {
+        Map<String, Item> members = StructuredDictionary.of(fields, CDN_CACHE_CONTROL);
+        List<Directive> list = new ArrayList<>();
+        for (Map.Entry<String, Item> member : members.entrySet()) {
+            String name = member.getKey();
+            boolean mayNameFields = name.equals("no-cache") || name.equals("private");
+            switch (member.getValue()) {
+                case IntegerItem(long seconds) when DURATIONS.contains(name) ->
+                        list.add(new Directive(name, Long.toString(Math.max(0, seconds)), false));
+                case StringItem(String names) when mayNameFields ->
+                        list.add(new Directive(name, names, false));
+                case TokenItem(String field) when mayNameFields ->
+                        list.add(new Directive(name, field, false));
+                case BooleanItem(boolean isSet) when FLAGS.contains(name) -> {
+                    if (isSet) {
+                        list.add(new Directive(name, "", false));
+                    }
+                }
+                default -> {
+                    if (DURATIONS.contains(name) || FLAGS.contains(name)) {
+                        return null;
+                    }
+                }
+            }
+        }
+        return members.isEmpty() ? null : new Directives(list);
+    }
+
+    /**
+     * One element of the list.
+     *
+     * @param name in lower case
+     * @param argument empty if it is absent
+     * @param malformed whether the name is followed by anything but a token or quoted string
+     */
+    private record Directive(String name, String argument, boolean malformed) {
+        static Directive parse(String element) {
+            int end = Tokens.tokenEnd(element, 0);
+            String name = Tokens.lower(element.substring(0, end));
+            if (end == element.length()) {
+                return new Directive(name, "", false);
+            }
+            if (element.charAt(end) != '=') {
+                return new Directive(name, "", true);
+            }
+            String argument = element.substring(end + 1);
+            String unquoted = Tokens.unquote(argument);
+            if (unquoted != null) {
+                return new Directive(name, unquoted, false);
+            }
+            return new Directive(name, argument, !Tokens.isToken(argument));
+        }
+
+        long seconds(long ifInvalid) {
+            long seconds =
+                    malformed ? Tokens.NOT_A_NUMBER : Tokens.digits(argument, MAX_DELTA_SECONDS);
+            return seconds == Tokens.NOT_A_NUMBER ? ifInvalid : seconds;
+        }
+
+        /** Returns the field names of a qualified directive; none if it is not qualified. */
+        List<String> fieldNames() {
+            if (argument.isEmpty()) {
+                return List.of();
+            }
+            List<String> listed = Tokens.list(argument);
+            return !malformed && listed.stream().allMatch(Tokens::isToken) ? listed : List.of();
+        }
+    }
+
+    /**
+     * The directives of a message. Restrictions apply even when malformed; permissions must be
+     * well-formed.
+     */
+    private record Directives(List<Directive> list) {
+        static Directives of(Fields fields) {
+            List<Directive> list = new ArrayList<>(2);
+            Tokens.list(fields, CACHE_CONTROL)
+                    .forEach(element -> list.add(Directive.parse(element)));
+            return new Directives(list);
+        }
+
+        boolean has(String name) {
+            return has(name, _ -> true);
+        }
+
+        boolean has(String name, Predicate<Directive> condition) {
+            for (int i = 0; i < list.size(); i++) {
+                if (list.get(i).name.equals(name) && condition.test(list.get(i))) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        long seconds(String name) {
+            return strictest(name, Math::min, each -> each.seconds(0));
+        }
+
+        /** Combines the values of all directives with a name; {@link #ABSENT} if there is none. */
+        long strictest(String name, LongBinaryOperator stricter, ToLongFunction<Directive> value) {
+            long result = ABSENT;
+            for (int i = 0; i < list.size(); i++) {
+                if (list.get(i).name.equals(name)) {
+                    long next = value.applyAsLong(list.get(i));
+                    result = result == ABSENT ? next : stricter.applyAsLong(result, next);
+                }
+            }
+            return result;
+        }
+
+        List<String> fieldNames(String name) {
+            return has(name, each -> !each.argument.isEmpty())
+                    ? list.stream()
+                            .filter(each -> each.name.equals(name))
+                            .flatMap(each -> each.fieldNames().stream())
+                            .toList()
+                    : List.of();
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.neurocache.edge.http.rules;
+
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.Tokens;
+import java.util.function.BiPredicate;
+
+/**
+ * Compares entity tags (RFC 9110 §8.8.3). Never throws on input.
+ *
+ * <p>Tags are compared as sent, including quotes. So an invalid tag, such as one without quotes,
+ * only equals itself.
+ */
+final class EntityTags {
+
+    private static final String WEAK = "W/";
+
+    private EntityTags() {}
+
+    static boolean isWeak(String tag) {
+        return tag.startsWith(WEAK);
+    }
+
+    static boolean strongMatch(String one, String other) {
+        return !isWeak(one) && one.equals(other);
+    }
+
+    static boolean weakMatch(String one, String other) {
+        return opaque(one).equals(opaque(other));
+    }
+
+    private static String opaque(String tag) {
+        return isWeak(tag) ? tag.substring(WEAK.length()) : tag;
+    }
+
+    /** Returns whether the list of a precondition contains a tag. */
+    static boolean anyMatch(
+            Fields fields, String name, String tag, BiPredicate<String, String> match) {
+        for (String line : fields.all(name)) {
+            if (listMatches(line, tag, match)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Parses the list here instead of in Tokens, because a backslash does not escape in a tag
+     * (etagc).
+     */
+    private static boolean listMatches(String line, String tag, BiPredicate<String, String> match) {
+        int start = 0;
+        boolean quoted = false;
+        for (int i = 0; i <= line.length(); i++) {
+            char c = i < line.length() ? line.charAt(i) : ',';
+            if (c == '"') {
+                quoted = !quoted;
+            }
+            if (i == line.length() || (c == ',' && !quoted)) {
+                String listed = Tokens.trim(line.substring(start, i));
+                start = i + 1;
+                if (match.test(listed, tag)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    static boolean isStar(Fields fields, String name) {
+        String value = fields.first(name);
+        return value != null && fields.count(name) == 1 && Tokens.trim(value).equals("*");
+    }
+}

@@ -1,0 +1,95 @@
+package io.neurocache.edge.http.rules;
+
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlPath;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines what an unsafe request invalidates (RFC 9111 §4.4).
+ *
+ * <p>Only targets with the request's own origin are returned, so that one site cannot invalidate
+ * responses of another.
+ */
+public final class Invalidation {
+
+    /** The scheme, authority, and path with query of a reference (RFC 3986 Appendix B). */
+    private static final Pattern REFERENCE =
+            Pattern.compile("(?:([-!$%&'*+.^`|~\\w]++):)?+(?://([^/?#]*+))?+([^#]*+)");
+
+    private Invalidation() {}
+
+    /**
+     * Returns the targets (path and query, under the request's scheme and authority) whose stored
+     * responses must not be used any more: that of the request, then those in Location and
+     * Content-Location. Empty for safe methods and error responses. Unknown methods count as
+     * unsafe.
+     */
+    public static List<String> targets(RequestHead request, ResponseHead response) {
+        boolean succeeded = response.status() >= 200 && response.status() < 400;
+        if (request.isSafe() || !succeeded) {
+            return List.of();
+        }
+        List<String> targets = new ArrayList<>(3);
+        targets.add(request.target());
+        for (String name : List.of("Location", "Content-Location")) {
+            String reference = response.fields().first(name);
+            String target = reference == null ? null : sameOriginTarget(request, reference);
+            if (target != null && !targets.contains(target)) {
+                targets.add(target);
+            }
+        }
+        return targets;
+    }
+
+    /**
+     * Returns the path and query that a reference resolves to (RFC 3986 §5); null if it has another
+     * origin or is ambiguous.
+     */
+    static @Nullable String sameOriginTarget(RequestHead request, String reference) {
+        Matcher url = REFERENCE.matcher(Tokens.trim(reference));
+        if (!request.target().startsWith("/") || !url.lookingAt()) {
+            return null;
+        }
+        String scheme = url.group(1);
+        String rest = url.group(3);
+        if (url.group(2) == null) {
+            return scheme == null ? relative(request, rest) : null;
+        }
+        String authority = withoutDefaultPort(url.group(2), request.scheme());
+        String own = withoutDefaultPort(request.authority(), request.scheme());
+        if (!authority.equalsIgnoreCase(own)
+                || (scheme != null && !scheme.equalsIgnoreCase(request.scheme()))) {
+            return null;
+        }
+        return rest.startsWith("/") ? UrlPath.withoutDotSegments(rest) : "/" + rest;
+    }
+
+    private static String withoutDefaultPort(String authority, String scheme) {
+        String port = scheme.equals("https") ? ":443" : ":80";
+        return authority.endsWith(port)
+                ? authority.substring(0, authority.length() - port.length())
+                : authority;
+    }
+
+    private static @Nullable String relative(RequestHead request, String text) {
+        if (text.startsWith("/")) {
+            return UrlPath.withoutDotSegments(text);
+        }
+        String target = request.target();
+        if (text.isEmpty()) {
+            return target;
+        }
+        int query = target.indexOf('?');
+        String path = query < 0 ? target : target.substring(0, query);
+        if (text.startsWith("?")) {
+            return path + text;
+        }
+        return UrlPath.withoutDotSegments(path.substring(0, path.lastIndexOf('/') + 1) + text);
+    }
+}

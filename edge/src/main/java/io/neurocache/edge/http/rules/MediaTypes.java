@@ -1,0 +1,55 @@
+package io.neurocache.edge.http.rules;
+
+import io.neurocache.edge.http.Tokens;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Media types by file extension, for the formats that browsers use. */
+public final class MediaTypes {
+    private static final Map<String, String> BY_EXTENSION =
+            Map.ofEntries(
+                    Map.entry("avif", "image/avif"),
+                    Map.entry("css", "text/css"),
+                    Map.entry("csv", "text/csv"),
+                    Map.entry("gif", "image/gif"),
+                    Map.entry("gz", "application/gzip"),
+                    Map.entry("htm", "text/html"),
+                    Map.entry("html", "text/html"),
+                    Map.entry("ico", "image/x-icon"),
+                    Map.entry("jpeg", "image/jpeg"),
+                    Map.entry("jpg", "image/jpeg"),
+                    Map.entry("js", "text/javascript"),
+                    Map.entry("json", "application/json"),
+                    Map.entry("m3u8", "application/vnd.apple.mpegurl"),
+                    Map.entry("map", "application/json"),
+                    Map.entry("md", "text/markdown"),
+                    Map.entry("mjs", "text/javascript"),
+                    Map.entry("mp3", "audio/mpeg"),
+                    Map.entry("mp4", "video/mp4"),
+                    Map.entry("otf", "font/otf"),
+                    Map.entry("pdf", "application/pdf"),
+                    Map.entry("png", "image/png"),
+                    Map.entry("svg", "image/svg+xml"),
+                    Map.entry("ttf", "font/ttf"),
+                    Map.entry("txt", "text/plain"),
+                    Map.entry("wasm", "application/wasm"),
+                    Map.entry("webm", "video/webm"),
+                    Map.entry("webmanifest", "application/manifest+json"),
+                    Map.entry("webp", "image/webp"),
+                    Map.entry("woff", "font/woff"),
+                    Map.entry("woff2", "font/woff2"),
+                    Map.entry("xml", "application/xml"),
+                    Map.entry("zip", "application/zip"));
+
+    private MediaTypes() {}
+
+    /** Returns the type for a path or key, ignoring its query; null if the extension is unknown. */
+    public static @Nullable String ofName(String name) {
+        int query = name.indexOf('?');
+        String path = query < 0 ? name : name.substring(0, query);
+        int dot = path.lastIndexOf('.');
+        return dot <= path.lastIndexOf('/') + 1
+                ? null
+                : BY_EXTENSION.get(Tokens.lower(path.substring(dot + 1)));
+    }
+}

@@ -1,0 +1,247 @@
+package io.neurocache.edge.model.config;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.FieldKind;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.Tokens;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Header fields that a route sets, adds or removes.
+ *
+ * <p>A rule has them as lines by {@link Target}. Without lines, the field is removed.
+ *
+ * @param names the fields to remove, including those that are set
+ * @param added the lines to add; {@link Template}s until they are {@linkplain #expand expanded}
+ */
+public record FieldChanges(List<String> names, Fields added) {
+    public static final FieldChanges NONE = new FieldChanges(List.of(), Fields.EMPTY);
+
+    /** Fields that frame the message or select the response. */
+    private static final Set<String> FIXED =
+            Set.of(
+                    "content-length",
+                    "content-range",
+                    "expect",
+                    "host",
+                    "if-match",
+                    "if-modified-since",
+                    "if-none-match",
+                    "if-range",
+                    "if-unmodified-since",
+                    "range",
+                    "cdn-loop",
+                    Tokens.lower(PeerRequestInfo.NAME));
+
+    private static final Pattern LIFETIME =
+            Pattern.compile(
+                    "(?is)(expires:.*\\d{4}|[\\w-]*(cache|surrogate)-control:.*(max-?age=\"?0*[1-9$]|immutable))");
+
+    /**
+     * What an entry of a rule changes.
+     *
+     * @param status of the responses, such as {@code 404} or {@code 5xx}; empty for all messages
+     * @param adds whether the field keeps its lines
+     */
+    public record Target(String status, String name, boolean adds) {
+        /** Parses {@code NAME} or {@code +NAME}. */
+        public static Target parse(String status, String key) {
+            return new Target(status, key.replaceFirst("^\\+", ""), key.startsWith("+"));
+        }
+
+        private boolean isGeneralLifetime(List<String> lines) {
+            return status.isEmpty()
+                    && LIFETIME.matcher(name + ":" + String.join(",", lines)).lookingAt();
+        }
+
+        @Override
+        public String toString() {
+            return (status.isEmpty() ? "" : status + " ") + (adds ? "+" : "") + name;
+        }
+    }
+
+    public FieldChanges {
+        names = List.copyOf(names);
+    }
+
+    static FieldChanges of(
+            Map<Target, List<String>> rule, BiPredicate<Target, List<String>> counts) {
+        List<String> names = new ArrayList<>();
+        Fields.Builder added = Fields.builder();
+        rule.forEach((target, lines) -> {
+            if (counts.test(target, lines)) {
+                names.addAll(target.adds ? List.of() : List.of(target.name));
+                lines.forEach(line -> added.add(target.name, line));
+            }
+        });
+        return new FieldChanges(names, added.build());
+    }
+
+    /**
+     * Creates the changes of a rule to a response: those for every status, then for its class, then
+     * for itself. A lifetime needs a status to reach an error or a temporary redirect.
+     *
+     * <p>A rule can only add to {@code Vary}. The edge selects responses by the names that are
+     * already there, and a cache behind it that did not know them would mix up the variants.
+     */
+    static FieldChanges of(Map<Target, List<String>> rule, int status) {
+        boolean isLasting = status / 100 == 2 || status == 301 || status == 308;
+        Map<Target, List<String>> kept = new LinkedHashMap<>(rule);
+        kept.entrySet().removeIf(e -> !isLasting && e.getKey().isGeneralLifetime(e.getValue()));
+        FieldChanges changes = NONE;
+        for (String own : List.of("", status / 100 + "xx", Integer.toString(status))) {
+            changes = changes.and(of(kept, (target, _) -> target.status.equals(own)));
+        }
+        // Other caches must know which fields of the request the values come from.
+        String vary =
+                changes.variables(_ -> true)
+                        .filter(name -> RequestValues.isPersonal(name) && !name.startsWith("ssl_"))
+                        .map(name -> name.startsWith("http_") ? name.substring(5) : "cookie")
+                        .distinct()
+                        .collect(Collectors.joining(", "))
+                        .replace('_', '-');
+        Fields added =
+                vary.isEmpty()
+                        ? changes.added
+                        : changes.added.toBuilder().add("Vary", vary).build();
+        return new FieldChanges(changes.names, added).keeping("Vary");
+    }
+
+    /** Returns the same changes, except that they only add to one header and remove none of it. */
+    public FieldChanges keeping(String header) {
+        return new FieldChanges(
+                names.stream().filter(name -> !name.equalsIgnoreCase(header)).toList(), added);
+    }
+
+    /** Reads the changes of a rule. Only {@code headers} may have statuses. */
+    static Map<Target, List<String>> read(Mapping from, String key) {
+        Map<Target, List<String>> values = new LinkedHashMap<>();
+        Mapping nested = from.entries(key);
+        if (nested == null) {
+            return values;
+        }
+        for (String name : from.atMost(key, 100, nested.names())) {
+            if (!key.equals("headers") || !name.matches("\\d.*")) {
+                List<String> lines = nested.strings(name, text -> checked(name, text));
+                values.put(
+                        Target.parse("", name),
+                        lines.stream().filter(line -> !line.isEmpty()).toList());
+                continue;
+            }
+            Map<Target, List<String>> fields = read(nested, name);
+            for (String status : Tokens.list(name)) {
+                if (!status.matches("(?!206|304)[2-5](xx|\\d\\d)")) {
+                    nested.addAtKey(
+                            name, "a status must be like 404 or 5xx; 206 and 304 count as 200");
+                }
+                fields.forEach((field, lines) ->
+                        values.put(new Target(status, field.name, field.adds), lines));
+            }
+        }
+        return Collections.unmodifiableMap(values);
+    }
+
+    static FieldChanges removing(List<String> names) {
+        return new FieldChanges(names, Fields.EMPTY);
+    }
+
+    /** Returns the value that a route gives to a field. */
+    static String checked(String key, String value) {
+        String name = Target.parse("", key).name;
+        Check.argument(
+                name.matches("\\w.*") && (name.equals(key) || !value.isEmpty()),
+                "must be NAME: VALUE to set a field, +NAME: VALUE to add one, or NAME: \"\" to"
+                        + " remove it");
+        Template.variables(value).forEach(RequestValues::check);
+        Check.argument(
+                !name.equalsIgnoreCase("Host"),
+                "a route cannot change this field; see preserve-host");
+        if (!Tokens.isToken(name)
+                || FieldKind.HOP_BY_HOP.includes(name)
+                || FIXED.contains(Tokens.lower(name))) {
+            throw new IllegalArgumentException("a route cannot change this field");
+        }
+        Check.argument(
+                Tokens.isFieldValue(value) && value.equals(Tokens.trim(value)),
+                "must be one line of Latin-1 text");
+        return value;
+    }
+
+    public FieldChanges and(FieldChanges next) {
+        List<String> all = Stream.concat(names.stream(), next.names.stream()).distinct().toList();
+        return new FieldChanges(all, next.apply(added));
+    }
+
+    /** Returns the changes for one request. A line without a value is left out. */
+    public FieldChanges expand(RequestValues values) {
+        return new FieldChanges(names, added.map((_, text) -> expanded(text, values)));
+    }
+
+    private static @Nullable String expanded(String text, RequestValues values) {
+        String value = text.contains("$") ? Tokens.trim(Template.expand(text, values::get)) : text;
+        return value.isEmpty() ? null : value;
+    }
+
+    /** Returns the lines without variables. */
+    Fields constants() {
+        return added.map(
+                (_, text) -> Template.variables(text).isEmpty() ? Template.literal(text) : null);
+    }
+
+    /** Returns the variables of the lines with some names. */
+    Stream<String> variables(Predicate<String> isNamed) {
+        return IntStream.range(0, added.count())
+                .filter(index -> isNamed.test(added.name(index)))
+                .mapToObj(added::value)
+                .flatMap(text -> Template.variables(text).stream());
+    }
+
+    /** Returns whether a response varies by a field that has the client's address, for example. */
+    boolean isForOneClient(Fields response) {
+        return variables(name -> Tokens.has(response, "Vary", name))
+                .anyMatch(RequestValues::isOfClient);
+    }
+
+    /** Returns the lines of a request after the changes, with one line for each added field. */
+    public Fields applyToRequest(Fields fields) {
+        Fields changed = without(fields);
+        for (int index = 0; index < added.count(); index++) {
+            String name = added.name(index);
+            List<String> values = new ArrayList<>(changed.all(name));
+            values.add(added.value(index));
+            String separator = name.equalsIgnoreCase("Cookie") ? "; " : ", ";
+            changed = changed.toBuilder().set(name, String.join(separator, values)).build();
+        }
+        return changed;
+    }
+
+    /** Returns the lines whose fields are neither removed nor set; the same instance if all are. */
+    public Fields without(Fields fields) {
+        for (int index = 0; index < names.size(); index++) {
+            if (fields.contains(names.get(index))) {
+                Fields.Builder kept = fields.toBuilder();
+                names.forEach(kept::remove);
+                return kept.build();
+            }
+        }
+        return fields;
+    }
+
+    public Fields apply(Fields fields) {
+        Fields kept = without(fields);
+        return added.count() == 0 ? kept : kept.toBuilder().addAll(added).build();
+    }
+}

@@ -1,0 +1,31 @@
+package io.neurocache.edge.model.config;
+
+import io.neurocache.base.Check;
+import java.util.stream.Stream;
+
+/** What a route responds with instead of asking an origin. The body is text, and may be empty. */
+public record FixedResponse(int status, String body) {
+    /** Parses a status, and optionally a body after a space. */
+    static FixedResponse parse(String text) {
+        String[] parts = Template.literal(text).split("\\s", 2);
+        Check.argument(
+                parts[0].matches("[2-5]\\d\\d"),
+                "must be a status from 200 to 599, and optionally a body: \"404 Not here\"");
+        Check.argument(
+                parts.length == 1 || !parts[0].matches("20[45]|304"), "this status has no body");
+        return new FixedResponse(Integer.parseInt(parts[0]), parts.length == 1 ? "" : parts[1]);
+    }
+
+    /** Returns whether it is a redirect to which none of its rules gives a Location. */
+    public boolean lacksLocation(Stream<Rule> rules) {
+        return Integer.toString(status).matches("30[12378]")
+                && rules.flatMap(rule -> Stream.ofNullable(rule.find(RouteKey.HEADERS)))
+                        .noneMatch(
+                                own -> FieldChanges.of(own, status).added().contains("Location"));
+    }
+
+    @Override
+    public String toString() {
+        return status + (body.isEmpty() ? "" : " with a body");
+    }
+}

@@ -1,0 +1,84 @@
+package io.neurocache.edge.model.config;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.http.address.OriginAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A service that decides for each request whether it may pass.
+ *
+ * @param target the path and query to request from it
+ * @param copied the fields of its response that the origin gets
+ */
+public record ForwardAuth(
+        OriginAddress address, String target, List<String> copied, TlsSettings tls) {
+    private static final String URL = "url";
+    private static final String COPY_HEADERS = "copy-headers";
+    private static final Pattern ADDRESS_AND_TARGET =
+            Pattern.compile("(https?://[^/]++|unix:[^:]++):?(/[^#]*)?");
+
+    /** Reads a URL, or a mapping with one and the fields to copy. */
+    static @Nullable ForwardAuth read(Mapping from, String key) {
+        List<String> known = List.of(URL, COPY_HEADERS, RouteKey.ORIGIN_TLS.name());
+        Mapping nested = from.isMapping(key) ? from.mapping(key, known) : null;
+        if (nested == null) {
+            return from.string(key, ForwardAuth::parse);
+        }
+        if (!nested.names().contains(URL)) {
+            from.addAtValue(key, key + " needs a url");
+        }
+        List<String> copied = nested.list(COPY_HEADERS, 64, ForwardAuth::name);
+        ForwardAuth bare = nested.string(URL, ForwardAuth::parse);
+        TlsSettings own = nested.originTls(bare == null ? List.of() : List.of(bare.address));
+        TlsSettings tls = own == null ? TlsSettings.DEFAULT : own;
+        return bare == null ? null : new ForwardAuth(bare.address, bare.target, copied, tls);
+    }
+
+    private static String name(String text) {
+        FieldChanges.checked(text, "");
+        Check.argument(!text.contains("*"), "must be the whole name of a field");
+        return text;
+    }
+
+    private static ForwardAuth parse(String text) {
+        Matcher url = ADDRESS_AND_TARGET.matcher(Template.literal(text));
+        Check.argument(
+                url.matches() && Tokens.isTarget(url.group()),
+                "must be a URL such as http://127.0.0.1:9091/verify or unix:/run/sso.sock:/verify");
+        String target = url.group(2) == null ? "/" : url.group(2);
+        return new ForwardAuth(
+                OriginAddress.parse(url.group(1)), target, List.of(), TlsSettings.DEFAULT);
+    }
+
+    /** Returns the service as an origin with the default timeouts. */
+    public OriginGroup group() {
+        Duration timeout = RouteKey.RESPONSE_TIMEOUT.defaultValue();
+        return new OriginGroup(
+                List.of(address),
+                RouteKey.CONNECT_TIMEOUT.defaultValue(),
+                timeout,
+                "",
+                new OriginRules(
+                        OriginRules.Balance.FIRST,
+                        List.of(),
+                        0,
+                        timeout,
+                        null,
+                        OriginRules.Http2.AUTO,
+                        OriginCost.NONE),
+                new OriginSite(List.of(), "", Fields.EMPTY, tls));
+    }
+
+    @Override
+    public String toString() {
+        return UrlText.of(address + (address.isSocket() ? ":" : "") + target)
+                + (copied.isEmpty() ? "" : ", copies " + copied);
+    }
+}

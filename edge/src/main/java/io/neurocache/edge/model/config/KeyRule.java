@@ -1,0 +1,45 @@
+package io.neurocache.edge.model.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.model.config.KeyNormalizer.Parameters;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One way in which a configuration turns the URLs of a host into cache keys. It outlives the
+ * configuration, because a rollback would serve the responses under these keys again.
+ *
+ * @param host as in {@link HostMap}; empty for all hosts
+ * @param version a digest of all rules for that host's keys
+ */
+public record KeyRule(String host, String version, KeyNormalizer normalizer) {
+    private static final int FIXED_WORDS = 4;
+
+    /** Parses the result of {@link #toLine}. */
+    public static KeyRule parse(String line) {
+        List<String> words =
+                Stream.of(line.split(" ", -1)).map(word -> URLDecoder.decode(word, UTF_8)).toList();
+        Check.argument(words.size() >= FIXED_WORDS, "too few words", words.size());
+        var parameters = words.stream().skip(FIXED_WORDS).map(Parameters::parse).toList();
+        boolean sortsQuery = Boolean.parseBoolean(words.get(2));
+        return new KeyRule(
+                words.get(0),
+                words.get(1),
+                new KeyNormalizer(parameters, sortsQuery, words.get(3)));
+    }
+
+    /** Returns it as a line of ASCII. */
+    public String toLine() {
+        return Stream.concat(
+                        Stream.of(host, version, normalizer.sortsQuery(), normalizer.host()),
+                        normalizer.parameters().stream())
+                .map(word -> URLEncoder.encode(word.toString(), UTF_8))
+                .collect(Collectors.joining(" "));
+    }
+}

@@ -1,0 +1,201 @@
+package io.neurocache.edge.model.config;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.Credentials;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.http.glob.Glob;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A condition on a header field, a cookie or a parameter of the query.
+ *
+ * <p>A request meets it {@link Match#LITERAL literally} if it has such a name and value as they are
+ * written, and {@link Match#CERTAIN certainly} unless it also has the name with another value. It
+ * meets it {@link Match#POSSIBLE possibly} in these spellings, which common servers accept:
+ *
+ * <ul>
+ *   <li>any case, percent-encoding, white space around names and values, quotes around values;
+ *   <li>in names, any of {@code _-.+[} and space for another, and {@code name[index]} (PHP, CGI);
+ *   <li>commas between cookies and values of a field, white space or bytes beyond ASCII between
+ *       cookies, and semicolons between parameters.
+ * </ul>
+ *
+ * <p>A condition that matches any cookie does not see the cookies that are {@linkplain Credentials
+ * known to be harmless} in a GET or HEAD request. Otherwise an analytics script would make every
+ * returning visitor meet it.
+ *
+ * <p>Takes linear time.
+ *
+ * @param value null for any
+ */
+public record NamedPattern(Place place, Glob name, @Nullable Glob value)
+        implements Conditions.Condition {
+    /** What has the name. In lower case, this is the key in origins.yaml. */
+    public enum Place {
+        HEADER,
+        COOKIE,
+        QUERY
+    }
+
+    // What a request has, as bits.
+    private static final int AS_WRITTEN = 1;
+    private static final int IN_OTHER_SPELLING = 2;
+    private static final int WITH_OTHER_VALUE = 4;
+
+    /**
+     * Parses {@code name} or {@code name=value}. Both may have wildcards, except for the name of a
+     * header field.
+     */
+    static NamedPattern parse(Place place, String text) {
+        String[] parts = text.split("=", 2);
+        Check.argument(
+                place != Place.HEADER || (Tokens.isToken(parts[0]) && !parts[0].contains("*")),
+                "must be a field name, or NAME=PATTERN for its value");
+        return new NamedPattern(
+                place, Glob.ofName(parts[0]), parts.length == 1 ? null : Glob.ofText(parts[1]));
+    }
+
+    @Override
+    public Match match(RequestHead request) {
+        int found = 0;
+        if (place == Place.QUERY) {
+            int mark = request.target().indexOf('?');
+            found = mark < 0 ? 0 : findInList(request.target(), mark + 1, '&', ';');
+        } else {
+            Fields fields = request.fields();
+            for (int index = 0; index < fields.count(); index++) {
+                String field = fields.name(index);
+                String line = fields.value(index);
+                boolean isCookie = field.equalsIgnoreCase("Cookie");
+                if (isCookie && request.isRead() && isForAnyCookie()) {
+                    line = Credentials.withoutHarmlessCookies(line);
+                    if (line.isEmpty()) {
+                        continue;
+                    }
+                }
+                if (place == Place.HEADER) {
+                    found |= findInField(field, line);
+                } else if (isCookie) {
+                    found |= findInList(line, 0, ';', ',');
+                }
+            }
+        }
+        if ((found & AS_WRITTEN) != 0) {
+            return (found & WITH_OTHER_VALUE) == 0 ? Match.CERTAIN : Match.LITERAL;
+        }
+        return (found & IN_OTHER_SPELLING) == 0 ? Match.NONE : Match.POSSIBLE;
+    }
+
+    /** Returns whether this is a condition on cookies that names none, such as {@code "*"}. */
+    private boolean isForAnyCookie() {
+        if (place == Place.HEADER && !name.matchesLoosely("Cookie")) {
+            return false;
+        }
+        Glob cookies = place == Place.HEADER ? value : name;
+        String pattern = cookies == null ? "" : cookies.pattern();
+        for (int at = 0; at < pattern.length(); at++) {
+            if (Character.isLetterOrDigit(pattern.charAt(at))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private int findInField(String field, String line) {
+        if (!name.matchesLoosely(field)) {
+            return 0;
+        }
+        int found = findValue(field.equalsIgnoreCase(name.pattern()), line);
+        if (value != null && line.indexOf(',') >= 0) {
+            for (String member : line.split(",", -1)) {
+                found |= findValue(false, member) & IN_OTHER_SPELLING;
+            }
+        }
+        return found;
+    }
+
+    /** Searches a list of {@code name=value}, which some servers also split at a rare separator. */
+    private int findInList(String list, int from, char separator, char rare) {
+        int found = 0;
+        int end;
+        for (int start = from; start < list.length(); start = end + 1) {
+            end = Tokens.indexOf(list, separator, start, list.length());
+            while (start < end && list.charAt(start) == ' ') {
+                start++;
+            }
+            found |= findInPair(list, start, end);
+            if (partEnd(list, rare, start, end) < end) {
+                int partEnd;
+                for (int part = start; part < end; part = partEnd + 1) {
+                    partEnd = partEnd(list, rare, part, end);
+                    found |= findInPair(list, part, partEnd) & ~AS_WRITTEN;
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Python's parsers also split cookies at white space, or trim that of Unicode from names. */
+    private static int partEnd(String list, char rare, int start, int end) {
+        int at = start;
+        while (at < end && list.charAt(at) != rare && Tokens.isVisible(list.charAt(at))) {
+            at++;
+        }
+        return at;
+    }
+
+    private int findInPair(String list, int start, int end) {
+        int nameEnd = Tokens.indexOf(list, '=', start, end);
+        if (start == end
+                || !(name.matchesLoosely(list, start, nameEnd)
+                        || isOtherName(list, start, nameEnd))) {
+            return 0;
+        }
+        return findValue(
+                name.matches(list, start, nameEnd),
+                value == null ? "" : list.substring(Math.min(nameEnd + 1, end), end));
+    }
+
+    private boolean isOtherName(String list, int start, int end) {
+        int at = start;
+        while (at < end && list.charAt(at) > ' ' && "%+[".indexOf(list.charAt(at)) < 0) {
+            at++;
+        }
+        if (at == end) {
+            return false;
+        }
+        String text = decoded(list.substring(start, end));
+        int nameEnd = Tokens.indexOf(text, '\0', 0, text.length());
+        text = text.substring(0, nameEnd).trim();
+        return name.matchesLoosely(text)
+                || name.matchesLoosely(text, 0, Tokens.indexOf(text, '[', 0, text.length()));
+    }
+
+    private int findValue(boolean isNameAsWritten, String text) {
+        if (value == null || value.matches(text)) {
+            return isNameAsWritten ? AS_WRITTEN | IN_OTHER_SPELLING : IN_OTHER_SPELLING;
+        }
+        String bare = text.trim();
+        if (bare.length() > 1 && bare.startsWith("\"") && bare.endsWith("\"")) {
+            bare = bare.substring(1, bare.length() - 1);
+        }
+        boolean isOther =
+                value.matchesLoosely(bare)
+                        || value.matchesLoosely(UrlPath.decoded(bare))
+                        || value.matchesLoosely(decoded(bare).trim());
+        return isOther ? IN_OTHER_SPELLING | WITH_OTHER_VALUE : WITH_OTHER_VALUE;
+    }
+
+    private static String decoded(String text) {
+        return UrlPath.decoded(text.replace('+', ' '));
+    }
+
+    /** Returns the condition without its value, which may be a secret. */
+    @Override
+    public String toString() {
+        return Tokens.lower(place.name()) + " " + name + (value == null ? "" : "=***");
+    }
+}

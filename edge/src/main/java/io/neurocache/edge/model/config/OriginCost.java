@@ -1,0 +1,56 @@
+package io.neurocache.edge.model.config;
+
+import io.neurocache.base.Check;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What fetches from an origin cost.
+ *
+ * @param perGb price of a gigabyte (10^9 bytes) of responses, in any currency, as long as it is the
+ *     same for all origins; finite, not negative
+ * @param perMillionRequests price of a million requests; finite, not negative
+ * @param busyHours when fetches are slow or fail; null if never
+ */
+public record OriginCost(double perGb, double perMillionRequests, @Nullable BusyHours busyHours) {
+    public static final OriginCost NONE = new OriginCost(0, 0, null);
+
+    public OriginCost {
+        Check.argument(perGb >= 0 && perGb < Double.POSITIVE_INFINITY, "invalid price");
+        Check.argument(
+                perMillionRequests >= 0 && perMillionRequests < Double.POSITIVE_INFINITY,
+                "invalid price");
+    }
+
+    /** Reads a price per gigabyte, or a mapping with both prices. */
+    static OriginCost read(Mapping from, String key) {
+        Mapping both =
+                from.isMapping(key) ? from.mapping(key, List.of("gb", "million-requests")) : null;
+        return both == null
+                ? new OriginCost(price(from, key), 0, null)
+                : new OriginCost(price(both, "gb"), price(both, "million-requests"), null);
+    }
+
+    private static double price(Mapping from, String key) {
+        return from.string(key, OriginCost::parsePrice, 0.0);
+    }
+
+    private static double parsePrice(String text) {
+        Check.argument(
+                text.matches("\\d{1,6}(\\.\\d{1,6})?|\\.\\d{1,6}"),
+                "must be a price from 0 to 999999, such as 0.09");
+        return Double.parseDouble(text);
+    }
+
+    public boolean isFree() {
+        return perGb == 0 && perMillionRequests == 0;
+    }
+
+    public double priceOfMillionFetches(long bytes) {
+        return perMillionRequests + perGb * (double) bytes / 1_000;
+    }
+
+    String describePrices() {
+        return perGb + " per GB, " + perMillionRequests + " per million requests";
+    }
+}

@@ -1,0 +1,25 @@
+package io.neurocache.edge.model.config;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.http.glob.Glob;
+
+/** Where a route sends its clients, with the status 301, 302, 303, 307 or 308. */
+public record Redirect(int status, UrlChange change) {
+    /** Parses a path or URL, and optionally a status. */
+    static Redirect parse(Glob path, String text) {
+        String[] parts = text.split(" ", 2);
+        Check.argument(
+                parts[0].matches("(/|https?://).*") && Tokens.isTarget(parts[0]),
+                "must be a path or URL, and optionally a status: https://example.com/** 301");
+        String status = parts.length == 1 ? "302" : parts[1];
+        Check.argument(status.matches("30[12378]"), "the status must be 301, 302, 303, 307 or 308");
+        return new Redirect(Integer.parseInt(status), UrlChange.of(path, parts[0]));
+    }
+
+    @Override
+    public String toString() {
+        return UrlText.of(change.toString()) + " " + status;
+    }
+}

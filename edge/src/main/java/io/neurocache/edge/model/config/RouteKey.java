@@ -1,0 +1,558 @@
+package io.neurocache.edge.model.config;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.http.rules.KeyFields;
+import io.neurocache.edge.http.rules.StorePolicy;
+import io.neurocache.edge.http.rules.StorePolicy.Directive;
+import io.neurocache.edge.http.rules.StorePolicy.SetCookie;
+import io.neurocache.edge.model.config.AccessRules.RateLimit;
+import io.neurocache.edge.model.config.FieldChanges.Target;
+import io.neurocache.edge.model.config.KeyNormalizer.Parameters;
+import io.neurocache.edge.model.config.OriginRules.Balance;
+import io.neurocache.edge.model.config.OriginRules.Http2;
+import io.neurocache.edge.model.config.Route.WhenPartitioned;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key of a route in origins.yaml: its name, parser, range and default, and how the values of
+ * several rules combine. The accepted keys, {@code --check-config}, {@code /admin/origins} and
+ * {@code explain} follow from these definitions. configuration.md has their meanings.
+ *
+ * <p>Unless its definition says otherwise, a key has the value of the first rule that sets it and
+ * matches {@link Match#LITERAL literally}.
+ *
+ * <p>Immutable once this class is initialized; safe from any thread.
+ *
+ * @param <T> the type of its value, which is immutable
+ */
+public final class RouteKey<T> {
+    public static final int MAX_ORIGINS = 32;
+
+    private static final List<RouteKey<?>> KEYS = new ArrayList<>();
+
+    public static final RouteKey<List<OriginAddress>> ORIGIN =
+            list("origin", MAX_ORIGINS, OriginAddress::parse);
+
+    public static final RouteKey<Redirect> REDIRECT = ofPath("redirect", Redirect::parse);
+
+    /** What clients get instead of a response of an origin. An error is a restriction. */
+    public static final RouteKey<FixedResponse> RESPOND =
+            string("respond", FixedResponse::parse)
+                    .restrictsIf(response -> response.status() >= 400);
+
+    public static final RouteKey<UrlChange> REWRITE =
+            ofPath("rewrite", UrlChange::ofRewrite)
+                    .shownAs(change -> change.toString().replaceFirst("\\?.*", "?***"))
+                    .scope(Scope.OWN_ORIGIN);
+
+    public static final RouteKey<Boolean> PRESERVE_HOST =
+            onOrOff("preserve-host").byDefault(true).scope(Scope.OWN_ORIGIN);
+
+    /** Whether {@link UrlMap} changes the URLs in header fields. */
+    public static final RouteKey<Boolean> MAP_URLS =
+            onOrOff("map-urls").byDefault(true).scope(Scope.OWN_ORIGIN);
+
+    /** The path for active health checks; empty for none. */
+    public static final RouteKey<String> HEALTH =
+            string("health", RouteKey::healthPath)
+                    .byDefault("")
+                    .shownAs(UrlText::of)
+                    .scope(Scope.OWN_ORIGIN);
+
+    public static final RouteKey<String> HEALTH_HOST =
+            string("health-host", text -> new HostPort(text, 0).host()).scope(Scope.OWN_ORIGIN);
+
+    /** The name and certificates for origins with TLS. The daemon reads the files. */
+    public static final RouteKey<TlsSettings> ORIGIN_TLS =
+            RouteKey.<TlsSettings>supplied("origin-tls")
+                    .byDefault(TlsSettings.DEFAULT)
+                    .scope(Scope.BESIDE_ORIGIN);
+
+    public static final RouteKey<Balance> BALANCE =
+            oneOf("balance", Balance.LEAST_REQUESTS).scope(Scope.OWN_ORIGIN);
+
+    /** The share of each origin; empty if all are equal. */
+    public static final RouteKey<List<Integer>> WEIGHTS =
+            list("weights", MAX_ORIGINS, text -> number(text, OriginRules.MAX_WEIGHT))
+                    .byDefault(List.of())
+                    .scope(Scope.BESIDE_ORIGIN);
+
+    /** How many requests one origin may have at a time; 0 for no limit. */
+    public static final RouteKey<Integer> MAX_REQUESTS =
+            string("max-requests", text -> number(text, 1_000_000))
+                    .byDefault(0)
+                    .scope(Scope.OWN_ORIGIN);
+
+    /** The zone that asks the origin for all others, or {@link Zones#AUTO} or {@link Zones#OFF}. */
+    public static final RouteKey<String> SHIELD =
+            string("shield", text -> Zones.isName(text) ? Zones.parse(text) : text)
+                    .byDefault(Zones.AUTO)
+                    .scope(Scope.OWN_ORIGIN);
+
+    public static final RouteKey<Http2> HTTP2 =
+            string("http2", text -> Units.parseOnOrOff(text) ? Http2.ON : Http2.OFF)
+                    .byDefault(Http2.AUTO)
+                    .scope(Scope.OWN_ORIGIN);
+
+    public static final RouteKey<Duration> CONNECT_TIMEOUT =
+            duration("connect-timeout", "1ms", "1h").byDefault(Duration.ofSeconds(5));
+
+    public static final RouteKey<Duration> RESPONSE_TIMEOUT =
+            duration("response-timeout", "1ms", "1h").byDefault(Duration.ofSeconds(30));
+
+    public static final RouteKey<Duration> HEAD_TIMEOUT = duration("head-timeout", "1ms", "1h");
+
+    /** How to sign requests to a private bucket. The daemon finds the credentials. */
+    public static final RouteKey<S3Access> S3 =
+            RouteKey.<S3Access>supplied("s3-region")
+                    .shownAs(S3Access::region)
+                    .scope(Scope.BESIDE_ORIGIN);
+
+    public static final RouteKey<OriginCost> PRICE =
+            of("price", OriginCost::read)
+                    .byDefault(OriginCost.NONE)
+                    .shownAs(OriginCost::describePrices)
+                    .scope(Scope.BESIDE_ORIGIN);
+
+    public static final RouteKey<BusyHours> BUSY =
+            string("busy", BusyHours::parse).scope(Scope.BESIDE_ORIGIN);
+
+    public static final RouteKey<List<AddressRange>> ALLOW =
+            list("allow", 1000, AddressRange::parse).addingUp(Match.POSSIBLE);
+
+    public static final RouteKey<List<AddressRange>> DENY =
+            list("deny", 1000, AddressRange::parse).addingUp(Match.POSSIBLE);
+
+    public static final RouteKey<RateLimit> RATE_LIMIT =
+            string("rate-limit", RateLimit::parse).addingUp(Match.POSSIBLE);
+
+    public static final RouteKey<Map<String, String>> BASIC_AUTH =
+            of("basic-auth", RouteKey::users)
+                    .shownAs(users -> "for " + users.size())
+                    .addingUp(Match.POSSIBLE);
+
+    public static final RouteKey<ForwardAuth> FORWARD_AUTH =
+            RouteKey.<ForwardAuth>of("forward-auth", ForwardAuth::read).addingUp(Match.POSSIBLE);
+
+    public static final RouteKey<SignedUrls> SIGNED_URLS =
+            of("signed-urls", SignedUrls::read).addingUp(Match.POSSIBLE);
+
+    /** The maximum size of a request's body, in bytes. */
+    public static final RouteKey<Long> MAX_UPLOAD =
+            string("max-upload", Units::parseSize)
+                    .shownAs(Units::formatSize)
+                    .addingUp(Match.POSSIBLE);
+
+    public static final RouteKey<List<AddressRange>> PURGE_FROM =
+            list("purge-from", 64, AddressRange::parse)
+                    .byDefault(List.of())
+                    .opensUnless(_ -> false);
+
+    public static final RouteKey<List<String>> LIFT =
+            list("lift", 64, RouteKey::liftable).addingUp(Match.CERTAIN);
+
+    public static final RouteKey<Boolean> CACHE =
+            onOrOff("cache").byDefault(true).opensUnless(isOn -> !isOn);
+
+    public static final RouteKey<Duration> TTL =
+            RouteKey.<Duration>of("ttl", RouteKey::ttl).opensUnless(Duration::isZero);
+
+    /** The same by status, such as {@code 404}, or by class, such as {@code 3xx}. */
+    public static final RouteKey<Map<String, Duration>> TTL_BY_STATUS =
+            RouteKey.<Map<String, Duration>>of("ttl", RouteKey::ttlByStatus)
+                    .byDefault(Map.of())
+                    .opensUnless(
+                            lifetimes -> lifetimes.values().stream().allMatch(Duration::isZero));
+
+    public static final RouteKey<Duration> DEFAULT_TTL =
+            string("default-ttl", RouteKey::lifetime).opensUnless(Duration::isZero);
+
+    public static final RouteKey<Duration> ERROR_TTL =
+            duration("error-ttl", "0s", "365d")
+                    .byDefault(Duration.ofMillis(StorePolicy.DEFAULT_ERROR_TTL_MILLIS))
+                    .opensUnless(Duration::isZero);
+
+    /** The lifetime of responses that state a shorter one. Unlike ttl, it shares nothing new. */
+    public static final RouteKey<Duration> MIN_TTL =
+            string("min-ttl", RouteKey::lifetime)
+                    .byDefault(Duration.ZERO)
+                    .opensUnless(Duration::isZero);
+
+    public static final RouteKey<SetCookie> SET_COOKIE =
+            oneOf("set-cookie", SetCookie.REFUSE)
+                    .opensUnless(SetCookie.REFUSE::equals)
+                    .scope(Scope.OWN_ORIGIN);
+
+    /** How responses are shared between requests with and without credentials. */
+    public static final RouteKey<StorePolicy.Sharing> SHARING =
+            oneOf("sharing", StorePolicy.Sharing.CHECKED)
+                    .opensUnless(StorePolicy.Sharing.STRICT::equals)
+                    .scope(Scope.OWN_ORIGIN);
+
+    public static final RouteKey<List<Glob>> PASS_COOKIES =
+            list("pass-cookies", 64, Glob::ofText).addingUp(Match.LITERAL).scope(Scope.OWN_ORIGIN);
+
+    /** The cookies whose values select the stored response. They pass, too. */
+    public static final RouteKey<List<Glob>> KEY_COOKIES =
+            list("key-cookies", 64, Glob::ofText).addingUp(Match.POSSIBLE).scope(Scope.OWN_ORIGIN);
+
+    public static final RouteKey<List<String>> KEY_HEADERS =
+            list("key-headers", 8, KeyFields::name).addingUp(Match.POSSIBLE);
+
+    public static final RouteKey<List<Directive>> IGNORE_CACHE_CONTROL =
+            of("ignore-cache-control", RouteKey::ignored)
+                    .byDefault(List.of())
+                    .shownAs(ignored -> ignored.isEmpty() ? "off" : text(ignored))
+                    .scope(Scope.OWN_ORIGIN)
+                    .opensUnless(List::isEmpty);
+
+    public static final RouteKey<List<Parameters>> IGNORE_QUERY =
+            list("ignore-query", KeyNormalizer.MAX_PARAMETERS, Parameters::parse)
+                    .byDefault(List.of());
+
+    public static final RouteKey<Boolean> SORT_QUERY = onOrOff("sort-query").byDefault(false);
+
+    /** The host whose pages all hosts of a site share; empty if each has its own. */
+    public static final RouteKey<String> SHARE_HOSTS =
+            RouteKey.<String>supplied("share-hosts").byDefault("");
+
+    /** Whether responses are compressed: stored ones once, others as they pass. */
+    public static final RouteKey<Boolean> COMPRESS = onOrOff("compress").byDefault(false);
+
+    /** How long a stale response is served while it is revalidated (RFC 5861 §3). */
+    public static final RouteKey<Duration> STALE_WHILE_REVALIDATE =
+            string("stale-while-revalidate", RouteKey::lifetime).byDefault(Duration.ZERO);
+
+    /** How long a stale response is served while the origins fail (RFC 5861 §4). */
+    public static final RouteKey<Duration> STALE_IF_ERROR =
+            string("stale-if-error", RouteKey::lifetime).byDefault(Duration.ZERO);
+
+    /** The same while no origin responds at all (RFC 9111 §4.2.4). */
+    public static final RouteKey<Duration> STALE_IF_UNREACHABLE =
+            string("stale-if-unreachable", RouteKey::lifetime).byDefault(Duration.ofDays(1));
+
+    public static final RouteKey<Duration> STALE_FOR_CRAWLERS =
+            string("stale-for-crawlers", RouteKey::lifetime).byDefault(Duration.ZERO);
+
+    public static final RouteKey<WhenPartitioned> WHEN_PARTITIONED =
+            oneOf("when-partitioned", WhenPartitioned.SERVE_STALE);
+
+    public static final RouteKey<Duration> STALE_WHEN_PARTITIONED =
+            duration("stale-when-partitioned", "0s", "1d").byDefault(Duration.ofHours(1));
+
+    public static final RouteKey<Boolean> PREFETCH =
+            onOrOff("prefetch").byDefault(true).opensUnless(isOn -> !isOn);
+
+    public static final RouteKey<Map<Target, List<String>>> HEADERS =
+            of("headers", FieldChanges::read)
+                    .shownAs(RouteKey::withoutCookies)
+                    .addingUp(Match.LITERAL);
+
+    /** The same for requests to the origin. {@link Combination} says where the values apply. */
+    public static final RouteKey<Map<Target, List<String>>> REQUEST_HEADERS =
+            of("request-headers", FieldChanges::read)
+                    .shownAs(fields -> text(List.copyOf(fields.keySet())))
+                    .addingUp(Match.POSSIBLE);
+
+    /** The pages for the edge's own errors, by status or class. */
+    public static final RouteKey<Map<String, ErrorPage>> ERROR_PAGE =
+            RouteKey.<Map<String, ErrorPage>>of("error-page", RouteKey::errorPages)
+                    .byDefault(Map.of());
+
+    public static final RouteKey<Boolean> INTERCEPT_ERRORS =
+            onOrOff("intercept-errors").byDefault(false);
+
+    public static final RouteKey<String> NAME = string("name", RouteKey::metricName);
+
+    private final String name;
+    final int index = KEYS.size();
+    private final Reader<T> reader;
+    private @Nullable T defaultValue;
+    private Function<T, Match> needed = _ -> Match.LITERAL;
+    private Function<T, String> shown = RouteKey::text;
+    private Scope scope = Scope.ANY;
+    private boolean addsUp;
+
+    /** Reads a value; returns null if it is absent. */
+    private interface Reader<T> {
+        @Nullable T read(Mapping from, String key, Glob path);
+    }
+
+    /** For which origins the value of a rule holds. */
+    public enum Scope {
+        ANY,
+        /** For all, unless the rule is a route with an origin: then only for that one. */
+        OWN_ORIGIN,
+        /** Only for the origin of the same rule, which must have one. */
+        BESIDE_ORIGIN
+    }
+
+    private RouteKey(String name, Reader<T> reader) {
+        this.name = name;
+        this.reader = reader;
+        KEYS.add(this);
+    }
+
+    public static List<RouteKey<?>> all() {
+        return Collections.unmodifiableList(KEYS);
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public Scope scope() {
+        return scope;
+    }
+
+    /** Returns its value if no rule sets it; only for keys that have one. */
+    public T defaultValue() {
+        return Objects.requireNonNull(defaultValue, name);
+    }
+
+    /** Returns a value as text for people, without secrets. */
+    String show(T value) {
+        return shown.apply(value);
+    }
+
+    @Nullable T read(Mapping from, Glob path) {
+        return reader.read(from, name, path);
+    }
+
+    /** Returns how surely a rule must match for this value to count. */
+    Match needs(T value) {
+        return needed.apply(value);
+    }
+
+    /** Returns whether it says where responses come from. */
+    public boolean isDestination() {
+        return equals(ORIGIN) || equals(REDIRECT) || equals(RESPOND);
+    }
+
+    /** Returns whether this key in one rule decides what another key would in a later rule. */
+    boolean hides(RouteKey<?> other) {
+        if (other.isDestination()) {
+            return isDestination();
+        }
+        if (other.equals(TTL) || other.equals(DEFAULT_TTL)) {
+            return equals(TTL) || equals(DEFAULT_TTL);
+        }
+        return equals(other) ? !addsUp : equals(TTL) && other.equals(TTL_BY_STATUS);
+    }
+
+    private RouteKey<T> byDefault(T value) {
+        defaultValue = value;
+        return this;
+    }
+
+    private RouteKey<T> scope(Scope origins) {
+        scope = origins;
+        return this;
+    }
+
+    private RouteKey<T> shownAs(Function<T, String> text) {
+        shown = text;
+        return this;
+    }
+
+    private RouteKey<T> addingUp(Match match) {
+        addsUp = true;
+        needed = _ -> match;
+        return this;
+    }
+
+    /** Marks a key whose values open or share something, except for those that restrict. */
+    private RouteKey<T> opensUnless(Predicate<T> restricts) {
+        needed = value -> restricts.test(value) ? Match.POSSIBLE : Match.CERTAIN;
+        return this;
+    }
+
+    private RouteKey<T> restrictsIf(Predicate<T> restricts) {
+        needed = value -> restricts.test(value) ? Match.POSSIBLE : Match.LITERAL;
+        return this;
+    }
+
+    /** Defines a key whose value depends on more than its text, so that the daemon sets it. */
+    private static <T> RouteKey<T> supplied(String name) {
+        return new RouteKey<>(name, (_, _, _) -> null);
+    }
+
+    private static <T> RouteKey<T> of(
+            String name, BiFunction<Mapping, String, @Nullable T> reader) {
+        return new RouteKey<>(name, (from, key, _) -> reader.apply(from, key));
+    }
+
+    /** Defines a key whose parser also gets the path of the rule. */
+    private static <T> RouteKey<T> ofPath(String name, BiFunction<Glob, String, T> parser) {
+        return new RouteKey<>(
+                name,
+                (from, key, path) ->
+                        from.string(key, to -> parser.apply(path, Template.literal(to))));
+    }
+
+    private static <T> RouteKey<T> string(String name, Function<String, T> parser) {
+        return of(name, (from, key) -> from.string(key, parser));
+    }
+
+    private static RouteKey<Boolean> onOrOff(String name) {
+        return string(name, Units::parseOnOrOff);
+    }
+
+    private static RouteKey<Duration> duration(String name, String min, String max) {
+        return string(name, Units.durations(min, max));
+    }
+
+    private static <E extends Enum<E>> RouteKey<E> oneOf(String name, E defaultValue) {
+        return string(name, Units.choices(defaultValue.getDeclaringClass()))
+                .byDefault(defaultValue);
+    }
+
+    private static <E> RouteKey<List<E>> list(String name, int max, Function<String, E> parser) {
+        return of(name, (from, key) -> from.list(key, max, parser));
+    }
+
+    private static Map<String, String> users(Mapping from, String key) {
+        return entries(from, key, 1000, (_, hash) -> AccessRules.passwordHash(hash));
+    }
+
+    /** Reads a nested mapping. The parser gets each name and value. */
+    private static <V> Map<String, V> entries(
+            Mapping from, String key, int max, BiFunction<String, String, V> parser) {
+        Map<String, V> entries = new LinkedHashMap<>();
+        Mapping nested = from.entries(key);
+        if (nested != null) {
+            for (String name : from.atMost(key, max, nested.names())) {
+                entries.computeIfAbsent(
+                        name, _ -> nested.string(name, text -> parser.apply(name, text)));
+            }
+        }
+        return Collections.unmodifiableMap(entries);
+    }
+
+    private static @Nullable Map<String, ErrorPage> errorPages(Mapping from, String key) {
+        if (!from.isMapping(key)) {
+            return from.string(key, file -> Map.of("5xx", from.errorPage(file)));
+        }
+        return entries(
+                from,
+                key,
+                20,
+                (status, file) -> {
+                    Check.argument(
+                            status.matches("[45](xx|\\d\\d)"),
+                            "the key must be an error status, such as 404 or 5xx");
+                    return from.errorPage(file);
+                });
+    }
+
+    private static Duration lifetime(String text) {
+        Duration lifetime = Units.durations("0s", "365d").apply(text);
+        Check.argument(lifetime.toMillisPart() == 0, "must be whole seconds");
+        return lifetime;
+    }
+
+    private static @Nullable Duration ttl(Mapping from, String key) {
+        return from.isMapping(key) ? null : from.string(key, RouteKey::lifetime);
+    }
+
+    private static @Nullable Map<String, Duration> ttlByStatus(Mapping from, String key) {
+        return from.isMapping(key) ? entries(from, key, 500, RouteKey::lifetime) : null;
+    }
+
+    private static Duration lifetime(String status, String text) {
+        Check.argument(
+                status.matches("[2-5](xx|\\d\\d)"), "the key must be a status, such as 404 or 3xx");
+        return lifetime(text);
+    }
+
+    private static List<Directive> ignored(Mapping from, String key) {
+        return from.strings(key, RouteKey::directives).stream()
+                .flatMap(List::stream)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static List<Directive> directives(String text) {
+        return switch (Units.asOnOrOff(text)) {
+            case "on" -> List.of(Directive.NO_CACHE, Directive.MUST_REVALIDATE);
+            case "off" -> List.of();
+            case "no-cache", "no-store", "private", "must-revalidate" ->
+                    List.of(Units.choices(Directive.class).apply(text));
+            default ->
+                    throw new IllegalArgumentException(
+                            "must be on, off, or a list of no-cache, no-store, private and"
+                                    + " must-revalidate");
+        };
+    }
+
+    private static Integer number(String text, int max) {
+        long number = Tokens.digits(text, Integer.MAX_VALUE);
+        Check.argument(number >= 1 && number <= max, "must be a number from 1 to " + max);
+        return (int) number;
+    }
+
+    private static String healthPath(String text) {
+        Check.argument(
+                text.matches("/[!-~&&[^#]]*"),
+                "must be a path of visible ASCII characters, such as /ping");
+        return Template.literal(text);
+    }
+
+    private static String metricName(String text) {
+        Check.argument(
+                text.matches("[^\\x00- \"\\x7f]{1,60}"),
+                "must have 1 to 60 characters without spaces or quotes");
+        return text;
+    }
+
+    private static String liftable(String text) {
+        Check.argument(
+                !List.of(ORIGIN.name, LIFT.name, SHARE_HOSTS.name).contains(text)
+                        && KEYS.stream().anyMatch(key -> key.name.equals(text)),
+                "must name a key such as allow, deny, basic-auth, rate-limit or ttl");
+        return text;
+    }
+
+    private static String withoutCookies(Map<Target, List<String>> fields) {
+        Map<Target, List<String>> shown = new LinkedHashMap<>(fields);
+        shown.replaceAll((target, lines) ->
+                target.name().equalsIgnoreCase("Set-Cookie") && !lines.isEmpty()
+                        ? List.of("***")
+                        : lines);
+        return text(shown);
+    }
+
+    /** Returns a value as origins.yaml would have it. */
+    private static String text(Object value) {
+        return switch (value) {
+            case Duration duration -> Units.formatDuration(duration);
+            case Boolean isOn -> isOn ? "on" : "off";
+            case Enum<?> constant -> Units.label(constant);
+            case List<?> list ->
+                    list.stream().map(RouteKey::text).collect(Collectors.joining(", "));
+            case Map<?, ?> map ->
+                    map.entrySet().stream()
+                            .map(entry -> entry.getKey() + "=" + text(entry.getValue()))
+                            .collect(Collectors.joining(", "));
+            default -> value.toString();
+        };
+    }
+}

@@ -1,0 +1,72 @@
+package io.neurocache.edge.model.config;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.neurocache.base.Check;
+import io.neurocache.base.Sha256;
+import io.neurocache.edge.http.RequestHead;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The keys with which URLs may be signed. Such a URL ends with {@code expires=SECONDS} and {@code
+ * signature=HEX}, the HMAC-SHA256 of all that is between its scheme and {@code &signature}. That is
+ * what the origin gets, byte for byte, so no other spelling has the same signature.
+ */
+public record SignedUrls(List<String> keys) {
+    private static final Pattern END =
+            Pattern.compile("[?&]expires=(\\d{1,12})&signature=(\\p{XDigit}{64})\\z");
+
+    private static final Conditions READ = Conditions.ofMethods(List.of("GET"));
+
+    static SignedUrls read(Mapping from, String key) {
+        return new SignedUrls(from.list(key, 8, SignedUrls::key));
+    }
+
+    /** Checks a key. One signed URL is enough to guess a short one offline. */
+    private static String key(String text) {
+        Check.argument(
+                text.length() >= 16,
+                "a key needs 16 characters or more: \"openssl rand -hex 32\" makes one");
+        return text;
+    }
+
+    /**
+     * Returns whether a request reads a URL that is signed with one of the keys and still valid.
+     */
+    public boolean permit(RequestHead request, long nowMillis) {
+        String target = request.target();
+        Matcher end = END.matcher(target);
+        if (READ.match("", request) != Match.CERTAIN
+                || !isFound(end, target)
+                || Long.parseLong(end.group(1)) * 1000 <= nowMillis) {
+            return false;
+        }
+        byte[] signed =
+                (request.authority() + target.substring(0, end.end(1))).getBytes(ISO_8859_1);
+        byte[] signature = HexFormat.of().parseHex(end.group(2));
+        return keys.stream()
+                .anyMatch(key ->
+                        MessageDigest.isEqual(Sha256.hmac(key.getBytes(UTF_8), signed), signature));
+    }
+
+    /** Returns a path and query without the two parameters, whether or not they are valid. */
+    static String unsigned(String target) {
+        Matcher end = END.matcher(target);
+        return isFound(end, target) ? target.substring(0, end.start()) : target;
+    }
+
+    private static boolean isFound(Matcher end, String target) {
+        int query = target.indexOf('?');
+        return query >= 0 && end.find(query);
+    }
+
+    @Override
+    public String toString() {
+        return keys.size() == 1 ? "with 1 key" : "with " + keys.size() + " keys";
+    }
+}

@@ -1,0 +1,114 @@
+package io.neurocache.edge.model.config;
+
+import io.neurocache.base.Check;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Parses and formats values: sizes such as {@code 512MiB}, durations such as {@code 30s}, choices.
+ */
+public final class Units {
+    private static final int MAX_DIGITS = 15;
+    private static final Pattern SIZE = Pattern.compile("(\\d+)(b|[kmgt](?:ib)?)");
+    private static final Pattern DURATION = Pattern.compile("(\\d+)(ms|[smhd])");
+    private static final Map<String, Long> BYTES =
+            Map.of("b", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30);
+    private static final Map<String, Long> MILLIS =
+            Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
+
+    private Units() {}
+
+    /** Parses a size. Units are powers of 1024. */
+    public static long parseSize(String text) {
+        Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
+        Check.argument(
+                size.matches(),
+                "must be a whole number with a unit, such as 512MiB, 64m, 1g or 100b");
+        int power = "bkmgt".indexOf(size.group(2).charAt(0));
+        return product(size.group(1), 1L << (10 * power));
+    }
+
+    public static Duration parseDuration(String text) {
+        Matcher time = DURATION.matcher(text);
+        Check.argument(
+                time.matches(),
+                "must be a whole number with a unit, such as 500ms, 30s, 10m, 1h or 7d");
+        long millis = Objects.requireNonNull(MILLIS.get(time.group(2)));
+        return Duration.ofMillis(product(time.group(1), millis));
+    }
+
+    /** Returns the parser for a range of durations. */
+    public static Function<String, Duration> durations(String min, String max) {
+        return Limit.Unit.MILLIS
+                .range(parseDuration(min).toMillis(), parseDuration(max).toMillis())
+                .andThen(Duration::ofMillis);
+    }
+
+    /** Returns the parser for the {@linkplain #label labels} of an enum. */
+    public static <E extends Enum<E>> Function<String, E> choices(Class<E> type) {
+        List<String> labels = Stream.of(type.getEnumConstants()).map(Units::label).toList();
+        String all = String.join(", ", labels).replaceFirst(", ([\\w-]+)$", " or $1");
+        return text -> {
+            Check.argument(labels.contains(text), "must be " + all);
+            return type.getEnumConstants()[labels.indexOf(text)];
+        };
+    }
+
+    /** Returns a constant as operators write it, such as {@code serve-stale}. */
+    public static String label(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public static long parseCount(String text) {
+        Check.argument(text.matches("\\d+"), "must be a whole number");
+        return product(text, 1);
+    }
+
+    public static boolean parseOnOrOff(String text) {
+        return switch (asOnOrOff(text)) {
+            case "on" -> true;
+            case "off" -> false;
+            default -> throw new IllegalArgumentException("must be on or off");
+        };
+    }
+
+    /** Returns {@code on} or {@code off} for their other spellings in YAML; else the text. */
+    public static String asOnOrOff(String text) {
+        return text.matches("(?i)on|true|yes")
+                ? "on"
+                : text.matches("(?i)off|false|no") ? "off" : text;
+    }
+
+    /** Formats a size in the largest unit that divides it. */
+    public static String formatSize(long bytes) {
+        return bytes == 0 ? "0b" : format(bytes, BYTES);
+    }
+
+    /** Formats a duration in the largest unit that divides it. */
+    public static String formatDuration(Duration duration) {
+        return duration.toMillis() == 0 ? "0s" : format(duration.toMillis(), MILLIS);
+    }
+
+    private static String format(long value, Map<String, Long> units) {
+        Map.Entry<String, Long> largest =
+                units.entrySet().stream()
+                        .filter(unit -> value % unit.getValue() == 0)
+                        .max(Map.Entry.comparingByValue())
+                        .orElseThrow();
+        return value / largest.getValue() + largest.getKey();
+    }
+
+    private static long product(String digits, long factor) {
+        Check.argument(
+                digits.length() <= MAX_DIGITS && Long.parseLong(digits) <= Long.MAX_VALUE / factor,
+                "too large");
+        return Long.parseLong(digits) * factor;
+    }
+}

@@ -1,0 +1,159 @@
+package io.neurocache.edge.model.environment;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import io.neurocache.base.CFunction;
+import io.neurocache.base.Check;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The clocks and threads of the operating system. */
+enum SystemEnvironment implements EdgeEnvironment, EdgeClock {
+    INSTANCE;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SystemEnvironment.class);
+
+    private static final int PRIO_PROCESS = 0;
+    private static final int CURRENT_THREAD = 0;
+    private static final int NICE = 10;
+    private static final Path UPTIME = Path.of("/proc/uptime");
+    private static final long BOOT_ID = readBootId();
+
+    private static long readBootId() {
+        try {
+            String text = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
+            return UUID.fromString(text.strip()).getLeastSignificantBits();
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.debug("this host has no boot ID: {}", e.toString());
+            return 0;
+        }
+    }
+
+    @Override
+    public EdgeClock clock() {
+        return this;
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public long millis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public long bootId() {
+        return BOOT_ID;
+    }
+
+    @Override
+    public long uptimeMillis() {
+        if (BOOT_ID == 0) {
+            return millis();
+        }
+        // On Linux this also counts from the boot, but it stops while the host is suspended.
+        long awakeMillis = TimeUnit.NANOSECONDS.toMillis(nanoTime());
+        try {
+            double seconds = Double.parseDouble(Files.readString(UPTIME).split(" ", 2)[0]);
+            // Some containers replace the file with their own, shorter uptime.
+            return Math.max(awakeMillis, (long) (seconds * 1000));
+        } catch (IOException | NumberFormatException e) {
+            LOG.debug("cannot read the uptime: {}", e.toString());
+            return awakeMillis;
+        }
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return ThreadLocalRandom.current();
+    }
+
+    @Override
+    public Worker worker(String name) {
+        return new ThreadWorker(name, () -> {});
+    }
+
+    @Override
+    public Worker lowPriorityWorker(String name) {
+        return new ThreadWorker(name, SystemEnvironment::lowerPriority);
+    }
+
+    /**
+     * Gives the current thread about a tenth of the weight of others. Java's own priorities have no
+     * effect on Linux, and elsewhere this call is for the whole process.
+     */
+    private static void lowerPriority() {
+        if (System.getProperty("os.name").equals("Linux")) {
+            new CFunction("setpriority", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT)
+                    .call(PRIO_PROCESS, CURRENT_THREAD, NICE);
+        }
+    }
+
+    /** A worker whose thread exists only while there are tasks. */
+    private static final class ThreadWorker implements Worker {
+        private static final long IDLE_SECONDS = 10;
+        private static final long CLOSE_SECONDS = 30;
+
+        private final String name;
+        private final ScheduledThreadPoolExecutor thread;
+
+        ThreadWorker(String name, Runnable prepareThread) {
+            this.name = name;
+            ThreadFactory named = Thread.ofPlatform().name(name).daemon().factory();
+            ThreadFactory prepared =
+                    work ->
+                            named.newThread(() -> {
+                                prepareThread.run();
+                                work.run();
+                            });
+            thread =
+                    new ScheduledThreadPoolExecutor(
+                            1, prepared, new ThreadPoolExecutor.DiscardPolicy());
+            thread.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+            thread.allowCoreThreadTimeOut(true);
+            thread.setRemoveOnCancelPolicy(true);
+            thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        }
+
+        @Override
+        public Future<?> schedule(Runnable task, long delayNanos) {
+            return thread.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
+        }
+
+        private void run(Runnable task) {
+            try {
+                if (!thread.isShutdown()) {
+                    task.run();
+                }
+            } catch (Throwable failure) {
+                LOG.error("a task of {} failed", name, failure);
+            }
+        }
+
+        @Override
+        public void close() {
+            thread.shutdown();
+            try {
+                // The task may use the slab, which is closed next.
+                boolean hasEnded = thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+                Check.state(hasEnded, "a background task does not end");
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.neurocache.edge.model.environment;
+
+import io.neurocache.base.Heartbeat;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.random.RandomGenerator;
+
+/**
+ * An environment that gives each worker of another one a {@link Heartbeat}. It is safe from any
+ * thread.
+ */
+public final class WatchedEnvironment implements EdgeEnvironment {
+    /** A single task may sweep or sync a large cache, which takes minutes. */
+    private static final int PATIENCE_SECONDS = 600;
+
+    private final EdgeEnvironment environment;
+    private final List<Heartbeat> heartbeats = new CopyOnWriteArrayList<>();
+
+    public WatchedEnvironment(EdgeEnvironment environment) {
+        this.environment = environment;
+    }
+
+    /** Returns the heartbeats of all workers that are not closed. */
+    public List<Heartbeat> heartbeats() {
+        return List.copyOf(heartbeats);
+    }
+
+    @Override
+    public EdgeClock clock() {
+        return environment.clock();
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return environment.random();
+    }
+
+    @Override
+    public Worker worker(String name) {
+        return watch(name, environment.worker(name));
+    }
+
+    @Override
+    public Worker lowPriorityWorker(String name) {
+        return watch(name, environment.lowPriorityWorker(name));
+    }
+
+    private Worker watch(String name, Worker worker) {
+        Heartbeat heartbeat = new Heartbeat(name, Heartbeat.Role.BACKGROUND, PATIENCE_SECONDS);
+        heartbeats.add(heartbeat);
+        return new Worker() {
+            @Override
+            public Future<?> schedule(Runnable task, long delayNanos) {
+                return worker.schedule(() -> heartbeat.run(task), delayNanos);
+            }
+
+            @Override
+            public void close() {
+                heartbeats.remove(heartbeat);
+                worker.close();
+            }
+        };
+    }
+}

@@ -1,0 +1,164 @@
+package io.neurocache.edge.model.tls;
+
+import io.neurocache.base.x509.Certificates;
+import io.neurocache.base.x509.InvalidCertificateException;
+import io.neurocache.base.x509.Pem;
+import io.neurocache.base.x509.PrivateKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.security.PublicKey;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads an operator's certificate chain and key, and checks them: the key must match the first
+ * certificate, and each certificate must be signed by the next one. An expired certificate only
+ * causes a warning, because it must not prevent the cache from starting.
+ */
+public final class PemFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(PemFiles.class);
+
+    /** When to warn of an expiry: with this share of the lifetime left, but at most 14 days. */
+    private static final int EXPIRY_WARNING_SHARE = 6;
+
+    private static final Duration MAX_EXPIRY_WARNING = Duration.ofDays(14);
+    private static final int MAX_CHAIN = 16;
+
+    private PemFiles() {}
+
+    /**
+     * Loads both files, and warns of dates and permissions that will cause trouble.
+     *
+     * @param certificateFile PEM: the server certificate, then the intermediate ones
+     * @param keyFile PEM: an unencrypted EC or RSA key in PKCS#8, SEC1 or PKCS#1
+     * @throws InvalidCertificateException when they cannot be used; the message names the file and
+     *     the reason
+     * @throws IOException when a file cannot be read
+     */
+    public static ServerCertificate load(Path certificateFile, Path keyFile, Clock clock)
+            throws IOException {
+        ServerCertificate certificate = read(certificateFile, keyFile);
+        warnOfDates(certificateFile, certificate.chain(), clock.instant());
+        warnOfReaders(keyFile);
+        return certificate;
+    }
+
+    /** Loads both files and fails like {@link #load}, without warnings. */
+    public static ServerCertificate read(Path certificateFile, Path keyFile) throws IOException {
+        List<X509Certificate> chain = readChain(certificateFile);
+        PublicKey publicKey = chain.getFirst().getPublicKey();
+        return new ServerCertificate(
+                PrivateKeys.readMatching(keyFile, publicKey, certificateFile), chain);
+    }
+
+    /** Encodes a certificate with its key and issuers, for a single file. */
+    public static String encode(ServerCertificate certificate) {
+        return Pem.encode("PRIVATE KEY", certificate.key().getEncoded())
+                + encode(certificate.chain());
+    }
+
+    static String encode(List<X509Certificate> certificates) {
+        StringBuilder text = new StringBuilder();
+        try {
+            for (X509Certificate each : certificates) {
+                text.append(Pem.encode("CERTIFICATE", each.getEncoded()));
+            }
+        } catch (CertificateEncodingException e) {
+            throw new IllegalArgumentException("a parsed certificate must have an encoding", e);
+        }
+        return text.toString();
+    }
+
+    /**
+     * Reads the authorities that sign the certificates of clients, in any order.
+     *
+     * @throws InvalidCertificateException when the file contains none
+     * @throws IOException when the file cannot be read
+     */
+    public static List<X509Certificate> readAuthorities(Path file) throws IOException {
+        List<X509Certificate> authorities = readAll(file);
+        for (X509Certificate each : authorities) {
+            if (each.getBasicConstraints() < 0) {
+                String name = each.getSubjectX500Principal().getName();
+                throw new InvalidCertificateException(
+                        file + ": " + name + " is not a certificate authority");
+            }
+        }
+        return authorities;
+    }
+
+    /** Reads the chain of an EC or RSA key, and checks that each is signed by the next one. */
+    static List<X509Certificate> readChain(Path file) throws IOException {
+        List<X509Certificate> chain = readAll(file);
+        String algorithm = chain.getFirst().getPublicKey().getAlgorithm();
+        if (!algorithm.equals("EC") && !algorithm.equals("RSA")) {
+            throw new InvalidCertificateException(
+                    "the certificate has a key of type " + algorithm + "; supported: EC, RSA");
+        }
+        for (int index = 0; index + 1 < chain.size(); index++) {
+            if (!Certificates.isSignedBy(chain.get(index), chain.get(index + 1))) {
+                throw new InvalidCertificateException(
+                        String.format(
+                                "%s: certificate %d is not signed by certificate %d; put the"
+                                        + " server certificate first, then each issuer in order",
+                                file, index + 1, index + 2));
+            }
+        }
+        return chain;
+    }
+
+    private static List<X509Certificate> readAll(Path file) throws IOException {
+        List<X509Certificate> chain = Certificates.read(file);
+        if (chain.size() > MAX_CHAIN) {
+            throw new InvalidCertificateException(
+                    "%s: %s certificates; at most %s are allowed"
+                            .formatted(file, chain.size(), MAX_CHAIN));
+        }
+        return chain;
+    }
+
+    private static void warnOfDates(Path file, List<X509Certificate> chain, Instant now) {
+        for (X509Certificate certificate : chain) {
+            String subject = certificate.getSubjectX500Principal().getName();
+            Instant end = certificate.getNotAfter().toInstant();
+            if (now.isAfter(end)) {
+                LOG.warn("{}: the certificate of {} expired at {}", file, subject, end);
+            } else if (now.plus(warningTime(certificate)).isAfter(end)) {
+                long hours = Duration.between(now, end).toHours();
+                LOG.warn(
+                        "{}: the certificate of {} expires in {}: renew it",
+                        file,
+                        subject,
+                        hours < 48 ? hours + " hours" : hours / 24 + " days");
+            }
+            if (now.isBefore(certificate.getNotBefore().toInstant())) {
+                LOG.warn("{}: the certificate of {} is not valid yet", file, subject);
+            }
+        }
+    }
+
+    private static Duration warningTime(X509Certificate certificate) {
+        Duration share =
+                Duration.between(
+                                certificate.getNotBefore().toInstant(),
+                                certificate.getNotAfter().toInstant())
+                        .dividedBy(EXPIRY_WARNING_SHARE);
+        return share.compareTo(MAX_EXPIRY_WARNING) < 0 ? share : MAX_EXPIRY_WARNING;
+    }
+
+    private static void warnOfReaders(Path keyFile) throws IOException {
+        if (Files.getFileStore(keyFile).supportsFileAttributeView("posix")
+                && Files.getPosixFilePermissions(keyFile)
+                        .contains(PosixFilePermission.OTHERS_READ)) {
+            LOG.warn("{}: the key is readable by all users; run chmod 600 on it", keyFile);
+        }
+    }
+}

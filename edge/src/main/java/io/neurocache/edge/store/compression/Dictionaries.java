@@ -1,0 +1,222 @@
+package io.neurocache.edge.store.compression;
+
+import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
+import com.aayushatharva.brotli4j.encoder.BrotliOutputStream;
+import com.aayushatharva.brotli4j.encoder.Encoder;
+import com.aayushatharva.brotli4j.encoder.PreparedDictionary;
+import io.neurocache.base.LruTable;
+import io.neurocache.base.Sha256;
+import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.DictionaryRules;
+import io.neurocache.edge.model.coherence.ActivePurges;
+import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.StoredHead;
+import io.neurocache.edge.store.StoredKey;
+import io.neurocache.slab.Slab;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The stored versions of scripts and style sheets, which are the dictionaries of the next ones.
+ *
+ * <p>Confined to the compressor's thread.
+ */
+final class Dictionaries {
+    private static final Logger LOG = LoggerFactory.getLogger(Dictionaries.class);
+
+    /** The versions that a browser may still have. */
+    private static final int MAX_VERSIONS = 3;
+
+    /** Enough for about 2,500 patterns with all their versions. */
+    private static final int MAX_TABLE_BYTES = 2 << 20;
+
+    private static final int VERSION_BYTES = 48;
+
+    /** Preparing a dictionary takes several times its size in memory. */
+    private static final int MAX_BYTES = 4 << 20;
+
+    /** What precedes the Brotli stream in {@code dcb}, with the dictionary's hash (RFC 9842 §4). */
+    private static final byte[] MAGIC = {(byte) 0xff, 'D', 'C', 'B'};
+
+    private static final int HEADER_BYTES = MAGIC.length + 32;
+    private static final int BUFFER_BYTES = 64 * 1024;
+    private static final int RAW = 0;
+
+    private final ResponseStore store;
+    private final Slab slab;
+
+    /** By site and pattern. The versions are sorted by age. */
+    private final LruTable<List<Version>> versions = new LruTable<>(MAX_TABLE_BYTES);
+
+    private boolean isLoaded;
+
+    private record Version(String key, long storedAtMillis) {}
+
+    Dictionaries(ResponseStore store) {
+        this.store = store;
+        this.slab = store.slab();
+    }
+
+    /** A response as the difference to a dictionary, in the format of {@code dcb}. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Delta(long dictionary, byte[] bytes) {}
+
+    /**
+     * Returns a response as the difference to each of its earlier versions, and remembers it as the
+     * latest one.
+     *
+     * @param maxBytes longer ones are omitted
+     */
+    List<Delta> deltas(
+            long handle, String key, StoredHead head, ActivePurges activePurges, long maxBytes) {
+        String pattern = DictionaryRules.pattern(key);
+        if (pattern == null
+                || !DictionaryRules.isAdvertised(pattern, head.fields())
+                || store.bodyLength(handle) > MAX_BYTES) {
+            return List.of();
+        }
+        load();
+        List<Delta> deltas = new ArrayList<>();
+        for (Version version : add(pattern, new Version(key, slab.storedAtMillis(handle)))) {
+            try {
+                Delta delta = delta(handle, version.key(), activePurges);
+                if (delta != null && delta.bytes().length <= maxBytes) {
+                    deltas.add(delta);
+                }
+            } catch (IOException e) {
+                String other = UrlText.of(version.key());
+                LOG.warn("{} is not sent as a difference to {}", UrlText.of(key), other, e);
+            }
+        }
+        return deltas;
+    }
+
+    /** Adds a version. Returns the others, the latest first. */
+    private List<Version> add(String pattern, Version added) {
+        String group = CacheKey.authority(added.key()) + pattern;
+        List<Version> known = Objects.requireNonNullElseGet(versions.get(group), ArrayList::new);
+        known.removeIf(version -> version.key().equals(added.key()));
+        List<Version> others = List.copyOf(known);
+        known.add(added);
+        known.sort(Comparator.comparingLong(Version::storedAtMillis).reversed());
+        if (known.size() > MAX_VERSIONS) {
+            known.removeLast();
+        }
+        int bytes =
+                known.stream().mapToInt(each -> VERSION_BYTES + LruTable.bytesOf(each.key())).sum();
+        versions.put(group, known, bytes);
+        return others;
+    }
+
+    /** Finds the versions that were stored before the last start. */
+    private void load() {
+        if (!isLoaded) {
+            isLoaded = true;
+            slab.forEach(handle -> {
+                byte[] slabKey = slab.key(handle);
+                String key = StoredKey.cacheKey(slabKey);
+                String pattern = StoredKey.isVariant(slabKey) ? null : DictionaryRules.pattern(key);
+                if (pattern != null) {
+                    add(pattern, new Version(key, slab.storedAtMillis(handle)));
+                }
+            });
+        }
+    }
+
+    private @Nullable Delta delta(long handle, String version, ActivePurges activePurges)
+            throws IOException {
+        long dictionary = store.acquire(CacheKey.bytes(version));
+        if (dictionary == Slab.NONE) {
+            return null;
+        }
+        try (Arena arena = Arena.ofConfined()) {
+            StoredHead head = StoredHead.read(slab.meta(dictionary));
+            long length = store.bodyLength(dictionary);
+            if (head == null
+                    || head.verdict(activePurges, version) != Verdict.CURRENT
+                    || length == 0
+                    || length > MAX_BYTES
+                    || !store.verify(dictionary)) {
+                return null;
+            }
+            store.touched(dictionary);
+            ByteBuffer bytes = arena.allocate(length).asByteBuffer();
+            store.copyBody(dictionary, bytes::put);
+            return encode(handle, bytes.flip());
+        } finally {
+            slab.release(dictionary);
+        }
+    }
+
+    /**
+     * Encodes a body and decodes it again, because a browser does not retry when that fails.
+     *
+     * @param dictionary a direct buffer
+     */
+    private Delta encode(long handle, ByteBuffer dictionary) throws IOException {
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(dictionary.duplicate());
+        byte[] hash = digest.digest();
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        output.writeBytes(MAGIC);
+        output.writeBytes(hash);
+        PreparedDictionary prepared = Encoder.prepareDictionary(dictionary.duplicate(), RAW);
+        try (BrotliOutputStream encoder =
+                new BrotliOutputStream(output, Encoders.PARAMETERS, BUFFER_BYTES)) {
+            encoder.attachDictionary(prepared);
+            store.copyBody(handle, encoder::write);
+        } finally {
+            close(prepared);
+        }
+        byte[] bytes = output.toByteArray();
+        verify(bytes, dictionary.duplicate(), handle);
+        return new Delta(DictionaryRules.id(hash), bytes);
+    }
+
+    /** Frees its memory, for which the interface has no method. */
+    private static void close(PreparedDictionary prepared) throws IOException {
+        if (prepared instanceof AutoCloseable closeable) {
+            try {
+                closeable.close();
+            } catch (IOException | RuntimeException e) {
+                throw e;
+            } catch (Exception e) {
+                throw new IOException(e);
+            }
+        }
+    }
+
+    private void verify(byte[] delta, ByteBuffer dictionary, long handle) throws IOException {
+        ByteArrayInputStream input =
+                new ByteArrayInputStream(delta, HEADER_BYTES, delta.length - HEADER_BYTES);
+        try (BrotliInputStream decoder = new BrotliInputStream(input, BUFFER_BYTES)) {
+            decoder.attachDictionary(dictionary);
+            store.copyBody(
+                    handle,
+                    (bytes, offset, length) -> {
+                        byte[] decoded = decoder.readNBytes(length);
+                        if (!Arrays.equals(
+                                decoded, 0, decoded.length, bytes, offset, offset + length)) {
+                            throw new IOException("a response is decoded differently");
+                        }
+                    });
+            if (decoder.read() >= 0) {
+                throw new IOException("a response is decoded to more bytes");
+            }
+        }
+    }
+}

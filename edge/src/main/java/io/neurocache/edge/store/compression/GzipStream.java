@@ -1,0 +1,77 @@
+package io.neurocache.edge.store.compression;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.util.concurrent.FastThreadLocal;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32;
+import java.util.zip.Deflater;
+
+/**
+ * Compresses a body as it passes (RFC 1952). Each part becomes blocks of its own, which the client
+ * can decode at once. So nothing is delayed, and a response that waits holds no memory: all streams
+ * of a thread share one deflater, which keeps nothing from one part to the next.
+ *
+ * <p>Confined to one thread.
+ */
+public final class GzipStream {
+    private static final byte[] HEADER = {
+        0x1f, (byte) 0x8b, Deflater.DEFLATED, 0, 0, 0, 0, 0, 0, (byte) 0xff
+    };
+    private static final byte[] EMPTY_LAST_BLOCK = {3, 0};
+    private static final int MIN_SPACE_BYTES = 64;
+
+    private static final FastThreadLocal<Deflater> DEFLATER =
+            new FastThreadLocal<>() {
+                @Override
+                protected Deflater initialValue() {
+                    return new Deflater(Deflater.BEST_SPEED, true);
+                }
+
+                @Override
+                protected void onRemoval(Deflater deflater) {
+                    deflater.end();
+                }
+            };
+
+    private final CRC32 checksum = new CRC32();
+    private boolean isStarted;
+
+    /** Modulo 2³², as the format has it. */
+    private int length;
+
+    /** Returns a part compressed, and releases it. */
+    public ByteBuf compress(ByteBuf part) {
+        ByteBuf output = buffer(part.readableBytes() / 4);
+        byte[] input = ByteBufUtil.getBytes(part);
+        part.release();
+        length += input.length;
+        checksum.update(input);
+        Deflater deflater = DEFLATER.get();
+        deflater.setInput(input);
+        do {
+            output.ensureWritable(MIN_SPACE_BYTES);
+            ByteBuffer space = output.nioBuffer(output.writerIndex(), output.writableBytes());
+            output.writerIndex(output.writerIndex() + deflater.deflate(space, Deflater.SYNC_FLUSH));
+        } while (!output.isWritable());
+        deflater.reset();
+        return output;
+    }
+
+    public ByteBuf end() {
+        return buffer(0)
+                .writeBytes(EMPTY_LAST_BLOCK)
+                .writeIntLE((int) checksum.getValue())
+                .writeIntLE(length);
+    }
+
+    private ByteBuf buffer(int bytes) {
+        ByteBuf buffer = ByteBufAllocator.DEFAULT.heapBuffer(bytes + MIN_SPACE_BYTES);
+        if (!isStarted) {
+            isStarted = true;
+            buffer.writeBytes(HEADER);
+        }
+        return buffer;
+    }
+}

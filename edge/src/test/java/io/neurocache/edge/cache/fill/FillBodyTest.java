@@ -1,0 +1,122 @@
+package io.neurocache.edge.cache.fill;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.neurocache.edge.model.insight.EdgeCounters;
+import io.neurocache.edge.store.BodyReader;
+import io.neurocache.edge.store.BodyReader.State;
+import io.neurocache.edge.store.BodyWriter;
+import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.testing.LoopEnvironment;
+import io.neurocache.edge.testing.LruPolicy;
+import io.neurocache.edge.testing.Unobserved;
+import io.neurocache.slab.Slab;
+import io.neurocache.slab.SlabConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How much of a growing body its readers get. */
+class FillBodyTest {
+    @TempDir Path folder;
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+    private final EventLoop loop = channel.eventLoop();
+
+    @Test
+    void theLastByteWaitsForTheEndOfTheFill() throws IOException {
+        assertEquals(4, available(5, 5, State.GROWING));
+        assertEquals(5, available(5, 5, State.COMPLETE));
+    }
+
+    @Test
+    void aFillThatFailsAtItsEndKeepsTheLastByte() throws IOException {
+        assertEquals(4, available(5, 5, State.BROKEN));
+    }
+
+    @Test
+    void allOtherBytesAreAvailableAtOnce() throws IOException {
+        assertEquals(3, available(5, 3, State.GROWING));
+        assertEquals(3, available(-1, 3, State.GROWING));
+        assertEquals(0, available(0, 0, State.GROWING));
+    }
+
+    @Test
+    void aBodyThatArrivesWithItsHeadIsWrittenBeforeTheHeadIsFlushed() throws IOException {
+        try (ResponseStore store = openStore()) {
+
+            BodyWriter writer = written(store, 5, 5);
+            FillBody body = new FillBody(store, writer, 5, loop, () -> {});
+            List<String> events = new ArrayList<>();
+
+            BodyReader reader = body.open(loop);
+            loop.execute(() -> events.add("flush"));
+            reader.follow(() -> events.add(reader.available() + " bytes"));
+
+            body.end(State.COMPLETE);
+            channel.runPendingTasks();
+
+            assertEquals(List.of("4 bytes", "5 bytes", "flush"), events);
+            reader.release();
+            writer.close();
+        }
+    }
+
+    @Test
+    void anOverflowThatHoldsTheLastByteStillWantsTheEnd() throws IOException {
+        try (ResponseStore store = openStore()) {
+            BodyWriter writer = written(store, 200_001, 1);
+            FillBody body = new FillBody(store, writer, 200_001, loop, () -> {});
+            BodyReader reader = body.open(loop);
+            assertTrue(body.append(Unpooled.wrappedBuffer(new byte[200_000])));
+            writer.stop();
+            body.overflow();
+            assertTrue(body.wantsMore());
+            reader.release();
+            writer.close();
+        }
+    }
+
+    private BodyWriter written(ResponseStore store, long length, int received) {
+        store.startDiskThreads(new LoopEnvironment(loop, Instant.EPOCH, new SplittableRandom(1)));
+        var writer = new BodyWriter(store, new byte[] {'k'}, new byte[0], length, loop, () -> {});
+        writer.append(Unpooled.wrappedBuffer(new byte[received]));
+        while (writer.isActive() && writer.handle() == Slab.NONE) {
+            channel.runPendingTasks();
+        }
+        return writer;
+    }
+
+    private ResponseStore openStore() throws IOException {
+        return ResponseStore.open(
+                SlabConfig.of(folder.resolve("slab"), SlabConfig.MIN_SIZE_BYTES),
+                LruPolicy::new,
+                Unobserved.EVICTIONS,
+                new EdgeCounters());
+    }
+
+    private long available(long length, int received, State state) throws IOException {
+        try (ResponseStore store = openStore()) {
+
+            BodyWriter writer = written(store, length, received);
+            FillBody body = new FillBody(store, writer, length, loop, () -> {});
+            BodyReader reader = body.open(loop);
+
+            if (state != State.GROWING) {
+                body.end(state);
+            }
+            long available = reader.available();
+            reader.release();
+            writer.close();
+            return available;
+        }
+    }
+}

@@ -1,0 +1,260 @@
+package io.neurocache.edge.cache.upstream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.neurocache.edge.cache.upstream.FetchPath.Hop;
+import io.neurocache.edge.cache.upstream.PeerSet.Peer;
+import io.neurocache.edge.cache.upstream.PeerSet.Place;
+import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginClient;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.PeerAddress;
+import io.neurocache.edge.client.PeerClient;
+import io.neurocache.edge.client.pool.RecordingListener;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.environment.EdgeContext;
+import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.exchange.Visitor;
+import io.neurocache.edge.model.insight.EdgeCounters;
+import io.neurocache.edge.model.tls.KeyFingerprint;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeCluster;
+import io.neurocache.edge.testing.LoopEnvironment;
+import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.SharedCatalog;
+import io.neurocache.edge.testing.Unobserved;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Edges 1 to 4 are in syd, 5 to 7 in fra and 8 in iad. The weights rank lower IDs first. */
+class FetchPathTest {
+    private static final List<String> ZONES =
+            List.of("syd", "syd", "syd", "syd", "fra", "fra", "fra", "iad");
+    private static final Route ROUTE =
+            EdgeRig.routes(OriginAddress.parse("http://localhost:1")).all().getFirst().route();
+
+    private final EmbeddedChannel time = new EmbeddedChannel();
+    private final Set<Integer> failed = new HashSet<>();
+    private final UpstreamSelector selector = selector();
+    private boolean waitsForPeer;
+
+    private UpstreamSelector selector() {
+        time.freezeTime();
+        FakeCluster cluster = new FakeCluster((_, _) -> 0);
+        var environment = new LoopEnvironment(time.eventLoop(), Instant.EPOCH, new Random(0));
+        EdgeContext context =
+                new EdgeContext(
+                        environment,
+                        new SteadyClock(environment, List.of()),
+                        Limits.DEFAULTS,
+                        cluster,
+                        new SharedCatalog().of(1, cluster),
+                        new EdgeCounters(),
+                        Unobserved.CACHE);
+        return new UpstreamSelector(context, new Unconnected(), new Unconnected());
+    }
+
+    private void join(int self, String shield, int members) {
+        Set<KeyFingerprint> keys = Set.of(KeyFingerprint.ofBytes(new byte[32]));
+        List<Peer> edges = new ArrayList<>();
+        for (int id = 1; id <= members; id++) {
+            edges.add(
+                    new Peer(
+                            id,
+                            new PeerAddress("localhost", id, keys),
+                            new Place(ZONES.get(id - 1), 1L << (8 * (8 - id)))));
+        }
+        selector.replacePeers(
+                new PeerSet(
+                        self, edges, keys, 1, List.of(), edges.get(self - 1).place(), _ -> shield));
+    }
+
+    private void settle(int self, String shield) {
+        join(self, shield, ZONES.size());
+        time.advanceTimeBy(1, TimeUnit.HOURS);
+    }
+
+    private FetchPath path(Hop first) {
+        RequestHead head = new RequestHead("GET", "http", "a", "/p", Fields.EMPTY);
+        return selector.path(
+                new ClientRequest(head, "http://a/p", "/p", ROUTE, Visitor.none("http")),
+                first,
+                null);
+    }
+
+    private String steps(Hop first) {
+        return path(first).steps().stream()
+                .map(step -> step.hop() + " " + step.peer().member())
+                .collect(Collectors.joining(", "));
+    }
+
+    @Test
+    void aRequestContinuesWithTheHopsAfterItsOwn() {
+        settle(4, "fra");
+
+        assertEquals("OWNER 1, OWNER 2, SHIELD 5, SHIELD 6", steps(Hop.OWNER));
+        assertEquals("SHIELD 5, SHIELD 6", steps(Hop.SHIELD));
+        assertEquals("", steps(Hop.PREVIOUS_OWNER));
+    }
+
+    @Test
+    void aMissInTheShieldZoneStaysThere() {
+        settle(6, "fra");
+
+        assertEquals("OWNER 5", steps(Hop.OWNER));
+    }
+
+    @Test
+    void theNextEdgeTakesOverFromOneThatHasFailed() {
+        settle(2, "fra");
+        failed.addAll(List.of(1, 5));
+        assertEquals("SHIELD 6, SHIELD 7", steps(Hop.OWNER));
+
+        failed.addAll(List.of(6, 7));
+        assertEquals("", steps(Hop.OWNER));
+    }
+
+    @Test
+    void anOwnerAsksThePreviousOnesForAnHourAfterItsZoneHasChanged() {
+        join(1, "fra", 2);
+        time.advanceTimeBy(1, TimeUnit.HOURS);
+        join(1, "fra", 5);
+        time.advanceTimeBy(59, TimeUnit.MINUTES);
+        assertEquals("PREVIOUS_OWNER 2, PREVIOUS_OWNER 3, SHIELD 5", steps(Hop.OWNER));
+
+        join(1, "iad", 8);
+        time.advanceTimeBy(1, TimeUnit.MINUTES);
+        assertEquals("SHIELD 8", steps(Hop.OWNER));
+    }
+
+    @Test
+    void aPeerJoinsAFillOnlyWhenThatNoLongerWaitsForItsHop() {
+        settle(2, "fra");
+        FetchPath path = path(Hop.OWNER);
+        assertFalse(path.hasReached(Hop.SHIELD));
+
+        path.asking(Hop.SHIELD);
+        assertTrue(path.hasReached(Hop.SHIELD));
+        assertFalse(path.hasReached(Hop.PREVIOUS_OWNER));
+    }
+
+    @Test
+    void aFillThatAsksAPreviousOwnerMayStillWaitForTheShield() {
+        join(1, "fra", 8);
+        FetchPath path = path(Hop.OWNER);
+
+        path.asking(Hop.PREVIOUS_OWNER);
+
+        assertFalse(path.hasReached(Hop.PREVIOUS_OWNER));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, false", "120, true"})
+    void aPeerDecidesHowLongItTakesIfTheRouteAllowsMoreThanUsual(int seconds, boolean expected) {
+        settle(2, "fra");
+        Rule rule =
+                Rules.of(Glob.of("**"), ROUTE.origins())
+                        .with(RouteKey.RESPONSE_TIMEOUT, Duration.ofSeconds(seconds));
+        OriginGroup origins = new Routes(List.of(rule)).all().getFirst().route().originGroup();
+        RequestHead head = new RequestHead("GET", "http", "a", "/p", Fields.EMPTY);
+
+        selector.fetch(
+                time.eventLoop(),
+                new FetchRequest(
+                        "http://a/p", 1, path(Hop.OWNER), head, head, origins, Caller.EDGE),
+                new RecordingListener());
+        time.runPendingTasks();
+
+        assertEquals(expected, waitsForPeer);
+    }
+
+    private final class Unconnected implements PeerClient, OriginClient {
+        @Override
+        public boolean isBackingOff(PeerAddress peer) {
+            return failed.contains(peer.port());
+        }
+
+        @Override
+        public OriginCall fetch(
+                EventLoop loop,
+                PeerAddress peer,
+                RequestHead request,
+                Object client,
+                OriginListener listener) {
+            return new OriginCall() {
+                @Override
+                public void waitForClient() {
+                    waitsForPeer = true;
+                }
+
+                @Override
+                public void pause() {}
+
+                @Override
+                public void resume() {}
+
+                @Override
+                public void cancel() {}
+
+                @Override
+                public String upstream() {
+                    return peer.hostAndPort();
+                }
+            };
+        }
+
+        @Override
+        public OriginCall send(
+                EventLoop loop,
+                OriginGroup group,
+                RequestHead head,
+                long bodyLength,
+                Caller caller,
+                OriginListener listener) {
+            throw new AssertionError("selecting a path sends nothing");
+        }
+
+        @Override
+        public List<PeerAddress> order(Collection<PeerAddress> peers) {
+            return List.copyOf(peers);
+        }
+
+        @Override
+        public void retain(Collection<PeerAddress> members) {}
+
+        @Override
+        public boolean isFailing(OriginGroup group) {
+            return false;
+        }
+
+        @Override
+        public boolean takeRetry(OriginGroup group) {
+            return false;
+        }
+    }
+}

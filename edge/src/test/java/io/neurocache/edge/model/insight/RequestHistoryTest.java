@@ -1,0 +1,115 @@
+package io.neurocache.edge.model.insight;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.model.exchange.Outcome;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class RequestHistoryTest {
+    private static final String PAGE = "https://example.com/page";
+
+    private final RequestHistory history = new RequestHistory();
+
+    private static OriginResponse response(int status, Storability.@Nullable Reason reason) {
+        return new OriginResponse(1, status, 2, "origin:80", reason, Fields.EMPTY, "");
+    }
+
+    private int status() {
+        OriginResponse response = history.find(PAGE).response();
+        return response == null ? 0 : response.status();
+    }
+
+    @Test
+    void keepsTheLastOutcomesInOrder() {
+        history.add(PAGE, Outcome.MISS);
+        history.addHits(PAGE, 2);
+        history.add(PAGE, Outcome.ERROR);
+        assertEquals(
+                List.of(Outcome.MISS, Outcome.HIT, Outcome.HIT, Outcome.ERROR),
+                history.find("http://example.com/page").outcomes(),
+                "both schemes are the same page");
+        history.addHits(PAGE, 1_000_000);
+        assertEquals(Collections.nCopies(90, Outcome.HIT), history.find(PAGE).outcomes());
+    }
+
+    @Test
+    void countsAStaleHitOnce() {
+        history.addStaleHit(PAGE);
+        history.addStaleHit(PAGE);
+        history.addHits(PAGE, 3);
+        history.addHits(PAGE, 1);
+        assertEquals(
+                List.of(Outcome.STALE, Outcome.STALE, Outcome.HIT, Outcome.HIT),
+                history.find(PAGE).outcomes());
+    }
+
+    @Test
+    void anUnusualRequestDoesNotHideTheUsualResponse() {
+        history.responded(PAGE, response(405, Storability.Reason.METHOD), false);
+        assertEquals(405, status());
+        history.responded(PAGE, response(200, null), true);
+        history.responded(PAGE, response(405, Storability.Reason.METHOD), false);
+        assertEquals(200, status());
+        history.notStored(PAGE, Storability.Reason.TOO_LARGE);
+        assertEquals(response(200, Storability.Reason.TOO_LARGE), history.find(PAGE).response());
+    }
+
+    @Test
+    void aResponseEndsAFailure() {
+        history.failed(
+                PAGE,
+                new OriginError(
+                        1, "origin:80", "connection refused", OriginError.Stage.CONNECTION));
+        assertNotNull(history.find(PAGE).error());
+        history.responded(PAGE, response(200, null), true);
+        assertNull(history.find(PAGE).error());
+    }
+
+    @Test
+    void keepsThePopularKeysInBoundedSpace() {
+        for (int round = 0; round < 100; round++) {
+            for (int i = 0; i < 1_000; i++) {
+                history.add("popular " + i, Outcome.MISS);
+                history.add("crawled " + round + " " + i, Outcome.MISS);
+            }
+        }
+        double popular = known("popular ", 1_000);
+        assertEquals(1_000.0, popular, 10.0, "popular keys were dropped");
+        double all = popular;
+        for (int round = 0; round < 100; round++) {
+            all += known("crawled " + round + " ", 1_000);
+        }
+        assertEquals(RequestHistory.MAX_KEYS, all, 100.0);
+    }
+
+    private long known(String prefix, int count) {
+        long known = 0;
+        for (int i = 0; i < count; i++) {
+            known += history.find(prefix + i).outcomes().isEmpty() ? 0 : 1;
+        }
+        return known;
+    }
+
+    @Test
+    void hidesCookiesAndShortensValues() {
+        Fields received =
+                Fields.of(
+                        "Set-Cookie",
+                        "session=secret; HttpOnly",
+                        "ETag",
+                        "x".repeat(5_000),
+                        "X",
+                        "y");
+        assertEquals(
+                Fields.of("Set-Cookie", "session=…", "ETag", "x".repeat(79) + "…"),
+                OriginResponse.shown(new ResponseHead(200, received)));
+    }
+}

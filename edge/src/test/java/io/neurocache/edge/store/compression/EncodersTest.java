@@ -1,0 +1,55 @@
+package io.neurocache.edge.store.compression;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.aayushatharva.brotli4j.Brotli4jLoader;
+import com.aayushatharva.brotli4j.service.BrotliNativeProvider;
+import io.neurocache.edge.http.rules.ContentCoding;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+class EncodersTest {
+    /** Prints the codings of this process. */
+    public static void main(String[] arguments) {
+        System.out.println("codings " + Encoders.available());
+    }
+
+    @Test
+    void brotliIsPreferred() {
+        assertEquals(List.of(ContentCoding.BROTLI, ContentCoding.GZIP), Encoders.available());
+    }
+
+    private static String classPath() {
+        return Stream.of(
+                        EncodersTest.class,
+                        Encoders.class,
+                        Brotli4jLoader.class,
+                        BrotliNativeProvider.class,
+                        LoggerFactory.class)
+                .map(each -> each.getProtectionDomain().getCodeSource().getLocation().getPath())
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    @Test
+    void gzipRemainsWhereTheNativeLibraryCannotBeLoaded() throws IOException {
+        Process process =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-Dbrotli4j.library.path=/nonexistent/libbrotli.so",
+                                "-Djava.io.tmpdir=/nonexistent",
+                                "-cp",
+                                classPath(),
+                                EncodersTest.class.getName())
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals("codings [GZIP]", output.strip().lines().toList().getLast(), output);
+    }
+}

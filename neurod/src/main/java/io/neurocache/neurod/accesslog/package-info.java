@@ -1,9 +1,0 @@
-/**
- * The access log: one line for each response.
- *
- * <p>Unless a class says otherwise, it is safe from any thread.
- */
-@NullMarked
-package io.neurocache.neurod.accesslog;
-
-import org.jspecify.annotations.NullMarked;

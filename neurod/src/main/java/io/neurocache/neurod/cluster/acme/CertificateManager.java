@@ -1,0 +1,411 @@
+package io.neurocache.neurod.cluster.acme;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.neurocache.base.AtomicFiles;
+import io.neurocache.base.Heartbeat;
+import io.neurocache.cluster.server.ClusterAccess;
+import io.neurocache.edge.model.tls.AcmeCertificates;
+import io.neurocache.edge.model.tls.ChallengeSource;
+import io.neurocache.edge.model.tls.PemFiles;
+import io.neurocache.edge.model.tls.ServerCertificate;
+import io.neurocache.neurod.cluster.acme.SealedStore.Stored;
+import io.neurocache.neurod.common.config.Acme;
+import io.neurocache.raft.auth.SharedSecret;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.X509EncodedKeySpec;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.shredzone.acme4j.exception.AcmeException;
+import org.shredzone.acme4j.exception.AcmeRateLimitedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Gets the certificates of public hosts by ACME and renews them. The daemon of each node
+ * {@linkplain #copy copies} new certificates from the replicated store to {@link Acme#file files},
+ * and loads them. The leader looks every few seconds which are due, and orders them one after the
+ * other. Whatever fails is logged and repeated later, and the old certificate stays in use.
+ *
+ * <p>The work is done by a thread of its own, which exists only while there are hosts.
+ */
+public final class CertificateManager implements ChallengeSource, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CertificateManager.class);
+
+    private static final int CHECK_SECONDS = 5;
+    private static final Duration MAX_ORDER_TIME = Duration.ofMinutes(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How often to request renewal information, unless the authority says it (RFC 9773 §4.3). */
+    private static final Duration RENEWAL_CHECK = Duration.ofHours(6);
+
+    private static final long MIN_CHECK_SECONDS = 60;
+    private static final long MAX_CHECK_SECONDS = 86_400;
+
+    private static final String ACCOUNT = "account";
+    private static final String CERTIFICATE = "certificate/";
+    private static final String CHALLENGE = "challenge/";
+    private static final String PLAN = "plan/";
+
+    private final ClusterAccess cluster;
+    private final SealedStore store;
+    private final Path directory;
+    private final Clock clock;
+    private final SecureRandom random = new SecureRandom();
+
+    private final LongAdder issued = new LongAdder();
+    private final LongAdder failed = new LongAdder();
+    private final Heartbeat heartbeat =
+            new Heartbeat("acme", Heartbeat.Role.BACKGROUND, /* patienceSeconds= */ 3_600);
+
+    /** Why the last order failed, for each host whose order this node has placed as the leader. */
+    private final Map<String, String> failures = new ConcurrentSkipListMap<>();
+
+    private volatile @Nullable Settings settings;
+    private @Nullable ScheduledExecutorService executor;
+
+    /**
+     * The response to each host's challenge, or an empty text. Anyone can request one, so serving
+     * it must not use a limited resource that others could exhaust before the authority's request
+     * arrives.
+     */
+    private final Map<String, String> challenges = new ConcurrentHashMap<>();
+
+    /** The last seen certificates, to warn only once. Confined to the caller of {@link #copy}. */
+    private final Map<String, Stored> seen = new HashMap<>();
+
+    /** When to request renewal information. Confined to the worker. */
+    private final Map<String, Instant> renewalChecks = new HashMap<>();
+
+    private record Settings(Acme acme, SharedSecret secret) {}
+
+    public CertificateManager(ClusterAccess cluster, Path directory, Clock clock) {
+        this.cluster = cluster;
+        this.store = new SealedStore(cluster);
+        this.directory = directory;
+        this.clock = clock;
+    }
+
+    /** Replaces the hosts, or removes them for null. The Raft server must be running. */
+    public synchronized void configure(@Nullable Acme acme, SharedSecret secret) {
+        boolean hasHosts = acme != null && !acme.hosts().isEmpty();
+        settings = hasHosts ? new Settings(Objects.requireNonNull(acme), secret) : null;
+        store.setSecret(secret);
+        failures.keySet().retainAll(acme == null ? Set.of() : acme.hosts());
+        challenges.keySet().removeIf(host -> acme == null || !acme.hosts().contains(host));
+        refreshChallenges();
+        if (hasHosts && executor == null) {
+            executor =
+                    Executors.newSingleThreadScheduledExecutor(
+                            Thread.ofPlatform().daemon().name("acme").factory());
+            var _ =
+                    executor.scheduleWithFixedDelay(
+                            this::checkAll, 0, CHECK_SECONDS, TimeUnit.SECONDS);
+        } else if (!hasHosts) {
+            close();
+        }
+    }
+
+    /**
+     * Writes each of the cluster's certificates to its file, if the file differs. If a file cannot
+     * be written, logs that and continues with the others. Blocks; for one thread at a time.
+     *
+     * @return whether a file has changed
+     */
+    public boolean copy(Acme acme, SharedSecret secret) throws IOException, InterruptedException {
+        store.setSecret(secret);
+        boolean hasNew = false;
+        for (String host : acme.hosts()) {
+            hasNew |= copy(host, store.read(CERTIFICATE + host));
+        }
+        return hasNew;
+    }
+
+    /** Returns the heartbeat of the "acme" thread. */
+    public Heartbeat heartbeat() {
+        return heartbeat;
+    }
+
+    /** Returns a host whose last order has failed, with the reason, or "" if there is none. */
+    public String problem() {
+        return failures.values().stream().findFirst().orElse("");
+    }
+
+    public long issued() {
+        return issued.sum();
+    }
+
+    public long failed() {
+        return failed.sum();
+    }
+
+    /**
+     * Reads the current challenges of all hosts into memory. Call it whenever the log has changed
+     * the nodes' own keys. Does not block; safe from any thread.
+     */
+    public void refreshChallenges() {
+        Settings current = settings;
+        for (String host : current == null ? Set.<String>of() : current.acme().hosts()) {
+            store.find(CHALLENGE + host, answer -> challenges.put(host, answer));
+        }
+    }
+
+    @Override
+    public String find(String host) {
+        return challenges.getOrDefault(host, "");
+    }
+
+    /** Catches everything, because an exception would cancel the periodic check. */
+    private void checkAll() {
+        Settings current = settings;
+        if (current == null) {
+            return;
+        }
+        store.setSecret(current.secret());
+        for (String host : current.acme().hosts()) {
+            try {
+                heartbeat.beat();
+                check(current.acme(), host);
+            } catch (IOException | GeneralSecurityException | RuntimeException e) {
+                LOG.warn("{}: cannot check the certificate, retrying: {}", host, e.toString());
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                return;
+            } finally {
+                heartbeat.rest();
+            }
+        }
+    }
+
+    private void check(Acme acme, String host)
+            throws IOException, GeneralSecurityException, InterruptedException {
+        if (!cluster.status().role().equals("leader")) {
+            failures.remove(host);
+            return;
+        }
+        store.readAndRenew(ACCOUNT);
+        String certificate = store.readAndRenew(CERTIFICATE + host).text();
+        boolean isIssued = !certificate.isEmpty();
+        Stored stored = store.readAndRenew(PLAN + host);
+        RenewalPlan plan = RenewalPlan.parse(stored.text());
+        String authority = acme.directory().toString();
+        if (plan.isDue(clock.instant(), authority) || (!isIssued && plan.failures() == 0)) {
+            RenewalPlan next = plan.startOrder(clock.instant(), authority, random);
+            // Only one node continues, even if two believe that they lead.
+            if (store.replace(PLAN + host, stored.content(), next.text())) {
+                order(acme, host, next, isIssued && plan.directory().equals(authority));
+            }
+        } else if (isIssued && plan.failures() == 0 && isInFile(host, certificate)) {
+            followRenewalInfo(acme, host, stored, plan);
+        }
+    }
+
+    /** Returns false also for a file that cannot be read, so that it is replaced. */
+    private boolean isInFile(String host, String certificate) throws IOException {
+        Path file = Acme.file(directory, host);
+        return Files.isRegularFile(file)
+                && Files.isReadable(file)
+                && Arrays.equals(Files.readAllBytes(file), certificate.getBytes(US_ASCII));
+    }
+
+    private boolean copy(String host, Stored stored) {
+        boolean isNew = !stored.equals(seen.put(host, stored));
+        if (stored.isUnreadable() && isNew) {
+            LOG.warn(
+                    "{}: cannot decrypt the certificate of the cluster: the nodes need the same"
+                            + " --raft-secret-file",
+                    host);
+        }
+        try {
+            if (stored.text().isEmpty() || isInFile(host, stored.text())) {
+                return false;
+            }
+            Path file = Acme.file(directory, host);
+            Files.createDirectories(file.resolveSibling("."), AtomicFiles.mode("rwx------"));
+            AtomicFiles.writeSecret(file, stored.text().getBytes(US_ASCII));
+            return true;
+        } catch (IOException e) {
+            LOG.atLevel(isNew ? Level.WARN : Level.DEBUG)
+                    .log("{}: cannot store the certificate, retrying: {}", host, e.toString());
+            return false;
+        }
+    }
+
+    private void order(Acme acme, String host, RenewalPlan retry, boolean isRenewal)
+            throws IOException, GeneralSecurityException, InterruptedException {
+
+        // Named once only: an authority refuses to replace a certificate again.
+        X509Certificate replaced = isRenewal && retry.failures() == 1 ? current(host).leaf() : null;
+        try {
+            ServerCertificate certificate = order(acme, host, retry.failures() - 1, replaced);
+            store.write(CERTIFICATE + host, PemFiles.encode(certificate));
+            RenewalPlan next = RenewalPlan.of(certificate.leaf(), acme.directory().toString());
+            store.write(PLAN + host, next.text());
+            renewalChecks.remove(host);
+            issued.increment();
+            failures.remove(host);
+            LOG.info(
+                    "{}: got a certificate from {}, valid until {}, to be renewed at {}",
+                    host,
+                    acme.directory().getHost(),
+                    certificate.expiresAt(),
+                    next.next());
+
+        } catch (ExecutionException | TimeoutException e) {
+            reportFailure(host, retry, e);
+        }
+        store.delete(CHALLENGE + host);
+    }
+
+    /** Runs an order in a thread of its own, which can be abandoned. */
+    private ServerCertificate order(
+            Acme acme, String host, int attempt, @Nullable X509Certificate replaced)
+            throws IOException,
+                    GeneralSecurityException,
+                    InterruptedException,
+                    ExecutionException,
+                    TimeoutException {
+        try (AcmeAuthority authority = new AcmeAuthority(acme, accountKeys())) {
+            AcmeAuthority.Publisher publisher = answer -> store.publish(CHALLENGE + host, answer);
+            var task = new FutureTask<>(() -> authority.order(host, attempt, replaced, publisher));
+            Thread.ofVirtual().name("acme-order").start(task);
+            try {
+                return task.get(MAX_ORDER_TIME.plus(acme.dnsDelay()).toSeconds(), TimeUnit.SECONDS);
+            } finally {
+                task.cancel(true);
+            }
+        }
+    }
+
+    private void reportFailure(String host, RenewalPlan retry, Exception e)
+            throws IOException, InterruptedException {
+        failed.increment();
+        Throwable cause = e.getCause() == null ? e : e.getCause();
+        RenewalPlan next =
+                cause instanceof AcmeRateLimitedException limited
+                        ? limited.getRetryAfter().map(retry::notBefore).orElse(retry)
+                        : retry;
+        if (!next.equals(retry)) {
+            store.write(PLAN + host, next.text());
+        }
+        String reason =
+                e instanceof TimeoutException
+                        ? "the authority took longer than " + MAX_ORDER_TIME.toMinutes() + " min"
+                        : reason(cause);
+        failures.put(host, host + ": " + reason);
+        LOG.warn("{}: no new certificate: {}; next attempt at {}", host, reason, next.next());
+    }
+
+    /** Returns the authority's own message, or what prevented them. */
+    private static String reason(Throwable failure) {
+        if (failure.getClass() == IOException.class) {
+            return String.valueOf(failure.getMessage());
+        }
+        if (!(failure instanceof AcmeException)) {
+            return failure.toString();
+        }
+        Throwable cause = failure.getCause();
+        return failure.getMessage() + (cause == null ? "" : " (" + cause + ")");
+    }
+
+    private ServerCertificate current(String host) throws IOException {
+        Path file = Acme.file(directory, host);
+        return PemFiles.read(file, file);
+    }
+
+    /** Asks from time to time when to renew: authorities move renewals before they revoke. */
+    private void followRenewalInfo(Acme acme, String host, Stored stored, RenewalPlan plan)
+            throws IOException, GeneralSecurityException, InterruptedException {
+        Instant now = clock.instant();
+        if (now.isBefore(renewalChecks.getOrDefault(host, Instant.MIN))) {
+            return;
+        }
+        renewalChecks.put(host, now.plus(RENEWAL_CHECK));
+        try (AcmeAuthority authority = new AcmeAuthority(acme, accountKeys())) {
+            var window = authority.renewalWindow(current(host).leaf());
+            if (window.isEmpty()) {
+                return;
+            }
+            Instant wanted = window.get().nextCheck();
+            if (wanted != null) {
+                long seconds = Duration.between(now, wanted).toSeconds();
+                renewalChecks.put(
+                        host,
+                        now.plusSeconds(Math.clamp(seconds, MIN_CHECK_SECONDS, MAX_CHECK_SECONDS)));
+            }
+            RenewalPlan next = plan.within(window.get().start(), window.get().end(), random);
+            if (!next.equals(plan) && store.replace(PLAN + host, stored.content(), next.text())) {
+                LOG.info("{}: the authority wants a renewal at {}", host, next.next());
+            }
+        } catch (AcmeException e) {
+            LOG.debug("{}: no renewal information: {}", host, e.getMessage());
+        }
+    }
+
+    /** Returns the keys of the cluster's account, and creates them at the first use. */
+    private KeyPair accountKeys()
+            throws IOException, GeneralSecurityException, InterruptedException {
+        Stored stored = store.readAndRenew(ACCOUNT);
+        if (stored.text().isEmpty()) {
+            KeyPair created = AcmeCertificates.newKeys();
+            Base64.Encoder base64 = Base64.getEncoder();
+            String text =
+                    base64.encodeToString(created.getPublic().getEncoded())
+                            + " "
+                            + base64.encodeToString(created.getPrivate().getEncoded());
+            if (!store.replace(ACCOUNT, stored.content(), text)) {
+                throw new IOException("another node has just created the account");
+            }
+            return created;
+        }
+        String[] keys = stored.text().split(" ", 2);
+        Base64.Decoder base64 = Base64.getDecoder();
+        KeyFactory factory = KeyFactory.getInstance("EC");
+        return new KeyPair(
+                factory.generatePublic(new X509EncodedKeySpec(base64.decode(keys[0]))),
+                factory.generatePrivate(new PKCS8EncodedKeySpec(base64.decode(keys[1]))));
+    }
+
+    /** Stops the worker, and with it an order in progress. */
+    @Override
+    public synchronized void close() {
+        ScheduledExecutorService running = executor;
+        executor = null;
+        if (running != null) {
+            running.shutdownNow();
+            try {
+                if (!running.awaitTermination(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                    LOG.warn("an order for a certificate did not stop in time");
+                }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

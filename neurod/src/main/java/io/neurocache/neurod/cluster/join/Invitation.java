@@ -1,0 +1,45 @@
+package io.neurocache.neurod.cluster.join;
+
+import io.neurocache.base.Check;
+import io.neurocache.cluster.client.Endpoint;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The argument of {@code neuroctl join}: {@code nc1-TOKEN@HOST:PORT}.
+ *
+ * @param authority the start of the hash of the cluster's CA, {@link #BYTES} in hexadecimal
+ * @param secret as many random bytes, in hexadecimal
+ * @param server the Raft port of a member
+ */
+record Invitation(String authority, String secret, Endpoint server) {
+    static final int BYTES = 16;
+
+    private static final Pattern FORMAT = Pattern.compile("nc1-([\\w-]{43})@([\\w.:\\[\\]-]+)");
+
+    /** Parses the text, or throws {@link IllegalArgumentException} without quoting the token. */
+    static Invitation parse(String text) {
+        Matcher parts = FORMAT.matcher(text);
+        Check.argument(parts.matches(), "an invitation has the form nc1-TOKEN@HOST:PORT");
+        String hex = HexFormat.of().formatHex(Base64.getUrlDecoder().decode(parts.group(1)));
+        return new Invitation(
+                hex.substring(0, 2 * BYTES),
+                hex.substring(2 * BYTES),
+                Endpoint.parse(parts.group(2)));
+    }
+
+    String text() {
+        byte[] token = HexFormat.of().parseHex(authority + secret);
+        return "nc1-"
+                + Base64.getUrlEncoder().withoutPadding().encodeToString(token)
+                + "@"
+                + server;
+    }
+
+    @Override
+    public String toString() {
+        return "an invitation to " + server;
+    }
+}

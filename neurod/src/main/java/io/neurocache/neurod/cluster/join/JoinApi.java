@@ -1,0 +1,363 @@
+package io.neurocache.neurod.cluster.join;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.config.Units;
+import io.neurocache.edge.model.config.Zones;
+import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.neurod.cluster.ClusterStore;
+import io.neurocache.neurod.cluster.RaftSettings;
+import io.neurocache.neurod.common.config.ConfigException;
+import io.neurocache.neurod.common.config.Identity;
+import io.neurocache.neurod.common.config.JoinSettings;
+import io.neurocache.neurod.common.config.Settings;
+import io.neurocache.neurod.common.http.BlockingRequests;
+import io.neurocache.neurod.common.http.RequestException;
+import io.neurocache.neurod.common.http.Responses;
+import io.neurocache.raft.auth.AuthException;
+import io.neurocache.raft.auth.PortSecurity;
+import io.neurocache.raft.auth.SharedSecret;
+import io.neurocache.raft.wire.ErrorCode;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/**
+ * Serves {@code /admin/invite}, {@code /admin/invitations}, {@code /admin/join} and {@code
+ * /admin/leave}, one request at a time. A rejection is one sentence with the status 409, and
+ * changes nothing. A node that has to open its ports first responds with 503, and restarts. If the
+ * repeated join fails, a node that has neither peers nor invitations closes them again.
+ */
+public final class JoinApi {
+    private static final int MAX_REQUESTS = 16;
+    private static final int MAX_TRIES = 3;
+    private static final int MAX_USES = 63;
+    private static final Duration MAX_TTL = Duration.ofDays(7);
+    private static final long LEAVE_SECONDS = 60;
+
+    private final Joiner joiner;
+    private final Settings settings;
+    private final Invitations invitations;
+    private final BiConsumer<String, String> archive;
+    private final BlockingRequests requests = new BlockingRequests("join-api", MAX_REQUESTS);
+
+    private record Body(
+            String ttl,
+            int uses,
+            String invitation,
+            String address,
+            String zone,
+            boolean force,
+            String id) {}
+
+    /**
+     * Creates the API, and lets the Raft port redeem invitations.
+     *
+     * @param archive gets the text and the note of an entry when an invitation is created, used or
+     *     revoked
+     */
+    public JoinApi(Joiner joiner, BiConsumer<String, String> archive) {
+        this.archive = archive;
+        this.joiner = joiner;
+        this.settings = joiner.settings;
+        this.invitations =
+                new Invitations(
+                        new ClusterStore(joiner.raft),
+                        InstantSource.system(),
+                        () -> joiner.secret().text());
+        joiner.raft.serveGuests(new Guests(joiner, invitations, archive));
+    }
+
+    /** Responds to the request of an admin. Does not block. */
+    public void handle(Exchange exchange, String path, byte[] body) {
+        requests.start(
+                exchange,
+                () -> {
+                    try {
+                        Responses.json(exchange, serve(path, parse(body)));
+                    } catch (IllegalArgumentException e) {
+                        throw new RequestException("Invalid request: " + e.getMessage() + ".");
+                    }
+                });
+    }
+
+    /** Responds to an admin with the invitations that have not ended. Does not block. */
+    public void listInvitations(Exchange exchange) {
+        requests.start(
+                exchange,
+                () -> Responses.json(exchange, new AdminReply.Invitations(invitations.list())));
+    }
+
+    private static Body parse(byte[] body) throws RequestException {
+        try {
+            return AdminJson.read(new String(body, UTF_8), Body.class);
+        } catch (IOException _) {
+            throw new RequestException(
+                    "The body must be a JSON object with the documented fields.");
+        }
+    }
+
+    private synchronized Map<String, ?> serve(String path, Body body)
+            throws RequestException, IOException, InterruptedException {
+        rejectIf(joiner.isSwitching(), "This node is restarting.");
+        if (!body.address.isEmpty()) {
+            JoinSettings.parseHost(body.address);
+        }
+        return switch (path) {
+            case "/admin/invite" -> Map.of("invitation", invite(body).text());
+            case "/admin/invitations/revoke" -> Map.of("id", revoke(body.id));
+            case "/admin/join" -> Map.of("node", join(Invitation.parse(body.invitation), body));
+            default -> Map.of("node", leave(body));
+        };
+    }
+
+    private Invitation invite(Body body)
+            throws RequestException, IOException, InterruptedException {
+        Duration ttl = Units.parseDuration(body.ttl);
+        if (ttl.isZero() || ttl.compareTo(MAX_TTL) > 0 || body.uses < 1 || body.uses > MAX_USES) {
+            throw new RequestException("An invitation lasts up to 7d, and admits 1 to 63 nodes.");
+        }
+        requireUsablePort();
+        openPorts();
+        boolean isAlone = settings.nodes().isEmpty() && joiner.edges.members().size() == 1;
+        if (isAlone && !joiner.isWaiting()) {
+            // Later, a wrong address would partition this node from the others.
+            String host = chooseHost(body, joiner.host());
+            joiner.update(old -> old.with(host, old.peers(), ""));
+            joiner.announce();
+        }
+        byte[] random = new byte[Invitation.BYTES];
+        joiner.random.nextBytes(random);
+        String secret = HexFormat.of().formatHex(random);
+        String rejection = invitations.add(secret, ttl, body.uses);
+        rejectIf(!rejection.isEmpty(), rejection);
+        archive.accept(
+                "Invitation " + invitations.idOf(secret) + " was created",
+                "uses: " + body.uses + ", valid for " + Units.formatDuration(ttl));
+        return new Invitation(
+                joiner.secret().authority().hash().substring(0, 2 * Invitation.BYTES),
+                secret,
+                joiner.raftAddress(body.address.isEmpty() ? joiner.host() : body.address));
+    }
+
+    private String revoke(String id) throws RequestException, IOException, InterruptedException {
+        rejectIf(
+                !invitations.revoke(id),
+                "No invitation has this ID: see neuroctl invitation list.");
+        archive.accept("Invitation " + id + " was revoked", "");
+        return id;
+    }
+
+    private void requireUsablePort() throws RequestException {
+        rejectIf(
+                settings.raftListen().isLoopback() && settings.join().closedPorts().isEmpty(),
+                "The Raft port listens on loopback only: start neurod with --raft-listen"
+                        + " 0.0.0.0:7000.");
+        rejectIf(
+                settings.raftSecurity().tls() != null,
+                "A node with --raft-tls-cert takes part in no invitation: use nodes.yaml.");
+    }
+
+    /**
+     * Restarts a node that still listens on loopback, so that it listens on all addresses, and
+     * tells the client to repeat its request. The restart also ends the rights that local clients
+     * have without a token.
+     */
+    private void openPorts() throws RequestException, IOException {
+        List<HostPort> closed = settings.join().closedPorts();
+        if (closed.isEmpty()) {
+            return;
+        }
+        // The node may be serving sites, and must not stop for a start that would fail.
+        try {
+            Settings.read(settings.options());
+        } catch (ConfigException e) {
+            throw rejection(
+                    "This node could not restart to open its ports: " + e.errors().getFirst());
+        }
+        for (HostPort each : closed) {
+            requireFreeElsewhere(each.port());
+        }
+        joiner.update(Identity::opened);
+        throw new RequestException(
+                503,
+                "This node restarts to open its ports to other hosts. Repeat the request.",
+                Fields.of("Retry-After", "1", AdminReply.RESTARTS, "?1"));
+    }
+
+    private static void requireFreeElsewhere(int port) throws RequestException, IOException {
+        List<InetAddress> addresses =
+                NetworkInterface.networkInterfaces()
+                        .flatMap(NetworkInterface::inetAddresses)
+                        .filter(each -> each instanceof Inet4Address && !each.isLoopbackAddress())
+                        .toList();
+        for (InetAddress address : addresses) {
+            try {
+                new ServerSocket(port, 1, address).close();
+            } catch (BindException e) {
+                throw rejection(
+                        "This node cannot listen on %s:%d (%s)."
+                                .formatted(address.getHostAddress(), port, e.getMessage()));
+            }
+        }
+    }
+
+    /** Returns the host for the identity; empty if the listen address says it. */
+    private String chooseHost(Body body, String otherwise) {
+        return body.address.isEmpty() && settings.raftListen().isWildcard()
+                ? otherwise
+                : body.address;
+    }
+
+    private int join(Invitation invitation, Body body)
+            throws RequestException, IOException, InterruptedException {
+        requireUsablePort();
+        rejectIf(
+                !settings.nodes().isEmpty(),
+                "This node has a nodes.yaml: use neuroctl cluster add.");
+        rejectIf(
+                settings.raftSecurity().secret() != null,
+                "This node has --raft-secret-file: start it with --join HOST instead.");
+        boolean hasOtherZone =
+                !body.zone.isEmpty() && !Zones.parse(body.zone).equals(settings.zone());
+        rejectIf(
+                hasOtherZone && settings.options().hasZone(),
+                "This node has --zone " + settings.zone() + ": change it there.");
+        boolean isMember = !joiner.isWaiting() && !joiner.cluster.isRemoved();
+        boolean isOwn = joiner.secret().authority().hash().startsWith(invitation.authority());
+        // Hosts from one disk image have the same secret, but each has a cluster of its own.
+        if (isMember
+                && isOwn
+                && (joiner.edges.members().size() > 1 || invitations.contains(invitation.secret()))
+                && isListedAt(invitation.server())) {
+            rejectIf(hasOtherZone, "This node is a member already: restart it with --zone.");
+            return settings.id();
+        }
+        String loss = body.force ? "" : joiner.loss(isMember);
+        rejectIf(
+                !loss.isEmpty(),
+                "This node's cluster has "
+                        + loss
+                        + ", which it would lose: use --force to join anyway.");
+        openPorts();
+        try {
+            return redeemAndJoin(invitation, body);
+        } catch (RequestException e) {
+            boolean expectsNoPeers =
+                    isMember && joiner.edges.members().size() == 1 && invitations.list().isEmpty();
+            if (expectsNoPeers && !joiner.isSwitching()) {
+                joiner.update(Identity::closed);
+            }
+            throw e;
+        }
+    }
+
+    private int redeemAndJoin(Invitation invitation, Body body)
+            throws RequestException, IOException, InterruptedException {
+        Endpoint server = invitation.server();
+        String host;
+        String secret;
+        try {
+            host = chooseHost(body, RaftSettings.routeTo(InetAddress.getByName(server.host())));
+            secret = redeem(invitation, RaftSettings.host(settings, host));
+        } catch (AuthException _) {
+            throw rejection(server + " is not a node of the cluster that made this invitation.");
+        } catch (IOException e) {
+            throw rejection("Cannot reach " + server + " (" + e.getMessage() + ").");
+        }
+        PortSecurity security = PortSecurity.ofOperator(SharedSecret.of(secret.lines().toList()));
+        Identity.Reset reset =
+                new Identity.Reset(joiner.random.nextLong(1, Long.MAX_VALUE), secret);
+        return joiner.join(List.of(server), security, host, body.zone, reset);
+    }
+
+    /** A node keeps its secret and its list of members after its removal, and after a recovery. */
+    private boolean isListedAt(Endpoint server) throws RequestException {
+        try (RaftClient other = joiner.clientOf(server)) {
+            return other.status().clusterId() == joiner.raft.status().clusterId()
+                    && other.members().stream().anyMatch(each -> each.id() == settings.id());
+        } catch (IOException e) {
+            throw rejection("Cannot reach " + server + " (" + e.getMessage() + ").");
+        }
+    }
+
+    private String redeem(Invitation invitation, String host) throws RequestException, IOException {
+        Guests.Request request =
+                new Guests.Request(
+                        invitation.secret(),
+                        Guests.keyOf(joiner),
+                        joiner.raftAddress(host).toString(),
+                        joiner.secret().authority().hash());
+        for (int tries = 1; ; tries++) {
+            try {
+                Endpoint server = invitation.server();
+                var reply = Guests.send(server, invitation.authority(), request, Guests.TIMEOUT);
+                if (!reply.secret().isEmpty()) {
+                    return reply.secret();
+                } else if (reply.rejection().isEmpty()) {
+                    throw new IOException("it has no leader, or is busy");
+                }
+                rejectIf(!reply.retry() || tries == MAX_TRIES, reply.rejection());
+            } catch (IOException e) {
+                if (e instanceof AuthException || tries == MAX_TRIES) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private int leave(Body body) throws RequestException, IOException {
+        rejectIf(
+                !settings.nodes().isEmpty(),
+                "This node has a nodes.yaml: use neuroctl cluster remove.");
+        rejectIf(
+                settings.join().name() != null,
+                "A node with --join would join again: stop it instead.");
+        if (!body.force && !joiner.cluster.isRemoved()) {
+            CompletableFuture<Reply> removal = new CompletableFuture<>();
+            joiner.raft.leave(removal::complete);
+            Reply none = new Reply.Failed(ErrorCode.TIMEOUT, "no reply");
+            Reply reply = removal.completeOnTimeout(none, LEAVE_SECONDS, TimeUnit.SECONDS).join();
+            if (reply.hasCode(ErrorCode.TIMEOUT)) {
+                throw new RequestException(
+                        504, "The cluster may still remove this node: run neuroctl leave again.");
+            }
+            String reason = reply instanceof Reply.Failed failed ? failed.message() : "no reply";
+            rejectIf(
+                    !(reply instanceof Reply.Done),
+                    "The cluster has not removed this node ("
+                            + reason
+                            + "): try again, or use --force.");
+        }
+        joiner.update(Identity::founding);
+        return settings.id();
+    }
+
+    private static void rejectIf(boolean condition, String sentence) throws RequestException {
+        if (condition) {
+            throw rejection(sentence);
+        }
+    }
+
+    private static RequestException rejection(String sentence) {
+        return new RequestException(409, sentence);
+    }
+}

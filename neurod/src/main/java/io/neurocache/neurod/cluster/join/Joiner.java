@@ -1,0 +1,453 @@
+package io.neurocache.neurod.cluster.join;
+
+import io.neurocache.base.Heartbeat;
+import io.neurocache.cluster.client.ClientConfig;
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.cluster.client.RaftClientException;
+import io.neurocache.cluster.protocol.Consistency;
+import io.neurocache.cluster.protocol.JoiningNode;
+import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.recovery.ClusterRecovery;
+import io.neurocache.cluster.server.ClusterServer;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.neurod.cluster.EdgeMembership;
+import io.neurocache.neurod.cluster.RaftCluster;
+import io.neurocache.neurod.cluster.RaftSettings;
+import io.neurocache.neurod.cluster.TopEntries;
+import io.neurocache.neurod.common.config.Identity;
+import io.neurocache.neurod.common.config.Identity.State;
+import io.neurocache.neurod.common.config.Settings;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.auth.PortSecurity;
+import io.neurocache.raft.auth.SharedSecret;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns the {@link Identity} of a running node, and keeps a node without nodes.yaml in its cluster.
+ *
+ * <p>A waiting node joins a cluster at the addresses of {@code --join} or at its last peers, or
+ * takes part in {@link Founding}. A member repeats its join request at each start, when the members
+ * change, and while it has no leader. That publishes its address, and brings it back if the leader
+ * has dropped it.
+ *
+ * <p>Writing an identity with a reset is the commit point of a switch: the daemon then closes the
+ * node, deletes its data and starts another. Safe from any thread.
+ */
+public final class Joiner implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
+    private static final Duration WAITING_PERIOD = Duration.ofSeconds(1);
+    private static final Duration MEMBER_PERIOD = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(6);
+
+    /** The keys of the nodes themselves are between these two. */
+    private static final String OWN_KEYS = "neurocache/";
+
+    private static final ByteString AFTER_OWN_KEYS = ByteString.utf8(OWN_KEYS + "~");
+
+    final Settings settings;
+    final ClusterServer raft;
+    final RaftCluster cluster;
+    final EdgeMembership edges;
+    final SecureRandom random = new SecureRandom();
+
+    private final Thread thread = Thread.ofVirtual().name("joiner").unstarted(this::run);
+    private final Heartbeat heartbeat =
+            new Heartbeat("joiner", Heartbeat.Role.BACKGROUND, /* patienceSeconds= */ 600);
+    private volatile Identity identity;
+    private volatile Map<Long, Cluster> otherClusters = Map.of();
+    private Runnable onSwitch = () -> {};
+    private boolean isClosed;
+
+    // Confined to the thread.
+    private Set<Integer> knownMembers = Set.of();
+    private int rounds;
+    private String lastProblem = "";
+
+    public Joiner(
+            Settings settings, ClusterServer raft, RaftCluster cluster, EdgeMembership edges) {
+        this.settings = settings;
+        this.raft = raft;
+        this.cluster = cluster;
+        this.edges = edges;
+        this.identity = settings.join().identity();
+    }
+
+    /**
+     * Starts the work. The listener runs when {@link #isSwitching} turns true; it must not block.
+     */
+    public synchronized void start(Runnable listener) {
+        onSwitch = listener;
+        if (isSwitching()) {
+            listener.run();
+        } else if (settings.nodes().isEmpty()) {
+            thread.start();
+        }
+    }
+
+    /**
+     * Returns whether the data directory has a new identity or other ports, which need a new node.
+     */
+    public boolean isSwitching() {
+        return identity.reset() != null || identity.open() != settings.join().identity().open();
+    }
+
+    public boolean isWaiting() {
+        return identity.state() == State.WAITING;
+    }
+
+    /** Returns whether {@code --join} leads to a cluster that has replaced this one. */
+    public boolean isSuperseded() {
+        NodeStatus own = raft.status();
+        return otherClusters.values().stream()
+                .anyMatch(other -> other.supersedes(own.term(), own.hasLeader()));
+    }
+
+    public String host() {
+        return RaftSettings.host(settings, identity.host());
+    }
+
+    /** Returns whether the node has never been in a cluster with others, and has no data. */
+    boolean isEmpty() {
+        return isWaiting() && identity.peers().isEmpty();
+    }
+
+    Founding.Voter voter() {
+        return new Founding.Voter(raftAddress(host()).toString(), identity.vote());
+    }
+
+    Endpoint raftAddress(String host) {
+        return new Endpoint(host, raft.address().getPort());
+    }
+
+    SharedSecret secret() {
+        return raft.security().requireSecret();
+    }
+
+    /** Stores a change of the identity. Fails after a switch, and once the node is closed. */
+    synchronized void update(UnaryOperator<Identity> change) throws IOException {
+        if (isClosed || isSwitching()) {
+            throw new IOException("the node is restarting");
+        }
+        Identity next = change.apply(identity);
+        if (!next.equals(identity)) {
+            next.write(settings.dataDirectory());
+            identity = next;
+        }
+        if (isSwitching()) {
+            onSwitch.run();
+        }
+    }
+
+    /** Returns the heartbeat of the "joiner" thread. */
+    public Heartbeat heartbeat() {
+        return heartbeat;
+    }
+
+    private void run() {
+        try {
+            while (!isSwitching() && runOnce()) {
+                Thread.sleep(isWaiting() ? WAITING_PERIOD : MEMBER_PERIOD);
+            }
+        } catch (InterruptedException _) {
+            LOG.debug("the node is closed");
+        }
+    }
+
+    /** Returns false if the node cannot be a member again without an operator. */
+    private boolean runOnce() {
+        heartbeat.beat();
+        try {
+            if (raft.status().role().equals(NodeStatus.LEFT_BEHIND)) {
+                // This node may have writes that the survivors lack, so only an operator may
+                // delete its data.
+                return false;
+            }
+            try {
+                if (isWaiting()) {
+                    findCluster();
+                } else {
+                    stayMember();
+                }
+            } catch (RaftClientException e) {
+                if (e.reason() != RaftClientException.Reason.NOT_FOUND) {
+                    throw e;
+                }
+                return startOver();
+            }
+        } catch (IOException e) {
+            report(String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            LOG.error("internal error while joining, retrying", e);
+        } finally {
+            heartbeat.rest();
+        }
+        return true;
+    }
+
+    /**
+     * Lets a node that was removed for good join as a new one. Returns false if only an operator
+     * can.
+     */
+    private boolean startOver() throws IOException {
+        if (settings.join().name() == null && !isWaiting()) {
+            LOG.warn("this node was removed; run neuroctl join or neuroctl leave");
+            return false;
+        }
+        LOG.warn("this node was removed; deleting its data to join again");
+        update(Identity::waiting);
+        return true;
+    }
+
+    private void report(String problem) {
+        if (!problem.equals(lastProblem) && !thread.isInterrupted()) {
+            LOG.info("waiting for {} cluster: {}", isEmpty() ? "a" : "the", problem);
+        }
+        lastProblem = problem;
+    }
+
+    private void findCluster() throws IOException {
+        List<Endpoint> addresses = addresses();
+        List<Founding.Voter> voters = new ArrayList<>();
+        List<String> silent = new ArrayList<>();
+        List<Endpoint> members = new ArrayList<>();
+        for (Endpoint each : addresses) {
+            Guests.Reply reply;
+            try {
+                reply =
+                        Guests.send(
+                                each, secret().authority().hash(), Guests.PROBE, Guests.TIMEOUT);
+            } catch (IOException e) {
+                silent.add(each + " (" + e.getMessage() + ")");
+                continue;
+            }
+            // Only a node that is not empty asks for an invitation.
+            if (!reply.rejection().isEmpty()) {
+                members.add(each);
+            } else if (reply.address().isEmpty()) {
+                silent.add(each + " (starting)");
+            } else {
+                voters.add(new Founding.Voter(reply.address(), reply.vote()));
+            }
+        }
+        if (!members.isEmpty()) {
+            Collection<Cluster> clusters = clustersAt(members).values();
+            if (clusters.size() > 1) {
+                throw new IOException(clusters + " are in different clusters");
+            }
+            var reset = new Identity.Reset(raft.directoryId(), "");
+            join(members, raft.security(), identity.host(), "", reset);
+            return;
+        }
+        if (!isEmpty()) {
+            throw new IOException("no member at " + addresses);
+        }
+        int expect = settings.join().expect();
+        switch (Founding.next(voter(), expect, voters, silent, random::nextLong)) {
+            case Founding.Step.Wait(String reason) -> report(reason);
+            case Founding.Step.Vote(String vote) ->
+                    update(old -> old.with(old.host(), old.peers(), vote));
+            case Founding.Step.Found() -> {
+                LOG.info("founding a cluster with the votes of {} empty nodes", voters.size());
+                update(Identity::founding);
+            }
+        }
+    }
+
+    /** Becomes a new member of a cluster, and commits the switch. Returns the new id. */
+    int join(
+            List<Endpoint> servers,
+            PortSecurity security,
+            String host,
+            String zone,
+            Identity.Reset reset)
+            throws IOException {
+        JoiningNode self = describe(reset.directoryId(), RaftSettings.host(settings, host), 0, 0);
+        Reply.Joined joined;
+        try (RaftClient client = new RaftClient(new ClientConfig(servers, TIMEOUT, security))) {
+            joined = client.join(self);
+        }
+        update(old -> old.joined(joined.member(), host, peers(joined, self), reset, zone));
+        LOG.info(
+                "joined a cluster as n{}; its members are rejected until the restart",
+                joined.member());
+        return joined.member();
+    }
+
+    private void stayMember() throws IOException {
+        Set<Integer> members = edges.members();
+        boolean isAlone = members.size() == 1 && identity.peers().isEmpty();
+        boolean isLost = !raft.status().hasLeader() || cluster.isRemoved();
+        boolean hasChanged = isLost || !members.equals(knownMembers);
+        // A comparison contacts all members, so a larger cluster makes fewer.
+        boolean isDue = ++rounds % Math.max(1, members.size()) == 0;
+        if (settings.join().name() != null && (isDue || hasChanged || isSuperseded())) {
+            compareClusters();
+        }
+        if (!isAlone && hasChanged) {
+            announce();
+            knownMembers = members;
+            lastProblem = "";
+        }
+    }
+
+    /**
+     * A node that has run before it got {@code --join} is a cluster of its own, and so is one that
+     * returns after a restore. Only an operator may delete its data.
+     */
+    private void compareClusters() throws IOException {
+        NodeStatus own = raft.status();
+        if (own.clusterId() == 0) {
+            return; // It has joined, and not heard from its leader yet.
+        }
+        Map<Long, Cluster> others = clustersAt(addresses());
+        others.remove(own.clusterId());
+        if (!others.isEmpty() && !others.keySet().equals(otherClusters.keySet())) {
+            LOG.warn(
+                    "{} and this node are in different clusters; empty the data directories of one"
+                            + " of them",
+                    others.values());
+        }
+        otherClusters = others;
+    }
+
+    record Cluster(Endpoint member, long term, boolean hasLeader) {
+        /** Never true for both, and never for the remains of a cluster, whatever their term. */
+        boolean supersedes(long otherTerm, boolean otherHasLeader) {
+            return hasLeader && (!otherHasLeader || ClusterRecovery.supersedes(term, otherTerm));
+        }
+
+        @Override
+        public String toString() {
+            return member.toString();
+        }
+    }
+
+    /** Returns the clusters that respond, by their ids. */
+    private Map<Long, Cluster> clustersAt(List<Endpoint> addresses) {
+        Map<Long, Cluster> clusters = new TreeMap<>();
+        for (Endpoint each : addresses) {
+            try (RaftClient client = clientOf(each)) {
+                NodeStatus status = client.status();
+                clusters.merge(
+                        status.clusterId(),
+                        new Cluster(each, status.term(), status.hasLeader()),
+                        (a, b) -> a.hasLeader ? a : b);
+            } catch (IOException e) {
+                LOG.debug("no status of {}: {}", each, e.getMessage());
+            }
+        }
+        clusters.remove(0L);
+        return clusters;
+    }
+
+    RaftClient clientOf(Endpoint server) {
+        return new RaftClient(new ClientConfig(List.of(server), STATUS_TIMEOUT, raft.security()));
+    }
+
+    /** Returns what this node's cluster has that is worth keeping; empty if it is unused. */
+    String loss(boolean isMember) throws IOException {
+        try (RaftClient own = client(List.of())) {
+            if (isMember && own.members().size() > 1) {
+                return "other members";
+            } else if (Files.exists(settings.clusterOrigins())) {
+                return "sites";
+            }
+            for (ByteString after : List.of(ByteString.EMPTY, AFTER_OWN_KEYS)) {
+                if (own.scan(ByteString.EMPTY, after, 1, true, Consistency.STALE).items().stream()
+                        .anyMatch(first -> !first.key().text().startsWith(OWN_KEYS))) {
+                    return "keys";
+                }
+            }
+        }
+        CompletableFuture<String> loss = new CompletableFuture<>();
+        new TopEntries(raft, 1, entry -> entry.putIndex() > 0 ? 0 : -1)
+                .find((uploads, isComplete) ->
+                        loss.complete(uploads.isEmpty() && isComplete ? "" : "uploads"));
+        return loss.join();
+    }
+
+    /** Publishes the addresses of this member, and stores those of the others. */
+    void announce() throws IOException {
+        JoiningNode self =
+                describe(raft.directoryId(), host(), identity.id(), raft.status().clusterId());
+        List<String> peers;
+        try (RaftClient client = client(addresses())) {
+            peers = peers(client.join(self), self);
+        }
+        if (!peers.isEmpty()) {
+            update(old -> old.with(old.host(), peers, ""));
+        }
+        edges.moveTo(RaftSettings.edgeAddress(settings, host(), 0).host());
+    }
+
+    /** Returns a client that tries this node first. */
+    RaftClient client(List<Endpoint> others) {
+        HostPort listen = settings.raftListen();
+        List<Endpoint> all = new ArrayList<>(others);
+        all.addFirst(raftAddress(listen.isWildcard() ? "127.0.0.1" : listen.host()));
+        return new RaftClient(new ClientConfig(all, TIMEOUT, raft.security()));
+    }
+
+    private JoiningNode describe(long directoryId, String host, int member, long clusterId) {
+        HostPort edge = RaftSettings.edgeAddress(settings, host, settings.listen().port());
+        String shownEdge = edge.port() == 0 ? "" : edge.toString();
+        String address = raftAddress(host).toString();
+        return new JoiningNode(directoryId, address, shownEdge, member, clusterId);
+    }
+
+    /**
+     * Returns the addresses of the others. A lost predecessor may still be listed at this node's.
+     */
+    private static List<String> peers(Reply.Joined joined, JoiningNode self) {
+        return joined.members().stream()
+                .map(Reply.Member::raft)
+                .filter(each -> !each.isEmpty() && !each.equals(self.raft()))
+                .toList();
+    }
+
+    /** Returns the addresses of {@code --join}, and the last peers. */
+    private List<Endpoint> addresses() throws UnknownHostException {
+        List<Endpoint> all = new ArrayList<>();
+        @Nullable HostPort name = settings.join().name();
+        try {
+            if (name != null) {
+                for (InetAddress each : InetAddress.getAllByName(name.host())) {
+                    all.add(new Endpoint(each.getHostAddress(), name.port()));
+                }
+            }
+        } catch (UnknownHostException e) {
+            if (isEmpty()) {
+                throw e;
+            }
+            LOG.debug("using only the last peers: {}", e.getMessage());
+        }
+        identity.peers().forEach(each -> all.add(Endpoint.parse(each)));
+        return all.stream().distinct().limit(ClientConfig.MAX_ENDPOINTS - 1).toList();
+    }
+
+    /** Ends the work without waiting for it. The identity does not change any more. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        thread.interrupt();
+    }
+}

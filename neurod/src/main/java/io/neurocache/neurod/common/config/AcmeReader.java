@@ -1,0 +1,155 @@
+package io.neurocache.neurod.common.config;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.config.Listener;
+import io.neurocache.edge.model.config.Units;
+import io.neurocache.edge.model.tls.CertificateSource;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Reads {@code acme:} in origins.yaml: an e-mail address, or a mapping. */
+final class AcmeReader {
+    private static final String KEY = "acme";
+    private static final List<String> KEYS =
+            List.of("email", "directory", "ca", "eab", "dns-hook", "rfc2136", "dns-delay");
+    private static final Duration DEFAULT_DELAY = Duration.ofSeconds(30);
+
+    /** The only programs that a file from the API may name. It takes a shell to put one there. */
+    private static final Path HOOKS = Path.of("/etc/neurocache/hooks");
+
+    private AcmeReader() {}
+
+    /** Returns null if there is no such key, or an error. */
+    static @Nullable Acme read(YamlMapping root, SitesReader sites, List<Listener> listeners) {
+        if (!root.has(KEY)) {
+            return null;
+        }
+        int before = root.errors.count();
+        YamlMapping mapping = root.isMapping(KEY) ? root.mapping(KEY, KEYS) : null;
+        // The short form is an address, with the defaults of the other keys.
+        YamlMapping acme = mapping == null ? root : mapping;
+        String emailKey = mapping == null ? KEY : "email";
+        acme.require(emailKey);
+        String email = acme.string(emailKey, AcmeReader::email);
+        URI directory = acme.string("directory", AcmeReader::directory, Acme.LETS_ENCRYPT);
+        Path authorities = acme.string("ca", text -> existing(root.path(text)));
+        Acme.Binding binding = binding(acme);
+        Duration delay = acme.string("dns-delay", Units.durations("0s", "30m"), DEFAULT_DELAY);
+        Acme.Dns dns = dns(acme);
+        if (listeners.isEmpty()) {
+            root.addAtKey(
+                    KEY, "acme needs sites with a listener, on which the authority checks them");
+        }
+        if (email == null || root.errors.count() != before) {
+            return null;
+        }
+        HostMap<CertificateSource.Files> certificates = new HostMap<>(sites.certificates);
+        Set<String> hosts =
+                new HostMap<>(sites.sites)
+                        .hosts().stream()
+                                .filter(host -> certificates.findNamed(host) == null)
+                                .filter(host -> Acme.canIssue(directory, host))
+                                .filter(host -> dns != null || !host.startsWith("*"))
+                                .collect(Collectors.toSet());
+        List<Listener.Scheme> schemes =
+                listeners.stream().map(Listener::scheme).distinct().sorted().toList();
+        return new Acme(email, directory, authorities, hosts, schemes, dns, delay, binding);
+    }
+
+    private static Acme.@Nullable Binding binding(YamlMapping acme) {
+        YamlMapping mapping = acme.mapping("eab", List.of("key-id", "hmac"));
+        if (mapping == null) {
+            return null;
+        }
+        mapping.require("key-id", "hmac");
+        String keyId = mapping.string("key-id", text -> text);
+        String hmac =
+                mapping.string("hmac", text -> Base64.getUrlEncoder().encodeToString(secret(text)));
+        return keyId == null || hmac == null ? null : new Acme.Binding(keyId, hmac);
+    }
+
+    private static Acme.@Nullable Dns dns(YamlMapping acme) {
+        acme.exclude("rfc2136", "dns-hook");
+        if (acme.has("dns-delay") && !acme.has("dns-hook") && !acme.has("rfc2136")) {
+            acme.addAtKey("dns-delay", "dns-delay requires dns-hook or rfc2136");
+        }
+        YamlMapping mapping =
+                acme.mapping(
+                        "rfc2136", List.of("server", "key-name", "algorithm", "secret", "alias"));
+        if (mapping == null) {
+            return acme.string("dns-hook", text -> hook(acme, text));
+        }
+        mapping.require("server", "key-name", "secret");
+        HostPort server =
+                mapping.string(
+                        "server",
+                        text -> HostPort.parse(text.matches(".*:\\d+") ? text : text + ":53"));
+        String keyName = mapping.string("key-name", AcmeReader::domain);
+        String algorithm = mapping.string("algorithm", AcmeReader::algorithm, "hmac-sha256");
+        String secret =
+                mapping.string("secret", text -> Base64.getEncoder().encodeToString(secret(text)));
+        String alias = mapping.string("alias", AcmeReader::domain, "");
+        return server == null || keyName == null || secret == null
+                ? null
+                : new Acme.Rfc2136(server, keyName, algorithm, secret, alias);
+    }
+
+    private static Acme.Hook hook(YamlMapping acme, String text) {
+        Path command = acme.isShared() ? Values.path(text).normalize() : acme.path(text);
+        Check.argument(
+                !acme.isShared() || HOOKS.equals(command.getParent()),
+                "a file for all nodes may only name a program in " + HOOKS);
+        Check.argument(
+                Files.isRegularFile(command) && Files.isExecutable(command),
+                "must be an executable file, without arguments");
+        return new Acme.Hook(command);
+    }
+
+    /** Decodes both alphabets of Base64. */
+    private static byte[] secret(String text) {
+        Check.argument(text.matches("[\\w+/-]{2,}={0,2}"), "must be a key in Base64");
+        return Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/'));
+    }
+
+    private static String domain(String text) {
+        Check.argument(
+                text.length() < 254 && text.matches("[\\w-]{1,63}(\\.[\\w-]{1,63})*\\.?"),
+                "must be a domain name");
+        return text;
+    }
+
+    private static String algorithm(String text) {
+        Check.argument(
+                text.matches("hmac-sha(1|224|256|384|512)"),
+                "must be hmac-sha1, hmac-sha224, hmac-sha256, hmac-sha384 or hmac-sha512");
+        return text;
+    }
+
+    private static String email(String text) {
+        Check.argument(
+                text.matches("[!-~&&[^@,?:]]+@[A-Za-z0-9.-]+"),
+                "must be your e-mail address; with it you accept the authority's terms");
+        return text;
+    }
+
+    private static URI directory(String text) {
+        URI uri = URI.create(text);
+        boolean isWeb = "https".equals(uri.getScheme()) || "http".equals(uri.getScheme());
+        Check.argument(isWeb && uri.getHost() != null, "must be the URL of an ACME directory");
+        return uri;
+    }
+
+    private static Path existing(Path path) {
+        Check.argument(Files.isReadable(path), "no such file, or no permission to read it");
+        return path;
+    }
+}

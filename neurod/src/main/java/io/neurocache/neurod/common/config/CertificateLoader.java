@@ -1,0 +1,179 @@
+package io.neurocache.neurod.common.config;
+
+import io.neurocache.base.x509.ClusterAuthority;
+import io.neurocache.base.x509.InvalidCertificateException;
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.model.tls.CertificateSource;
+import io.neurocache.edge.model.tls.DevelopmentCertificates;
+import io.neurocache.edge.model.tls.PemFiles;
+import io.neurocache.edge.model.tls.ServerCertificate;
+import io.neurocache.edge.model.tls.ServerCertificates;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads the certificates of a node and its sites, and renews those that the node issues itself.
+ *
+ * <p>Each host is loaded on its own. If its file cannot be used, the host keeps the certificate
+ * that it has. If it has none yet, it gets a development certificate, like a host that still waits
+ * for ACME. Either way the other hosts are not affected, and the failure is among the {@link
+ * #problems}.
+ *
+ * <p>An instance is for one attempt, on one thread. Its methods block on file access.
+ */
+public final class CertificateLoader {
+    private final Path directory;
+    private final ClusterAuthority authority;
+    private final Clock clock;
+    private final List<String> problems = new ArrayList<>();
+
+    /** Hosts with the same files share one certificate, and with it their TLS context. */
+    private final Map<CertificateSource.Files, ServerCertificate> loaded = new HashMap<>();
+
+    CertificateLoader(Path directory, ClusterAuthority authority, Clock clock) {
+        this.directory = directory;
+        this.authority = authority;
+        this.clock = clock;
+    }
+
+    /**
+     * Loads the certificates for a start, or for a configuration that may have changed.
+     *
+     * @param own where the node's own certificate comes from
+     * @param used the certificates in use; null at a start
+     * @throws IOException if the node's own certificate or a {@code client-ca} cannot be read
+     */
+    public ServerCertificates load(
+            CertificateSource own, Origins sites, @Nullable ServerCertificates used)
+            throws IOException {
+        return forSites(
+                own.load(authority, clock),
+                sites,
+                sites.clientAuthorities().map(PemFiles::readAuthorities).byHost(),
+                used);
+    }
+
+    /**
+     * Loads the certificates of an unchanged configuration again. Whatever cannot be read stays as
+     * it is in {@code used}.
+     */
+    public ServerCertificates renew(CertificateSource own, Origins sites, ServerCertificates used) {
+        ServerCertificate ofNode = used.own();
+        try {
+            ofNode = own.load(authority, clock);
+        } catch (IOException e) {
+            problems.add("the node keeps its old certificate: " + StartException.reason(e));
+        }
+        Map<String, List<X509Certificate>> authorities =
+                new HashMap<>(used.clientAuthorities().byHost());
+        for (Map.Entry<String, Path> each : sites.clientAuthorities().byHost().entrySet()) {
+            try {
+                authorities.put(each.getKey(), PemFiles.readAuthorities(each.getValue()));
+            } catch (IOException e) {
+                problems.add(
+                        each.getKey() + " keeps its old client-ca: " + StartException.reason(e));
+            }
+        }
+        return forSites(ofNode, sites, authorities, used);
+    }
+
+    /** Returns a sentence for each certificate that could not be loaded so far. */
+    public List<String> problems() {
+        return List.copyOf(problems);
+    }
+
+    private ServerCertificates forSites(
+            ServerCertificate own,
+            Origins sites,
+            Map<String, List<X509Certificate>> authorities,
+            @Nullable ServerCertificates used) {
+        if (sites.routes().sites().hosts().isEmpty()) {
+            return ServerCertificates.of(own);
+        }
+        HostMap<ServerCertificate> old = used == null ? null : used.sites();
+        Map<String, ServerCertificate> byHost = new HashMap<>();
+        Map<String, List<X509Certificate>> authoritiesByHost = new HashMap<>();
+        for (String host : sites.routes().sites().hosts()) {
+            authoritiesByHost.put(host, authorities.getOrDefault(host, List.of()));
+            ServerCertificate certificate =
+                    ofHost(host, sites, old == null ? null : old.byHost().get(host));
+            if (certificate != null) {
+                byHost.put(host, certificate);
+            } else if (HostMap.isName(host)
+                    || sites.routes().sites().hosts().contains(HostMap.ANY)) {
+                // Also an address: with the default site's context it would lose its client-ca.
+                byHost.put(host, own);
+            }
+        }
+        return new ServerCertificates(own, new HostMap<>(byHost), new HostMap<>(authoritiesByHost));
+    }
+
+    /** Returns the certificate of a host; null if it can only have that of the node. */
+    private @Nullable ServerCertificate ofHost(
+            String host, Origins sites, @Nullable ServerCertificate old) {
+        try {
+            ServerCertificate configured = configured(host, sites);
+            if (configured != null) {
+                return configured;
+            }
+        } catch (IOException e) {
+            problems.add(
+                    host
+                            + (old != null
+                                    ? " keeps its old certificate: "
+                                    : " has a development certificate for now: ")
+                            + StartException.reason(e));
+            if (old != null) {
+                return old;
+            }
+        }
+        try {
+            return HostMap.isName(host)
+                    ? new DevelopmentCertificates(directory, authority, clock).ofHost(host)
+                    : null;
+        } catch (IOException e) {
+            problems.add(
+                    host + " gets no new development certificate: " + StartException.reason(e));
+            return old;
+        }
+    }
+
+    /** Returns the certificate from the operator or from ACME; null if the host has neither. */
+    private @Nullable ServerCertificate configured(String host, Origins sites) throws IOException {
+        CertificateSource.Files files = sites.certificates().findNamed(host);
+        if (files == null) {
+            Acme acme = sites.acme();
+            Path issued = Acme.file(directory, host);
+            return acme != null && acme.hosts().contains(host) && !Files.notExists(issued)
+                    ? PemFiles.read(issued, issued)
+                    : null;
+        }
+        ServerCertificate certificate = loaded.get(files);
+        if (certificate == null) {
+            certificate = files.load(authority, clock);
+            loaded.put(files, certificate);
+        }
+        String mismatch = mismatch(files, certificate, host);
+        if (!mismatch.isEmpty()) {
+            throw new InvalidCertificateException(mismatch);
+        }
+        return certificate;
+    }
+
+    /** Returns why a certificate is not for a host; empty if it is. */
+    static String mismatch(
+            CertificateSource.Files files, ServerCertificate certificate, String host) {
+        List<String> names = certificate.hosts();
+        return HostMap.isName(host) && !HostMap.covers(names, host)
+                ? files.certificate() + " is for " + String.join(", ", names) + ", not for " + host
+                : "";
+    }
+}

@@ -1,0 +1,88 @@
+package io.neurocache.neurod.common.config;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.http.address.OriginAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns arguments such as {@code shop.example=localhost:3000} into the origins.yaml that they
+ * abbreviate, so that nothing else knows a second way to configure sites.
+ */
+final class CommandLineSites {
+    /** Represents that file, which is in no directory. */
+    static final Path FILE = Path.of("command line");
+
+    private static final int DEFAULT_PORT = 8088;
+
+    private final Map<String, List<OriginAddress>> byHost = new LinkedHashMap<>();
+
+    CommandLineSites(List<String> arguments, ConfigErrors errors) {
+        for (String argument : arguments) {
+            String[] parts = argument.split("=", 2);
+            try {
+                String host = parts.length == 1 ? HostMap.ANY : SitesReader.host(parts[0]);
+                OriginAddress origin = OriginAddress.parse(parts[parts.length - 1]);
+                byHost.computeIfAbsent(host, _ -> new ArrayList<>()).add(origin);
+            } catch (IllegalArgumentException e) {
+                errors.add(ConfigErrors.quoted(argument), String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    /** Checks a value for {@link #text}, which must not end its quotes. */
+    static String word(String text) {
+        Check.argument(text.matches("[\\w@.+-]+"), "may only have letters, digits and @.+-_");
+        return text;
+    }
+
+    boolean hasHosts() {
+        return byHost.keySet().stream().anyMatch(host -> !host.equals(HostMap.ANY));
+    }
+
+    /** Returns a port of the loopback address, or the next one that no origin uses. */
+    HostPort loopback(int first) {
+        List<Integer> used =
+                byHost.values().stream()
+                        .flatMap(List::stream)
+                        .filter(origin -> new HostPort(origin.host(), origin.port()).isLoopback())
+                        .map(OriginAddress::port)
+                        .toList();
+        int port = first;
+        while (used.contains(port)) {
+            port++;
+        }
+        return new HostPort("127.0.0.1", port);
+    }
+
+    /** Returns the content of the file; empty if there are no sites. */
+    String text(@Nullable HostPort listen, @Nullable String email, @Nullable String defaultTtl) {
+        if (byHost.isEmpty()) {
+            return "";
+        }
+        List<String> lines = new ArrayList<>(List.of("sites:"));
+        byHost.forEach((host, origins) -> {
+            lines.add("  \"" + host + "\":");
+            lines.add("    origin: " + origins.stream().map(each -> "\"" + each + "\"").toList());
+            if (host.equals(HostMap.ANY)) {
+                lines.add("    http: serve");
+            }
+            Stream.ofNullable(defaultTtl).forEach(ttl -> lines.add("    default-ttl: " + ttl));
+        });
+        if (listen != null || !hasHosts()) {
+            HostPort address = listen == null ? loopback(DEFAULT_PORT) : listen;
+            lines.add("listen:\n  - " + (hasHosts() ? "https" : "http") + ": \"" + address + "\"");
+        }
+        if (email != null) {
+            lines.add("acme: \"" + email + "\"");
+        }
+        return String.join("\n", lines) + "\n";
+    }
+}

@@ -1,0 +1,83 @@
+package io.neurocache.neurod.common.config;
+
+import io.neurocache.edge.http.UrlText;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.error.Mark;
+
+/** Collects configuration errors, so that one run reports all of them. */
+final class ConfigErrors {
+    /** Limits the output for a file that is not a configuration at all. */
+    private static final int MAX_ERRORS = 50;
+
+    private static final int MAX_SHOWN_CHARS = 128;
+
+    private final List<String> found = new ArrayList<>();
+    private final boolean checksCertificates;
+    private int unlisted;
+
+    /** Collects all errors, for an operator who checks a configuration before it is used. */
+    ConfigErrors() {
+        this(true);
+    }
+
+    private ConfigErrors(boolean checksCertificates) {
+        this.checksCertificates = checksCertificates;
+    }
+
+    /**
+     * Collects the errors that keep a node from using a configuration. An unusable certificate of
+     * one site is not such an error: {@link CertificateLoader} reports it, and the other sites keep
+     * working.
+     */
+    static ConfigErrors forUse() {
+        return new ConfigErrors(false);
+    }
+
+    boolean checksCertificates() {
+        return checksCertificates;
+    }
+
+    void add(String source, String message) {
+        if (found.size() < MAX_ERRORS) {
+            found.add(source + ": " + message);
+        } else {
+            unlisted++;
+        }
+    }
+
+    /** Adds an error in a file, with its position if that is known. */
+    void add(String file, @Nullable Mark mark, String message) {
+        String position =
+                mark == null ? "" : ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1);
+        add(file + position, message);
+    }
+
+    void rename(String file, String shown) {
+        found.replaceAll(error -> error.replace(file, shown));
+    }
+
+    int count() {
+        return found.size() + unlisted;
+    }
+
+    void throwIfAny() throws ConfigException {
+        if (found.isEmpty()) {
+            return;
+        }
+        List<String> errors = new ArrayList<>(found);
+        if (unlisted > 0) {
+            errors.add(unlisted + " more errors");
+        }
+        throw new ConfigException(errors);
+    }
+
+    /** Quotes a value for a message, cut and without secrets or control characters. */
+    static String quoted(String value) {
+        String harmless = UrlText.of(value).replaceAll("//[^/@]*@", "//***@");
+        boolean isLong = harmless.length() > MAX_SHOWN_CHARS;
+        String shown = isLong ? harmless.substring(0, MAX_SHOWN_CHARS) + "…" : harmless;
+        return '"' + shown.replaceAll("\\p{Cc}", "\ufffd") + '"';
+    }
+}

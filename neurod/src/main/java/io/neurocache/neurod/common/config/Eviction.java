@@ -1,0 +1,21 @@
+package io.neurocache.neurod.common.config;
+
+import io.neurocache.edge.model.config.Units;
+import io.neurocache.predict.eviction.PolicyKind;
+
+/** The eviction policies that {@code --eviction} accepts. */
+public enum Eviction {
+    LRU,
+    S3FIFO,
+    GDSF,
+    /** The learned policy, corrected by the PPO agent. */
+    PPO;
+
+    public PolicyKind kind() {
+        return this == PPO ? PolicyKind.LEARNED : PolicyKind.valueOf(name());
+    }
+
+    public String label() {
+        return Units.label(this);
+    }
+}

@@ -1,0 +1,185 @@
+package io.neurocache.neurod.common.config;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.ArgGroupSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The command line of {@code neurod}, and the environment that completes it. Values stay text, so
+ * that {@link SettingsReader} can report all errors at once. Not modified after {@link #parse}.
+ */
+@Command(
+        name = "neurod",
+        usageHelpWidth = 100,
+        sortOptions = false,
+        customSynopsis = {
+            "neurod [[HOST=]ORIGIN...] [OPTION...]",
+            "neurod replay FILE... [OPTION...]",
+            "neurod train ACCESS_LOG... [OPTION...]"
+        },
+        description = {
+            "Runs a NeuroCache node, an HTTP cache for your own servers.",
+            "",
+            "Examples:",
+            "  neurod localhost:3000                 cache that server, on 127.0.0.1:8088",
+            "  neurod shop.example=localhost:3000 --acme you@example.com",
+            "                                        serve it with HTTPS",
+            "  neurod --origins origins.yaml         serve the sites of a file",
+            "  neurod replay access.log              which cache is best for your traffic",
+            "",
+            "Every option has an environment variable: --slab-size is NEURO_SLAB_SIZE. Options"
+                    + " override",
+            "variables, variables override files. Sizes look like 512MiB or 1g, durations like"
+                    + " 30s.",
+        },
+        footer = {
+            "",
+            "Signals: HUP reloads all files. TERM and INT stop gracefully, a second one at once.",
+            "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration.",
+        })
+public final class Options {
+    static final String STATE_IN_HOME = ".local/state/neurocache";
+
+    private static final String CHECK = "--check-config";
+
+    @Parameters(hidden = true)
+    List<String> sites = List.of();
+
+    private final Map<String, String> environment;
+    private final Map<Flag, List<Value>> values = new EnumMap<>(Flag.class);
+    private final CommandLine line;
+
+    /** A value, and the flag or variable that has set it. */
+    record Value(String source, String text) {}
+
+    private Options(Map<String, String> environment) {
+        this.environment = Map.copyOf(environment);
+        CommandSpec command = CommandSpec.forAnnotatedObject(this);
+        List<ArgGroupSpec.Builder> groups = new ArrayList<>();
+        for (Flag flag : Flag.values()) {
+            if (Flag.HEADINGS.containsKey(flag)) {
+                groups.add(group(Flag.HEADINGS.get(flag)));
+            }
+            var option = option(flag.help, flag.toString()).paramLabel(flag.label);
+            if (flag == Flag.LIMIT) {
+                option.type(String[].class).splitRegex(",").hideParamSyntax(true);
+            }
+            groups.getLast().addArg(option.arity("1").build());
+        }
+        var other = group("Other");
+        other.addArg(option("Check the configuration and exit with 0 or 2.", CHECK).build());
+        other.addArg(option("Print the version.", "--version").versionHelp(true).build());
+        other.addArg(option("Print this help.", "-h", "--help").usageHelp(true).build());
+        groups.add(other);
+        groups.forEach(group -> command.addArgGroup(group.build()));
+        line = new CommandLine(command).setExpandAtFiles(false).setOverwrittenOptionsAllowed(true);
+    }
+
+    private static ArgGroupSpec.Builder group(String heading) {
+        return ArgGroupSpec.builder().validate(false).heading("%n" + heading + ":%n");
+    }
+
+    private static OptionSpec.Builder option(String help, String... names) {
+        return OptionSpec.builder(names).description(help);
+    }
+
+    /**
+     * Parses a command line. Flags win over variables, and an empty variable counts as not set.
+     *
+     * @throws ParameterException if an option is unknown, lacks its value or is repeated
+     */
+    public static Options parse(List<String> args, Map<String, String> environment) {
+        Options options = new Options(environment);
+        options.line.parseArgs(args.toArray(String[]::new));
+        for (Flag flag : Flag.values()) {
+            options.values.put(flag, options.read(flag));
+        }
+        return options;
+    }
+
+    private List<Value> read(Flag flag) {
+        OptionSpec option = line.getCommandSpec().findOption(flag.toString());
+        List<String> given = option.stringValues();
+        if (given.size() > 1 && !option.isMultiValue()) {
+            throw new ParameterException(
+                    line, flag + " was given " + given.size() + " times, expected once");
+        }
+        String variable = "NEURO_" + flag.name();
+        String inherited = environment(variable);
+        List<Value> all = new ArrayList<>();
+        if (!inherited.isEmpty()) {
+            for (String text : inherited.split(",", option.isMultiValue() ? -1 : 1)) {
+                all.add(new Value(variable, text));
+            }
+        }
+        given.forEach(text -> all.add(new Value(flag.toString(), text)));
+        return all;
+    }
+
+    /** Returns the values of a flag. The last one wins. */
+    List<Value> all(Flag flag) {
+        return Objects.requireNonNull(values.get(flag));
+    }
+
+    boolean has(Flag flag) {
+        return !all(flag).isEmpty();
+    }
+
+    /** Returns the value of a flag; empty if it has none. */
+    String text(Flag flag) {
+        return has(flag) ? all(flag).getLast().text() : "";
+    }
+
+    /** Returns the flag, or the variable if only that is set. */
+    String source(Flag flag) {
+        return has(flag) ? all(flag).getLast().source() : flag.toString();
+    }
+
+    /** Returns an environment variable, or "" if it is not set. */
+    String environment(String variable) {
+        return environment.getOrDefault(variable, "");
+    }
+
+    /**
+     * Returns the directory for the state of this user's nodes, by the XDG Base Directory
+     * Specification; empty if neither XDG_STATE_HOME nor HOME is an absolute path.
+     */
+    public Optional<Path> stateDirectory() {
+        String state = environment("XDG_STATE_HOME");
+        String home = environment("HOME");
+        if (state.startsWith("/")) {
+            return Optional.of(Path.of(state, "neurocache").normalize());
+        }
+        return home.startsWith("/")
+                ? Optional.of(Path.of(home, STATE_IN_HOME).normalize())
+                : Optional.empty();
+    }
+
+    /** Returns whether the arguments name sites, as when a person starts the node. */
+    public boolean hasSites() {
+        return !sites.isEmpty();
+    }
+
+    public boolean hasZone() {
+        return has(Flag.ZONE);
+    }
+
+    public boolean isCheck() {
+        return line.getParseResult().matchedOptionValue(CHECK, false);
+    }
+
+    public CommandLine line() {
+        return line;
+    }
+}

@@ -1,0 +1,176 @@
+package io.neurocache.neurod.common.config;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.ForwardAuth;
+import io.neurocache.edge.model.config.Listener;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.Site;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.nodes.Node;
+
+/** Parses origins.yaml. */
+public final class OriginsFile {
+    private static final List<String> FILE_KEYS =
+            List.of("sites", "listen", "origins", "trusted-proxies", "acme", "notify");
+
+    /** The name of the file that all nodes of a cluster use, which is in no directory. */
+    static final Path SHARED = Path.of("origins.yaml of all nodes");
+
+    private static final String EXPECTED = "\"sites:\"";
+
+    private static final String SHARED_SOCKETS = "/etc/neurocache/sockets/";
+
+    private OriginsFile() {}
+
+    /** Reads and validates the file. {@link CertificateLoader} reads the certificates of sites. */
+    public static Origins read(Path file) throws ConfigException {
+        ConfigErrors errors = ConfigErrors.forUse();
+        Origins origins = read(file, errors);
+        errors.throwIfAny();
+        return origins;
+    }
+
+    /** Returns the valid parts of the file and adds the errors of the others. */
+    static Origins read(Path file, ConfigErrors errors) {
+        return origins(file, new YamlFile(file, EXPECTED, errors).read(), null, errors);
+    }
+
+    /** Does the same for this node's copy of the configuration of the cluster. */
+    static Origins readShared(Path copy, SharedFiles files, ConfigErrors errors) {
+        return origins(copy, new YamlFile(copy, EXPECTED, errors).read(), files, errors);
+    }
+
+    static Origins parseShared(String text, SharedFiles files, ConfigErrors errors) {
+        return origins(SHARED, new YamlFile(SHARED, EXPECTED, errors).parse(text), files, errors);
+    }
+
+    static Origins parse(Path file, String text, ConfigErrors errors) {
+        return origins(file, new YamlFile(file, EXPECTED, errors).parse(text), null, errors);
+    }
+
+    private static Origins origins(
+            Path file,
+            @Nullable Node root,
+            @Nullable SharedFiles sharedFiles,
+            ConfigErrors errors) {
+        YamlMapping mapping =
+                YamlMapping.of(file, errors, root, "the file", FILE_KEYS, sharedFiles);
+        if (mapping == null) {
+            return Origins.NONE;
+        }
+        if (!mapping.has("sites") && !mapping.has("origins")) {
+            mapping.addAtStart("missing key \"sites\"");
+        }
+        SitesReader sites = new SitesReader();
+        sites.read(mapping);
+        HostMap<Site> byHost = new HostMap<>(sites.sites);
+        List<Listener> listeners = ListenersReader.read(mapping);
+        Acme acme = AcmeReader.read(mapping, sites, listeners);
+        int before = errors.count();
+        List<String> keys = RuleReader.routeKeys("pattern", "exact", "preset");
+        List<Rule> routes =
+                RuleReader.list(mapping, "origins", keys, each -> route(each, sites.reader));
+        if (errors.count() == before) {
+            RuleReader.checkEffects(routes, mapping);
+        }
+        if (byHost.hosts().contains(HostMap.ANY)) {
+            routes.stream()
+                    .filter(rule -> !rule.conditions().host().isEmpty())
+                    .findFirst()
+                    .ifPresent(rule ->
+                            mapping.addAtRule(
+                                    rule,
+                                    "a route with a host is never used beside the site \"*\"; make"
+                                            + " it a site"));
+        }
+        if (mapping.isShared()) {
+            byHost.values().forEach(site -> checkSockets(site.rules(), mapping));
+            checkSockets(routes, mapping);
+        }
+        List<AddressRange> trustedProxies =
+                mapping.list("trusted-proxies", Routes.MAX_TRUSTED_PROXIES, AddressRange::parse);
+        try {
+            return new Origins(
+                    new Routes(byHost, routes, trustedProxies),
+                    listeners,
+                    new HostMap<>(sites.certificates),
+                    new HostMap<>(sites.clientAuthorities),
+                    acme,
+                    mapping.string("notify", OriginsFile::webhook),
+                    file.toString());
+        } catch (IllegalArgumentException e) {
+            mapping.addAtStart(String.valueOf(e.getMessage()));
+            return Origins.NONE;
+        }
+    }
+
+    private static URI webhook(String text) {
+        try {
+            URI url = new URI(text);
+            if (text.matches("https?://.*") && url.getHost() != null && url.getUserInfo() == null) {
+                return url;
+            }
+        } catch (URISyntaxException _) {
+            // Its message has the URL, which may be a secret.
+        }
+        throw new IllegalArgumentException(
+                "must be a URL without a user, such as https://chat.example/hooks/abc");
+    }
+
+    /** Keeps the holder of a token from sockets that run commands, such as that of Docker. */
+    private static void checkSockets(List<Rule> rules, YamlMapping file) {
+        for (Rule rule : rules) {
+            Stream<List<OriginAddress>> origins = Stream.ofNullable(rule.find(RouteKey.ORIGIN));
+            Stream<ForwardAuth> service = Stream.ofNullable(rule.find(RouteKey.FORWARD_AUTH));
+            if (Stream.concat(origins.flatMap(List::stream), service.map(ForwardAuth::address))
+                    .anyMatch(each -> each.isSocket() && !isSharedSocket(each.socket()))) {
+                file.addAtRule(
+                        rule,
+                        "in the configuration of the cluster, a socket must be in "
+                                + SHARED_SOCKETS
+                                + "; put a link to it there");
+            }
+        }
+    }
+
+    /** The kernel follows a link before it applies {@code ..}, so the path must have none. */
+    private static boolean isSharedSocket(String path) {
+        return path.startsWith(SHARED_SOCKETS) && !path.contains("/../");
+    }
+
+    /** Returns the rules of a route and of its preset; none if there are errors. */
+    private static List<Rule> route(YamlMapping mapping, RuleReader rules) {
+        mapping.require("pattern");
+        List<Rule> own =
+                rules.route(mapping, "pattern", new Rule.Source(mapping.line(), "", false));
+        Preset preset = mapping.string("preset", Preset::parse);
+        if (preset != null && !own.getFirst().pattern().equals(RuleReader.EVERYTHING)) {
+            mapping.addAtValue("preset", "preset has rules for all paths; use pattern \"**\"");
+        }
+        if (!mapping.isValid()) {
+            return List.of();
+        }
+        return preset == null
+                ? own
+                : preset.around(own.getFirst(), mapping.line("preset"), mapping.errors);
+    }
+
+    static String host(String text) {
+        Check.argument(!text.matches("[^:\\[\\]]+:\\d*"), "must be a host name without a port");
+        // Host names follow the same rules as in an address.
+        String bare = text.replaceFirst("(?s)^\\[(.*)]\\z", "$1");
+        return new HostPort(bare, 0).host().toLowerCase(Locale.ROOT);
+    }
+}

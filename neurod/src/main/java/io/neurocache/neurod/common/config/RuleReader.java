@@ -1,0 +1,334 @@
+package io.neurocache.neurod.common.config;
+
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.AccessRules.RateLimit;
+import io.neurocache.edge.model.config.Conditions;
+import io.neurocache.edge.model.config.FixedResponse;
+import io.neurocache.edge.model.config.NamedPattern;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.S3Access;
+import io.neurocache.edge.model.config.TlsSettings;
+import io.neurocache.edge.model.config.Units;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the rules of routes, sites and presets, and rejects keys that would have no effect. {@link
+ * RouteKey} defines the keys.
+ */
+final class RuleReader {
+    static final Glob EVERYTHING = Glob.of("**");
+
+    static final List<String> CONDITION_KEYS =
+            List.of("host", "method", "header", "cookie", "query");
+
+    private static final int MAX_PATHS = 64;
+    private static final String ACCESS_KEY = "aws_access_key_id";
+    private static final String SECRET_KEY = "aws_secret_access_key";
+    private static final String TOKEN = "aws_session_token";
+
+    private int rateLimitCount;
+
+    /** Returns the keys that all rules accept, after further ones. */
+    static List<String> keys(String... more) {
+        Stream<String> common =
+                RouteKey.all().stream()
+                        .filter(key -> !key.equals(RouteKey.SHARE_HOSTS))
+                        .map(RouteKey::name);
+        return Stream.concat(Stream.concat(Stream.of(more), common), Stream.of("s3-credentials"))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the same for rules with conditions. */
+    static List<String> routeKeys(String... more) {
+        return keys(Stream.concat(Stream.of(more), CONDITION_KEYS.stream()).toArray(String[]::new));
+    }
+
+    /** Reads the list under a key. Each route is a mapping with some known keys. */
+    static List<Rule> list(
+            YamlMapping parent,
+            String key,
+            List<String> known,
+            Function<YamlMapping, List<Rule>> reader) {
+        List<Rule> rules = new ArrayList<>();
+        parent.forEach(
+                key, "a list of routes", "a route", known, it -> rules.addAll(reader.apply(it)));
+        return rules;
+    }
+
+    /** Reads the routes of a site or preset. */
+    List<Rule> routes(YamlMapping site, Function<YamlMapping, Rule.Source> source) {
+        return list(
+                site,
+                "routes",
+                routeKeys("path", "exact"),
+                each -> siteRoute(each, source.apply(each)));
+    }
+
+    private List<Rule> siteRoute(YamlMapping mapping, Rule.Source source) {
+        if (!mapping.has("path") && CONDITION_KEYS.stream().noneMatch(mapping::has)) {
+            mapping.addAtStart(
+                    "a route needs a condition, such as a path or a cookie; settings for all go to"
+                            + " the site");
+        }
+        return route(mapping, "path", source);
+    }
+
+    /** Reads a route, as one rule for each path. If there are errors, the result is incomplete. */
+    List<Rule> route(YamlMapping mapping, String pathKey, Rule.Source source) {
+        List<Glob> paths = mapping.list(pathKey, MAX_PATHS, RuleReader::pattern);
+        Conditions conditions = conditions(mapping);
+        boolean isExact = mapping.string("exact", Units::parseOnOrOff, false);
+        mapping.requireFor("exact", pathKey);
+        int before = mapping.errors.count();
+        int earlierLimits = rateLimitCount;
+        List<Rule> rules = new ArrayList<>();
+        for (Glob path : paths.isEmpty() ? List.of(EVERYTHING) : paths) {
+            if (mapping.errors.count() == before
+                    && rules.stream().noneMatch(rule -> rule.pattern().covers(path))) {
+                // All paths count against the same rate limit.
+                rateLimitCount = earlierLimits;
+                Rule empty = new Rule(path, conditions, source);
+                rules.add(read(mapping, isExact ? empty.exact() : empty));
+            }
+        }
+        return rules;
+    }
+
+    private static Conditions conditions(YamlMapping mapping) {
+        String host = mapping.string("host", OriginsFile::host);
+        Conditions conditions =
+                (host == null ? Conditions.NONE : Conditions.ofHost(host))
+                        .and(Conditions.ofMethods(mapping.strings("method", Conditions::method)));
+        for (NamedPattern.Place place : NamedPattern.Place.values()) {
+            Function<String, Conditions> parser = text -> Conditions.of(place, text);
+            conditions =
+                    conditions.and(mapping.string(Units.label(place), parser, Conditions.NONE));
+        }
+        return conditions;
+    }
+
+    /** Returns a rule with the keys of a mapping. If there are errors, it is incomplete. */
+    Rule read(YamlMapping mapping, Rule empty) {
+        int before = mapping.errors.count();
+        Rule rule = empty.withKeysOf(mapping);
+        List<OriginAddress> origins = rule.get(RouteKey.ORIGIN, List.of());
+        List<Integer> weights = rule.find(RouteKey.WEIGHTS);
+        if (weights != null
+                && !origins.isEmpty()
+                && mapping.errors.count() == before
+                && weights.size() != origins.size()) {
+            mapping.addAtValue(
+                    "weights",
+                    "weights must contain one number for each of the %s origins"
+                            .formatted(origins.size()));
+        }
+        for (RouteKey<?> key : RouteKey.all()) {
+            if (key.scope() == RouteKey.Scope.BESIDE_ORIGIN
+                    && mapping.has(key.name())
+                    && !mapping.has("origin")) {
+                mapping.addAtKey(key.name(), key.name() + " requires origin beside it");
+            }
+        }
+        if (rule.has(RouteKey.TTL) && rule.has(RouteKey.DEFAULT_TTL)) {
+            mapping.addAtKey("default-ttl", "default-ttl has no effect beside ttl; remove one");
+        }
+        if (mapping.has("ttl") && !rule.get(RouteKey.CACHE, true)) {
+            mapping.addAtKey("ttl", "ttl has no effect beside cache: off; remove one");
+        }
+        List<RouteKey<?>> destinations =
+                RouteKey.all().stream().filter(RouteKey::isDestination).filter(rule::has).toList();
+        if (destinations.size() > 1) {
+            String first = destinations.getFirst().name();
+            mapping.addAtKey(
+                    first,
+                    "%s has no effect beside %s; give it to the routes that are served"
+                            .formatted(first, destinations.getLast().name()));
+        }
+        RateLimit limit = rule.find(RouteKey.RATE_LIMIT);
+        if (limit != null) {
+            var own = new RateLimit(limit.requests(), limit.period(), ++rateLimitCount);
+            rule = rule.with(RouteKey.RATE_LIMIT, own);
+        }
+        TlsSettings tls = mapping.originTls(origins);
+        rule = tls == null ? rule : rule.with(RouteKey.ORIGIN_TLS, tls);
+        S3Access s3 = s3(mapping, origins);
+        return s3 == null ? rule : rule.with(RouteKey.S3, s3);
+    }
+
+    /** Adds an error for each route that other rules of its list keep from having an effect. */
+    static void checkEffects(List<Rule> rules, YamlMapping parent) {
+        for (int index = 0; index < rules.size(); index++) {
+            Rule rule = rules.get(index);
+            String error = missingKey(rule, rules);
+            if (error == null && rule.source().preset().isEmpty() && !rule.source().isSite()) {
+                error = error(rule, rules.subList(0, index), rules);
+            }
+            if (error != null) {
+                parent.addAtRule(rule, error);
+            }
+        }
+    }
+
+    private static @Nullable String missingKey(Rule rule, List<Rule> all) {
+        if (rule.get(RouteKey.INTERCEPT_ERRORS, false)
+                && all.stream().noneMatch(other -> other.has(RouteKey.ERROR_PAGE))) {
+            return "intercept-errors has no effect without an error-page";
+        }
+        FixedResponse fixed = rule.find(RouteKey.RESPOND);
+        return fixed != null
+                        && fixed.lacksLocation(all.stream().filter(other -> other.covers(rule)))
+                ? "respond " + fixed.status() + " needs a Location in headers; or use redirect"
+                : null;
+    }
+
+    private static @Nullable String error(Rule rule, List<Rule> earlier, List<Rule> all) {
+        String route = "the route for " + ConfigErrors.quoted(rule.pattern().pattern());
+        for (Rule first : earlier) {
+            for (RouteKey<?> key : first.covers(rule) ? rule.keys() : List.<RouteKey<?>>of()) {
+                if (first.hides(rule, key) && !reachesFurther(rule, first, key)) {
+                    return ("%s of %s is never used, because the one in line %d matches the same"
+                                    + " requests and comes first; swap them")
+                            .formatted(key.name(), route, first.source().line());
+                }
+            }
+        }
+        List<Rule> covering = all.stream().filter(other -> other.covers(rule)).toList();
+        if (covering.stream()
+                .noneMatch(other -> other.keys().stream().anyMatch(RouteKey::isDestination))) {
+            return route + " needs an origin, because no route for all its requests has one";
+        }
+        long own = rule.get(RouteKey.MAX_UPLOAD, 0L);
+        Rule smaller =
+                covering.stream()
+                        .filter(other -> other.get(RouteKey.MAX_UPLOAD, own) < own)
+                        .findFirst()
+                        .orElse(null);
+        if (smaller != null
+                && covering.stream().noneMatch(other -> other.lifts(RouteKey.MAX_UPLOAD))) {
+            return ("max-upload of %s is never reached, because line %s has a smaller one;"
+                            + " add lift: max-upload")
+                    .formatted(route, smaller.source().line());
+        }
+        Rule decider =
+                covering.stream()
+                        .filter(other -> other.has(RouteKey.CACHE) || other.lifts(RouteKey.CACHE))
+                        .findFirst()
+                        .orElse(rule);
+        boolean hasLifetime =
+                Stream.of(RouteKey.TTL, RouteKey.TTL_BY_STATUS, RouteKey.DEFAULT_TTL)
+                        .anyMatch(rule::has);
+        return hasLifetime && !decider.equals(rule) && !decider.get(RouteKey.CACHE, true)
+                ? ("the lifetime of %s is never used, because line %s turns the cache off;"
+                                + " add cache: on")
+                        .formatted(route, decider.source().line())
+                : null;
+    }
+
+    /**
+     * Returns whether a restriction still applies below its path, although an earlier rule decides
+     * the same key for the path itself.
+     */
+    private static boolean reachesFurther(Rule rule, Rule first, RouteKey<?> key) {
+        return rule.isRestriction(key)
+                && !rule.isExact()
+                && (first.isExact() || !first.isRestriction(key))
+                && !first.pattern().pattern().endsWith("**");
+    }
+
+    /** Parses the pattern of a path. Rejects regular expressions, which would match nothing. */
+    private static Glob pattern(String text) {
+        if (text.matches("[~^].*|.*[^\\\\]\\$|.*\\|.*")) {
+            throw new IllegalArgumentException(
+                    "is a regular expression; patterns are like " + fromExpression(text));
+        }
+        return Glob.of(text);
+    }
+
+    /** Returns the pattern for a common regular expression, or else examples. */
+    private static String fromExpression(String text) {
+        boolean isAnchored = text.startsWith("^");
+        boolean isClosed = text.endsWith("$");
+        String inner =
+                text.replaceFirst("^(~\\*? *)?\\^?", "")
+                        .replaceFirst("\\$$", "")
+                        .replaceAll("\\((\\?:)?([\\w|-]+)\\)", "{$2}")
+                        .replace('|', ',')
+                        .replaceAll("\\.[*+]", "**")
+                        .replaceAll("\\\\([./-])", "$1");
+        String pattern =
+                (isAnchored || inner.startsWith("/") ? "" : inner.startsWith(".") ? "*" : "**")
+                        + inner
+                        + (isClosed || inner.endsWith("**") ? "" : "**");
+        return pattern.matches("[\\w/.*{},-]+") ? pattern : "/img/** and *.{css,js}";
+    }
+
+    private static @Nullable S3Access s3(YamlMapping mapping, List<OriginAddress> origins) {
+        String region = mapping.string("s3-region", text -> text);
+        Path file = mapping.string("s3-credentials", mapping::path);
+        mapping.requireFor("s3-credentials", "s3-region");
+        if (region == null) {
+            return null;
+        }
+        if (origins.stream().anyMatch(origin -> origin.path().isEmpty())) {
+            mapping.addAtKey(
+                    "s3-region",
+                    "with s3-region, the origin must name the bucket: https://HOST/BUCKET");
+        }
+        if (mapping.has("s3-credentials") && file == null) {
+            return null;
+        }
+        try {
+            Map<String, String> values = file == null ? System.getenv() : credentials(file);
+            UnaryOperator<String> value =
+                    name ->
+                            values.getOrDefault(
+                                    file == null ? name.toUpperCase(Locale.ROOT) : name, "");
+            String accessKey = value.apply(ACCESS_KEY);
+            String secretKey = value.apply(SECRET_KEY);
+            if (accessKey.isEmpty() || secretKey.isEmpty()) {
+                mapping.addAtKey(
+                        file == null ? "s3-region" : "s3-credentials",
+                        file == null
+                                ? "s3-region requires AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+                                        + " in the environment, or s3-credentials"
+                                : file + " must contain " + ACCESS_KEY + " and " + SECRET_KEY);
+                return null;
+            }
+            return new S3Access(region, accessKey, secretKey, value.apply(TOKEN));
+        } catch (IOException e) {
+            mapping.addAtValue("s3-credentials", "cannot read " + file);
+        } catch (IllegalArgumentException e) {
+            mapping.addAtKey("s3-region", String.valueOf(e.getMessage()));
+        }
+        return null;
+    }
+
+    /** Reads the first profile of a file in the format of {@code ~/.aws/credentials}. */
+    private static Map<String, String> credentials(Path file) throws IOException {
+        Map<String, String> values = new HashMap<>();
+        for (String line : Files.readAllLines(file)) {
+            int equals = line.indexOf('=');
+            if (line.startsWith("[") && !values.isEmpty()) {
+                break;
+            }
+            if (equals > 0 && !line.startsWith("#")) {
+                values.put(line.substring(0, equals).strip(), line.substring(equals + 1).strip());
+            }
+        }
+        return values;
+    }
+}

@@ -1,0 +1,127 @@
+package io.neurocache.neurod.common.config;
+
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Rule;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Finds rules that are valid, but probably do not cover the requests that their author had in mind.
+ * Most of them were copied from nginx or Caddy, where the same path means something else.
+ */
+final class RuleWarnings {
+    /** Keys that are commonly meant for a single page, such as {@code /health}. */
+    private static final List<RouteKey<?>> FOR_ONE_PAGE =
+            List.of(RouteKey.REDIRECT, RouteKey.RESPOND, RouteKey.REWRITE, RouteKey.LIFT);
+
+    /** Keys that keep some clients out. */
+    private static final List<RouteKey<?>> ACCESS =
+            List.of(
+                    RouteKey.ALLOW,
+                    RouteKey.DENY,
+                    RouteKey.BASIC_AUTH,
+                    RouteKey.FORWARD_AUTH,
+                    RouteKey.SIGNED_URLS,
+                    RouteKey.RESPOND);
+
+    /** A path whose last segment has no file extension, such as /api/, /.well-known or /v1.0. */
+    private static final String DIRECTORY = "(.*/)?([\\w-]*\\*?|\\.[\\w-]+|[\\w-]+(\\.\\d+)+)";
+
+    private RuleWarnings() {}
+
+    /** Returns a sentence for each doubt about a rule. */
+    static List<String> of(Rule rule) {
+        List<String> warnings = new ArrayList<>();
+        String path = rule.pattern().pattern();
+        String quoted = ConfigErrors.quoted(path);
+        if (path.contains("://")) {
+            warnings.add(quoted + " is a URL, but a path has no scheme or host");
+        } else if (path.matches(".*\\?.*=.*")) {
+            warnings.add(quoted + " never matches the query of a request; use the key query");
+        } else if (path.startsWith("=")) {
+            warnings.add(
+                    "%s never matches; write %s with exact: on"
+                            .formatted(quoted, ConfigErrors.quoted(path.substring(1).strip())));
+        } else if (path.matches(".*/:\\w+(/.*)?")) {
+            warnings.add(
+                    "in %s, the colon is matched literally; write %s to match any segment there"
+                            .formatted(
+                                    quoted, ConfigErrors.quoted(path.replaceAll("/:\\w+", "/*"))));
+        } else if (!rule.isExact()) {
+            checkExtent(rule, warnings);
+        }
+        String access = names(ACCESS.stream().filter(rule::isRestriction).toList());
+        if (!access.isEmpty()
+                && rule.conditions().allowMethod("GET")
+                && !rule.conditions().allowMethod("POST")) {
+            warnings.add(
+                    "the restriction (%s) covers GET, but not POST; remove method to cover all methods"
+                            .formatted(access));
+        }
+        if (rule.get(RouteKey.HEADERS, Map.of()).entrySet().stream()
+                .anyMatch(each ->
+                        each.getKey().name().equalsIgnoreCase("Vary")
+                                && each.getValue().isEmpty())) {
+            warnings.add("headers cannot remove Vary, because other caches depend on it");
+        }
+        return warnings;
+    }
+
+    private static void checkExtent(Rule rule, List<String> warnings) {
+        String path = rule.pattern().pattern();
+        String quoted = ConfigErrors.quoted(path);
+        if (path.equals("/")) {
+            String restrictions = names(rule.keys().stream().filter(rule::isRestriction).toList());
+            if (!restrictions.isEmpty()) {
+                warnings.add(
+                        "the restriction (%s) covers the whole site; add exact: on if you mean only the home page"
+                                .formatted(restrictions));
+            }
+        } else if (path.matches("(/[\\w.-]+)*/\\*\\.[^/]*")) {
+            String wider =
+                    path.startsWith("/*") ? path.substring(1) : path.replace("/*.", "/**/*.");
+            warnings.add(
+                    "%s matches no files in subdirectories; write %s to include them, or add exact: on"
+                            .formatted(quoted, ConfigErrors.quoted(wider)));
+        } else if (path.matches("/.*[\\w-]/?\\.\\*")) {
+            warnings.add(
+                    "in %s, the dot only matches a dot; write %s to match anything there, or add exact: on"
+                            .formatted(
+                                    quoted,
+                                    ConfigErrors.quoted(
+                                            path.substring(0, path.length() - 2) + "**")));
+        } else if (path.matches(".*([_-]|/\\.|/\\.ht)")) {
+            warnings.add(
+                    "%s matches only this exact name; write %s to match the names that start with it, or add exact: on"
+                            .formatted(quoted, ConfigErrors.quoted(path + "**")));
+        } else if (path.matches(DIRECTORY) && !path.endsWith("**")) {
+            boolean isDirectory = path.endsWith("/") || path.endsWith("*");
+            String narrow =
+                    names(
+                            rule.keys().stream()
+                                    .filter(key -> !coversBelow(rule, key))
+                                    .filter(key -> isDirectory || !FOR_ONE_PAGE.contains(key))
+                                    .toList());
+            if (!narrow.isEmpty()) {
+                String wider = path + (path.endsWith("*") ? "*" : isDirectory ? "**" : "{,/**}");
+                warnings.add(
+                        "%s does not include deeper paths for %s; write %s to include them, or add exact: on"
+                                .formatted(quoted, narrow, ConfigErrors.quoted(wider)));
+            }
+        }
+    }
+
+    /** Below its path, {@code request-headers} removes the client's values but sets none. */
+    private static boolean coversBelow(Rule rule, RouteKey<?> key) {
+        return key.equals(RouteKey.REQUEST_HEADERS)
+                ? rule.get(RouteKey.REQUEST_HEADERS, Map.of()).values().stream()
+                        .allMatch(List::isEmpty)
+                : rule.isRestriction(key);
+    }
+
+    private static String names(List<RouteKey<?>> keys) {
+        return keys.stream().map(RouteKey::name).collect(Collectors.joining(", "));
+    }
+}

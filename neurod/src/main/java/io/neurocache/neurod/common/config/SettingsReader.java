@@ -1,0 +1,418 @@
+package io.neurocache.neurod.common.config;
+
+import static java.util.stream.Collectors.joining;
+
+import io.neurocache.base.Check;
+import io.neurocache.base.Suggestion;
+import io.neurocache.cluster.client.ClientConfig;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.config.Limit;
+import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.Units;
+import io.neurocache.edge.model.config.Zones;
+import io.neurocache.edge.model.tls.CertificateSource;
+import io.neurocache.predict.eviction.Objective;
+import io.neurocache.raft.auth.SecurityFiles;
+import io.neurocache.raft.auth.TlsFiles;
+import io.neurocache.slab.SlabConfig;
+import io.neurocache.slab.SlabConfig.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Merges flags, environment, files and defaults. Collects all errors before it throws. */
+final class SettingsReader {
+    private static final int DEFAULT_ID = 1;
+    private static final long DEFAULT_SLAB_BYTES = 1L << 30;
+    private static final Function<String, Long> SLAB_BYTES =
+            Limit.Unit.BYTES.range(SlabConfig.MIN_SIZE_BYTES, SlabConfig.MAX_SIZE_BYTES);
+    private static final Pattern DISK = Pattern.compile("(.+):(\\d\\w*)(:sparse)?");
+
+    /** An object may take at most the slab size divided by this. */
+    private static final int LARGEST_OBJECT_DIVISOR = 4;
+
+    private static final OwnPort DEFAULT_RAFT_PORT = OwnPort.of(7000);
+    private static final int DEFAULT_EDGE_PORT = 8080;
+
+    /** HAProxy's default checks need up to 6 s to notice a stop. */
+    private static final Duration REMOTE_DRAIN_DELAY = Duration.ofSeconds(7);
+
+    private final Instant readAt = Instant.now();
+    private final Options options;
+    private final ConfigErrors errors;
+
+    SettingsReader(Options options) {
+        this.options = options;
+        this.errors = options.isCheck() ? new ConfigErrors() : ConfigErrors.forUse();
+    }
+
+    Settings read() throws ConfigException {
+        Path nodesFile = value(Flag.CONFIG, Values::path);
+        Nodes nodes = nodesFile == null ? Nodes.NONE : NodesFile.read(nodesFile, errors);
+        int id = id(nodes, nodesFile);
+        Path dataDirectory = dataDirectory(id);
+        Path clusterOrigins = dataDirectory.resolve(Settings.CLUSTER_ORIGINS);
+        Path originsFile = value(Flag.ORIGINS, Values::path);
+        CommandLineSites sites = new CommandLineSites(options.sites, errors);
+        String arguments = originsText(sites);
+        boolean isShared = Files.exists(clusterOrigins);
+        Path activeOrigins = isShared ? clusterOrigins : originsFile;
+        // Only a running node can receive a corrected version of the cluster's file.
+        ConfigErrors originsErrors =
+                isShared && !options.isCheck() ? ConfigErrors.forUse() : errors;
+        int before = originsErrors.count();
+        Origins parsed = Origins.NONE;
+        SharedFiles sharedFiles = value(Flag.FILE_DIRS, SharedFiles::parse, SharedFiles.DEFAULT);
+        if (isShared) {
+            parsed = OriginsFile.readShared(clusterOrigins, sharedFiles, originsErrors);
+        } else if (originsFile != null) {
+            parsed = OriginsFile.read(originsFile, originsErrors);
+        } else if (!arguments.isEmpty()) {
+            parsed = OriginsFile.parse(CommandLineSites.FILE, arguments, originsErrors);
+        }
+        boolean hasOrigins = originsErrors.count() == before;
+        Origins origins = hasOrigins || !isShared ? parsed : Origins.NONE;
+        List<Disk> disks = disks(dataDirectory);
+        Eviction eviction = choice(Flag.EVICTION, Eviction.PPO);
+        SecurityFiles raftSecurity = raftSecurity();
+        Nodes.Member listed = nodes.find(id);
+        HostPort edge = listed == null ? null : listed.edge();
+        OwnPort edgePort =
+                value(
+                        Flag.EDGE_LISTEN,
+                        OwnPort::parse,
+                        edge == null
+                                ? OwnPort.of(sites.loopback(DEFAULT_EDGE_PORT).port())
+                                : OwnPort.fixed(edge));
+        OwnPort raftPort = raftPort(nodes, id, nodesFile, raftSecurity);
+        Identity identity = identity(dataDirectory, id);
+        // If the Raft port is fixed to loopback, other hosts cannot join, so no port opens.
+        boolean mayOpen = nodesFile == null && !raftPort.open().isLoopback();
+        boolean isOpen =
+                mayOpen
+                        && (identity.open()
+                                || !identity.peers().isEmpty()
+                                || options.has(Flag.JOIN));
+        HostPort listen = isOpen ? edgePort.open() : edgePort.closed();
+        HostPort raftListen = isOpen ? raftPort.open() : raftPort.closed();
+        List<HostPort> closedPorts =
+                Stream.of(edgePort, raftPort)
+                        .filter(port -> mayOpen && !isOpen && !port.closed().equals(port.open()))
+                        .map(OwnPort::closed)
+                        .toList();
+        JoinSettings join = join(raftListen, raftSecurity, identity, closedPorts);
+        String zone = listed == null ? join.identity().zone() : listed.zone();
+        Duration drainDelay = listen.isLoopback() ? Duration.ZERO : REMOTE_DRAIN_DELAY;
+        Settings settings =
+                new Settings(
+                        nodesFile == null ? join.identity().id() : id,
+                        value(Flag.ZONE, Zones::parse, zone),
+                        dataDirectory,
+                        disks,
+                        eviction,
+                        objective(eviction),
+                        value(Flag.PREFETCH_BUDGET, PrefetchBudget::parse, PrefetchBudget.DEFAULT),
+                        raftListen,
+                        raftSecurity,
+                        nodes.list(),
+                        nodes.timing(),
+                        listen,
+                        certificates(dataDirectory),
+                        limits(nodes, disks),
+                        originsFile,
+                        arguments,
+                        origins,
+                        sharedFiles,
+                        value(Flag.DRAIN_DELAY, Units.durations("0s", "10m"), drainDelay),
+                        log(),
+                        accessLog(dataDirectory),
+                        snapshots(dataDirectory),
+                        readAt,
+                        join,
+                        options);
+        String rejection = settings.reject(origins);
+        if (hasOrigins && !rejection.isEmpty()) {
+            String source = options.source(Flag.ORIGINS);
+            errors.add(Objects.toString(activeOrigins, source), rejection);
+        }
+        errors.throwIfAny();
+        return settings;
+    }
+
+    /** Returns the origins.yaml that the arguments abbreviate; empty if they name no site. */
+    private String originsText(CommandLineSites sites) {
+        for (Flag option : List.of(Flag.ACME, Flag.LISTEN, Flag.DEFAULT_TTL)) {
+            if (options.has(option) && !options.hasSites()) {
+                reject(
+                        option,
+                        "requires a site, such as shop.example=localhost:3000; a file has its own"
+                                + " keys");
+            }
+        }
+        if (options.hasSites() && options.has(Flag.ORIGINS)) {
+            reject(Flag.ORIGINS, "cannot be combined with sites as arguments");
+        } else if (options.hasSites() && options.has(Flag.ACME) && !sites.hasHosts()) {
+            reject(Flag.ACME, "requires a host, as in shop.example=localhost:3000");
+        }
+        return sites.text(
+                value(Flag.LISTEN, ListenersReader::address),
+                value(Flag.ACME, CommandLineSites::word),
+                value(Flag.DEFAULT_TTL, CommandLineSites::word));
+    }
+
+    private JoinSettings join(
+            HostPort raftListen,
+            SecurityFiles security,
+            Identity identity,
+            List<HostPort> closedPorts) {
+        Function<String, HostPort> withPort =
+                text ->
+                        text.contains(":")
+                                ? HostPort.parse(text)
+                                : new HostPort(text, raftListen.port());
+        HostPort name = value(Flag.JOIN, withPort);
+        long expect =
+                value(Flag.EXPECT, Limit.Unit.COUNT.range(1, ClientConfig.MAX_ENDPOINTS - 1), 0L);
+        if (name != null && (options.has(Flag.CONFIG) || security.tls() != null)) {
+            reject(Flag.JOIN, "cannot be used with --config or --raft-tls-cert");
+        } else if (name != null && security.secret() == null) {
+            reject(Flag.JOIN, "requires --raft-secret-file, the same on all nodes");
+        } else if (expect > 0 && !options.has(Flag.JOIN)) {
+            reject(Flag.EXPECT, "requires --join");
+        }
+        return new JoinSettings(
+                name,
+                (int) expect,
+                value(Flag.ADVERTISE, JoinSettings::parseHost, ""),
+                identity,
+                closedPorts);
+    }
+
+    private Identity identity(Path dataDirectory, int id) {
+        try {
+            return Identity.read(dataDirectory).orElse(Identity.first(id));
+        } catch (IOException e) {
+            reject(Flag.DATA_DIR, String.valueOf(e.getMessage()));
+            return Identity.first(id);
+        }
+    }
+
+    private Objective objective(Eviction eviction) {
+        if (options.has(Flag.OBJECTIVE) && eviction != Eviction.PPO) {
+            reject(Flag.OBJECTIVE, "only --eviction ppo has an objective");
+        }
+        return choice(Flag.OBJECTIVE, Objective.HITS);
+    }
+
+    private int id(Nodes nodes, @Nullable Path nodesFile) {
+        Integer id = value(Flag.ID, Nodes::parseId);
+        String ids = nodes.list().stream().map(m -> "" + m.id()).collect(joining(", "));
+        if (!options.has(Flag.ID) && nodes.list().size() == 1) {
+            return nodes.list().getFirst().id();
+        }
+        if (!options.has(Flag.ID) && !ids.isEmpty()) {
+            reject(Flag.ID, "required; " + nodesFile + " has nodes " + ids);
+        } else if (id != null && !ids.isEmpty() && nodes.find(id) == null) {
+            reject(Flag.ID, "no node " + id + " in " + nodesFile + ", which has nodes " + ids);
+        }
+        return id == null ? DEFAULT_ID : id;
+    }
+
+    /** Also loads the files, so that errors in them are reported before the start. */
+    private SecurityFiles raftSecurity() {
+        Path secret = value(Flag.RAFT_SECRET_FILE, Values::path);
+        Path certificate = value(Flag.RAFT_TLS_CERT, Values::path);
+        Path key = value(Flag.RAFT_TLS_KEY, Values::path);
+        Path authority = value(Flag.RAFT_TLS_CA, Values::path);
+        TlsFiles tls = null;
+        if (certificate != null && key != null && authority != null) {
+            tls = new TlsFiles(certificate, key, authority);
+        } else if (certificate != null || key != null || authority != null) {
+            errors.add(
+                    "--raft-tls-cert",
+                    "requires --raft-tls-cert, --raft-tls-key and --raft-tls-ca together");
+        }
+        SecurityFiles files = new SecurityFiles(secret, tls);
+        try {
+            files.read();
+        } catch (IOException e) {
+            errors.add("Raft port security", String.valueOf(e.getMessage()));
+        }
+        return files;
+    }
+
+    /**
+     * Returns the Raft listen address. Beyond loopback the nodes of a nodes.yaml must be given a
+     * secret, because each host would generate another one.
+     */
+    private OwnPort raftPort(
+            Nodes nodes, int id, @Nullable Path nodesFile, SecurityFiles security) {
+        OwnPort configured = value(Flag.RAFT_LISTEN, OwnPort::parse);
+        Nodes.Member member = nodes.find(id);
+        OwnPort listen = Objects.requireNonNullElse(configured, DEFAULT_RAFT_PORT);
+        String source = options.source(Flag.RAFT_LISTEN);
+        if (configured == null && member != null) {
+            listen = OwnPort.fixed(member.raft());
+            source = nodesFile + ", node " + id;
+        }
+        if (!listen.closed().isLoopback() && security.secret() == null && nodes.list().size() > 1) {
+            errors.add(
+                    source,
+                    ConfigErrors.quoted(listen.closed().toString())
+                            + " is not a loopback address; set --raft-secret-file to the same"
+                            + " secret on all nodes");
+        }
+        return listen;
+    }
+
+    private Path dataDirectory(int id) {
+        Path configured = value(Flag.DATA_DIR, Values::path);
+        if (configured != null) {
+            return configured.toAbsolutePath().normalize();
+        }
+        Optional<Path> state = options.stateDirectory();
+        if (state.isEmpty()) {
+            reject(Flag.DATA_DIR, "required, because neither XDG_STATE_HOME nor HOME is set");
+            return Path.of("/");
+        }
+        return state.get().resolve(Integer.toString(id));
+    }
+
+    private CertificateSource certificates(Path dataDirectory) {
+        Path certificate = value(Flag.TLS_CERT, Values::path);
+        Path key = value(Flag.TLS_KEY, Values::path);
+        if (certificate != null && key != null) {
+            return new CertificateSource.Files(certificate, key);
+        }
+        if (certificate != null) {
+            reject(Flag.TLS_CERT, "requires --tls-key");
+        } else if (key != null) {
+            reject(Flag.TLS_KEY, "requires --tls-cert");
+        }
+        return new CertificateSource.Development(dataDirectory.resolve(Settings.TLS_DIRECTORY));
+    }
+
+    private Limits limits(Nodes nodes, List<Disk> disks) {
+        long slabBytes = disks.stream().mapToLong(Disk::sizeBytes).min().orElseThrow();
+        long largestObject = Math.min(slabBytes / LARGEST_OBJECT_DIVISOR, Limit.MAX_BODY.max());
+        Map<Limit, Long> values = new EnumMap<>(Limit.class);
+        values.put(Limit.MAX_BODY, largestObject);
+        values.putAll(nodes.limits());
+        for (Options.Value limit : options.all(Flag.LIMIT)) {
+            readLimit(limit.text(), limit.source(), values);
+        }
+        long body = values.getOrDefault(Limit.MAX_BODY, largestObject);
+        if (body > largestObject) {
+            errors.add(
+                    Limit.MAX_BODY.key(),
+                    Units.formatSize(body)
+                            + " exceeds a quarter of the slab size, "
+                            + Units.formatSize(largestObject));
+        }
+        return new Limits(values);
+    }
+
+    private void readLimit(String setting, String source, Map<Limit, Long> values) {
+        int equals = setting.indexOf('=');
+        if (equals < 0) {
+            errors.add(
+                    source,
+                    ConfigErrors.quoted(setting) + ": must be KEY=VALUE, such as idle-timeout=30s");
+            return;
+        }
+        String key = setting.substring(0, equals).strip();
+        String text = setting.substring(equals + 1).strip();
+        Limit limit = Limit.ofKey(key);
+        if (limit == null) {
+            String suggestion = Suggestion.of(key, Limit.KEYS);
+            errors.add(source, "unknown limit " + ConfigErrors.quoted(key) + suggestion);
+            return;
+        }
+        try {
+            values.put(limit, limit.parse(text));
+        } catch (IllegalArgumentException e) {
+            errors.add(source, key + " " + ConfigErrors.quoted(text) + ": " + e.getMessage());
+        }
+    }
+
+    private List<Disk> disks(Path dataDirectory) {
+        if (options.has(Flag.SLAB) && options.has(Flag.SLAB_SIZE)) {
+            reject(Flag.SLAB, "cannot be combined with " + options.source(Flag.SLAB_SIZE));
+        }
+        long bytes = value(Flag.SLAB_SIZE, SLAB_BYTES, DEFAULT_SLAB_BYTES);
+        return value(
+                Flag.SLAB,
+                SettingsReader::disks,
+                List.of(new Disk(Settings.slabFile(dataDirectory), bytes, false)));
+    }
+
+    private static List<Disk> disks(String text) {
+        List<Disk> disks = new ArrayList<>();
+        for (String each : text.split(",", -1)) {
+            Matcher parts = DISK.matcher(each.strip());
+            Check.argument(
+                    parts.matches(), "must be directories with sizes, such as /mnt/a:2t,/mnt/b:2t");
+            Path file = Values.path(parts.group(1)).resolve(Settings.SLAB_FILE).normalize();
+            disks.add(new Disk(file, SLAB_BYTES.apply(parts.group(2)), parts.group(3) != null));
+        }
+        Check.argument(
+                disks.size() <= SlabConfig.MAX_DISKS
+                        && disks.stream().map(Disk::file).distinct().count() == disks.size(),
+                "must be at most " + SlabConfig.MAX_DISKS + " different directories");
+        return disks;
+    }
+
+    private LogSettings log() {
+        LogSettings.Format format = choice(Flag.LOG_FORMAT, LogSettings.Format.PLAIN);
+        LogSettings defaults = LogSettings.parse(options.hasSites() ? "warn" : "info", format);
+        return value(Flag.LOG_LEVEL, text -> LogSettings.parse(text, format), defaults);
+    }
+
+    private Optional<Path> snapshots(Path dataDirectory) {
+        Path path = value(Flag.SNAPSHOT_DIR, Values::path, dataDirectory.resolve("snapshots"));
+        return options.text(Flag.SNAPSHOT_DIR).equals("off") ? Optional.empty() : Optional.of(path);
+    }
+
+    private Optional<AccessLogSettings> accessLog(Path dataDirectory) {
+        var format = choice(Flag.ACCESS_LOG_FORMAT, AccessLogSettings.Format.JSON);
+        String text = options.text(Flag.ACCESS_LOG);
+        Path file = value(Flag.ACCESS_LOG, Values::path, dataDirectory.resolve("access.log"));
+        var log = new AccessLogSettings(text.equals("-") ? null : file, format, text.isEmpty());
+        return text.equals("off") ? Optional.empty() : Optional.of(log);
+    }
+
+    /** Parses an option; returns null if it is not set, or if it is invalid and reported. */
+    private <T> @Nullable T value(Flag flag, Function<String, T> parser) {
+        try {
+            return options.has(flag) ? parser.apply(options.text(flag)) : null;
+        } catch (IllegalArgumentException e) {
+            reject(flag, ConfigErrors.quoted(options.text(flag)) + ": " + e.getMessage());
+            return null;
+        }
+    }
+
+    private <T> T value(Flag option, Function<String, T> parser, T defaultValue) {
+        return Objects.requireNonNullElse(value(option, parser), defaultValue);
+    }
+
+    private <E extends Enum<E>> E choice(Flag option, E defaultValue) {
+        return value(option, Values.oneOf(defaultValue.getDeclaringClass()), defaultValue);
+    }
+
+    private void reject(Flag flag, String message) {
+        errors.add(options.source(flag), message);
+    }
+}

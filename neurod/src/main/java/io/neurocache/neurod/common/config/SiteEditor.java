@@ -1,0 +1,324 @@
+package io.neurocache.neurod.common.config;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.glob.Glob;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.yaml.snakeyaml.DumperOptions.FlowStyle;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.nodes.CollectionNode;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+
+/**
+ * Adds, changes and removes sites in the text of an origins.yaml. It inserts and cuts at the
+ * positions that the parser reports, so comments and layout stay. The caller validates the result.
+ *
+ * <p>Methods throw {@link IllegalArgumentException} with a message for the operator.
+ */
+public record SiteEditor(String text) {
+    private static final String SITES = "sites";
+    private static final String ROUTES = "routes";
+    private static final Pattern SETTING = Pattern.compile("([a-z][a-z0-9-]*)(\\+?)=(.*)");
+
+    /** Returns the text with another site, in the form that the other sites have. */
+    public SiteEditor add(String host, String origin) {
+        SiteEditor added = withSite(host, origin);
+        MappingNode root = added.root();
+        // A redirect to HTTPS would lead nowhere.
+        boolean isPlain =
+                value(root, "trusted-proxies").isEmpty()
+                        && value(root, "listen").orElse(root) instanceof SequenceNode all
+                        && !all.getValue().isEmpty()
+                        && all.getValue().stream().noneMatch(each -> has(each, "https"));
+        return isPlain ? added.set(host, List.of(), "http=serve") : added;
+    }
+
+    private SiteEditor withSite(String host, String origin) {
+        String name = host.matches("\\p{Alpha}[\\w-]*\\.[\\w.-]+") ? host : quoted(host);
+        String entry = name + ": " + quoted(origin);
+        if (text.lines().allMatch(line -> line.isBlank() || line.strip().startsWith("#"))) {
+            return new SiteEditor((text.stripTrailing() + "\nsites:\n  " + entry).strip() + "\n");
+        }
+        MappingNode root = root();
+        Node sites = value(root, SITES).orElse(null);
+        if (sites instanceof CollectionNode<?> none && none.getValue().isEmpty() && !isFlow(root)) {
+            // A block cannot be empty, so these braces are no choice of a style.
+            int from = text.substring(0, index(none.getStartMark())).stripTrailing().length();
+            int to = lineEnd(end(none));
+            return replace(from, to, text.substring(end(none), to) + indent(root, 2) + entry);
+        }
+        if (sites instanceof SequenceNode list) {
+            String site = "{ hosts: " + name + ", origin: " + quoted(origin) + " }";
+            return insert(list, isFlow(list) ? site : "- " + site);
+        }
+        if (sites instanceof MappingNode mapping) {
+            return insert(mapping, entry);
+        }
+        String below = "sites:" + indent(root, 2) + entry;
+        return insert(root, isFlow(root) ? "sites: { " + entry + " }" : below);
+    }
+
+    /** Returns the text with an ACME account, unless it has one for this address. */
+    public SiteEditor withAcme(String email) {
+        Optional<Node> acme = value(root(), "acme").map(node -> value(node, "email").orElse(node));
+        Check.argument(
+                acme.isEmpty() || scalars(acme.get()).equals(List.of(email)),
+                "acme has another address; leave out --acme");
+        return acme.isPresent() ? this : insert(root(), "acme: " + quoted(email));
+    }
+
+    public SiteEditor remove(String host) {
+        NodeTuple site = site(host);
+        if (scalars(site.getKeyNode()).size() > 1) {
+            throw new IllegalArgumentException("no site has " + host + " as its only host");
+        }
+        CollectionNode<?> sites = (CollectionNode<?>) value(root(), SITES).orElseThrow();
+        Node first = sites instanceof SequenceNode ? site.getValueNode() : site.getKeyNode();
+        return cut(sites, first, site.getValueNode());
+    }
+
+    /**
+     * Returns the text with a setting of a site.
+     *
+     * @param paths the patterns of a route, which is added if the site has none with these; empty
+     *     for the site itself
+     * @param setting {@code KEY=VALUE}, or {@code KEY+=VALUE} to extend a list
+     */
+    public SiteEditor set(String host, List<String> paths, String setting) {
+        Matcher parts = SETTING.matcher(setting);
+        Check.argument(parts.matches(), "a setting must be KEY=VALUE, or KEY+=VALUE for a list");
+        String key = parts.group(1);
+        String value = scalar(parts.group(3));
+        boolean adds = !parts.group(2).isEmpty();
+        NodeTuple found = site(host);
+        if (!(found.getValueNode() instanceof MappingNode site)) {
+            return expand(found).set(host, paths, setting);
+        }
+        if (paths.isEmpty()) {
+            return put(site, key, value, adds);
+        }
+        String listed = paths.stream().map(SiteEditor::quoted).collect(Collectors.joining(", "));
+        String route =
+                "{ path: %s, %s: %s }"
+                        .formatted(paths.size() == 1 ? listed : "[" + listed + "]", key, value);
+        if (!(value(site, ROUTES).orElse(null) instanceof SequenceNode routes)) {
+            String below = indent(site, 2) + "- " + route;
+            return insert(site, "routes:" + (isFlow(site) ? " [" + route + "]" : below));
+        }
+        // As late as possible, so that other routes keep their effect.
+        Node previous = entry(site, ROUTES).orElseThrow().getKeyNode();
+        for (Node each : routes.getValue()) {
+            if (each instanceof MappingNode same
+                    && paths(same).equals(paths)
+                    && (has(same, key) || !wouldHide(same, key, routes.getValue()))) {
+                return put(same, key, value, adds);
+            }
+            List<String> decided = paths.stream().filter(path -> decides(each, key, path)).toList();
+            List<String> rest = paths.stream().filter(path -> !decided.contains(path)).toList();
+            if (!decided.isEmpty() && !rest.isEmpty()) {
+                return set(host, decided, setting).set(host, rest, setting);
+            } else if (!decided.isEmpty()) {
+                int at = index(each.getStartMark());
+                return isFlow(routes)
+                        ? replace(at, at, route + ", ")
+                        : insertBelow(previous, indent(routes, 0) + "- " + route);
+            }
+            previous = each;
+        }
+        return insert(routes, isFlow(routes) ? route : "- " + route);
+    }
+
+    /** Returns the hosts and the settings of the site with a host. */
+    private NodeTuple site(String host) {
+        Node sites = text.isBlank() ? null : value(root(), SITES).orElse(null);
+        Stream<NodeTuple> all =
+                switch (sites) {
+                    case MappingNode mapping -> mapping.getValue().stream();
+                    case SequenceNode list ->
+                            list.getValue().stream()
+                                    .map(site ->
+                                            new NodeTuple(value(site, "hosts").orElse(site), site));
+                    case null, default -> Stream.empty();
+                };
+        return all.filter(site ->
+                        scalars(site.getKeyNode()).stream().anyMatch(host::equalsIgnoreCase))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no site has the host " + host));
+    }
+
+    /** Turns {@code HOST: URL} into a mapping with the key {@code origin}. */
+    private SiteEditor expand(NodeTuple site) {
+        Node sites = value(root(), SITES).orElseThrow();
+        Check.argument(sites instanceof MappingNode, "the current origins.yaml is not valid");
+        int from = text.indexOf(':', end(site.getKeyNode())) + 1;
+        int to = end(site.getValueNode());
+        String origin = text.substring(from, to);
+        return replace(
+                from,
+                to,
+                isFlow((MappingNode) sites)
+                        ? " { origin: " + origin.stripLeading() + " }"
+                        : indent(sites, 2) + "origin:" + origin.replace("\n", "\n  "));
+    }
+
+    private SiteEditor put(MappingNode into, String key, String value, boolean adds) {
+        Node old = value(into, key).orElse(null);
+        if (old == null && has(into, key)) {
+            NodeTuple rival = entry(into, key.equals("ttl") ? "default-ttl" : "ttl").orElseThrow();
+            int from = index(rival.getKeyNode().getStartMark());
+            return replace(from, end(rival.getValueNode()), key + ": " + value);
+        } else if (old == null) {
+            return insert(into, key + ": " + (adds ? "[" + value + "]" : value));
+        }
+        if (adds && old instanceof SequenceNode list) {
+            return insert(list, isFlow(list) ? value : "- " + value);
+        }
+        if (!(old instanceof ScalarNode single)) {
+            throw new IllegalArgumentException(key + " has several values; change it in the file");
+        }
+        return replace(
+                index(old.getStartMark()),
+                end(old),
+                adds ? "[" + scalar(single.getValue()) + ", " + value + "]" : value);
+    }
+
+    /** Returns the patterns of a route; none if it has other conditions. */
+    private static List<String> paths(Node route) {
+        return RuleReader.CONDITION_KEYS.stream().anyMatch(key -> value(route, key).isPresent())
+                ? List.of()
+                : value(route, "path").map(SiteEditor::scalars).orElse(List.of());
+    }
+
+    /** Returns whether a route would keep a later one from setting a key for a pattern. */
+    private static boolean decides(Node route, String key, String path) {
+        return has(route, key)
+                && paths(route).stream().anyMatch(own -> Glob.of(own).covers(Glob.of(path)));
+    }
+
+    /** Returns whether a key in a route could take requests from a later route that has it. */
+    private static boolean wouldHide(Node route, String key, List<Node> all) {
+        return all.subList(all.indexOf(route) + 1, all.size()).stream()
+                .filter(later -> has(later, key))
+                .flatMap(SiteEditor::starts)
+                .anyMatch(a -> starts(route).anyMatch(b -> a.startsWith(b) || b.startsWith(a)));
+    }
+
+    /** Returns the plain text with which each pattern of a route begins. */
+    private static Stream<String> starts(Node route) {
+        return value(route, "path").map(SiteEditor::scalars).orElse(List.of("")).stream()
+                .map(path -> path.replaceAll("^/|[^\\w/-].*", "").toLowerCase(Locale.ROOT));
+    }
+
+    private static boolean has(Node route, String key) {
+        List<String> lifetimes = List.of("ttl", "default-ttl");
+        return (lifetimes.contains(key) ? lifetimes : List.of(key))
+                .stream().anyMatch(same -> value(route, same).isPresent());
+    }
+
+    private MappingNode root() {
+        if (new YamlFile(OriginsFile.SHARED, "", new ConfigErrors()).parse(text)
+                instanceof MappingNode root) {
+            return root;
+        }
+        throw new IllegalArgumentException("the current origins.yaml is not valid");
+    }
+
+    private SiteEditor insert(CollectionNode<?> into, String entry) {
+        if (!isFlow(into)) {
+            return insertBelow(into, indent(into, 0) + entry);
+        }
+        boolean isEmpty = into.getValue().isEmpty();
+        int at = isEmpty ? index(into.getStartMark()) + 1 : end(last(into));
+        return replace(at, at, isEmpty ? " " + entry + " " : ", " + entry);
+    }
+
+    private SiteEditor insertBelow(Node node, String lines) {
+        int at = lineEnd(end(node));
+        return replace(at, at, lines);
+    }
+
+    /** Returns the start of a line whose text is some columns to the right of a node. */
+    private static String indent(Node node, int more) {
+        return "\n" + " ".repeat(node.getStartMark().getColumn() + more);
+    }
+
+    /** Removes the entry that begins with one node and ends with another. */
+    private SiteEditor cut(CollectionNode<?> from, Node first, Node last) {
+        int start = index(first.getStartMark());
+        if (isFlow(from)) {
+            String rest = text.substring(end(last)).replaceFirst("^\\s*,? *", "");
+            return new SiteEditor(text.substring(0, start) + rest);
+        }
+        boolean isList = from instanceof SequenceNode;
+        int line = text.lastIndexOf('\n', isList ? text.lastIndexOf('-', start - 1) : start);
+        // Without entries, the key would have no value.
+        String empty = indent(from, isList ? 2 : 0) + "{}";
+        return replace(line, lineEnd(end(last)), from.getValue().size() == 1 ? empty : "");
+    }
+
+    /** Returns where a node's last value ends. The mark of a block is after the next comments. */
+    private int end(Node node) {
+        return node instanceof CollectionNode<?> block && !isFlow(block)
+                ? end(last(block))
+                : text.substring(0, index(node.getEndMark())).stripTrailing().length();
+    }
+
+    private static Node last(CollectionNode<?> node) {
+        Object last = node.getValue().getLast();
+        return last instanceof NodeTuple entry ? entry.getValueNode() : (Node) last;
+    }
+
+    private int lineEnd(int from) {
+        return (text + "\n").indexOf('\n', from);
+    }
+
+    private int index(Mark mark) {
+        return text.offsetByCodePoints(0, mark.getIndex());
+    }
+
+    private SiteEditor replace(int from, int to, String replacement) {
+        String edited = text.substring(0, from) + replacement + text.substring(to);
+        return new SiteEditor(text.contains("\r\n") ? edited.replaceAll("\r?\n", "\r\n") : edited);
+    }
+
+    private static boolean isFlow(CollectionNode<?> node) {
+        return node.getFlowStyle() == FlowStyle.FLOW;
+    }
+
+    private static Optional<Node> value(Node node, String key) {
+        return entry(node, key).map(NodeTuple::getValueNode);
+    }
+
+    private static Optional<NodeTuple> entry(Node node, String key) {
+        List<NodeTuple> entries = node instanceof MappingNode map ? map.getValue() : List.of();
+        return entries.stream()
+                .filter(entry -> scalars(entry.getKeyNode()).equals(List.of(key)))
+                .findFirst();
+    }
+
+    private static List<String> scalars(Node node) {
+        Stream<Node> all =
+                node instanceof SequenceNode list ? list.getValue().stream() : Stream.of(node);
+        return all.map(each -> each instanceof ScalarNode scalar ? scalar.getValue() : "").toList();
+    }
+
+    private static String scalar(String value) {
+        return value.matches("\\w[\\w./*-]*") ? value : quoted(value);
+    }
+
+    private static String quoted(String value) {
+        Check.argument(
+                value.matches("[!-~&&[^\"\\\\]]+"),
+                "\"" + value + "\" is empty, or has a character that is not allowed");
+        return '"' + value + '"';
+    }
+}

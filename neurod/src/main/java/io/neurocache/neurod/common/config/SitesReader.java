@@ -1,0 +1,201 @@
+package io.neurocache.neurod.common.config;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.Conditions;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.config.Units;
+import io.neurocache.edge.model.tls.CertificateSource;
+import io.neurocache.edge.model.tls.PemFiles;
+import io.neurocache.edge.model.tls.ServerCertificate;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads {@code sites:} in origins.yaml: a list of sites, or a mapping of hosts to their origins or
+ * settings.
+ */
+final class SitesReader {
+    private static final String WILDCARD = "*.";
+
+    private static final List<String> SITE_KEYS =
+            RuleReader.keys(
+                    "hosts", "share-hosts", "preset", "http", "cert", "key", "client-ca", "routes");
+
+    /** Those of a site whose only host is its key. */
+    private static final List<String> HOST_KEYS = SITE_KEYS.subList(2, SITE_KEYS.size());
+
+    private enum Http {
+        REDIRECT,
+        SERVE
+    }
+
+    final RuleReader reader = new RuleReader();
+    final Map<String, Site> sites = new LinkedHashMap<>();
+    final Map<String, CertificateSource.Files> certificates = new LinkedHashMap<>();
+    final Map<String, Path> clientAuthorities = new LinkedHashMap<>();
+    private final Map<String, Integer> firstLines = new HashMap<>();
+
+    void read(YamlMapping file) {
+        YamlMapping byHost = file.isMapping("sites") ? file.mapping("sites", List.of()) : null;
+        if (byHost != null) {
+            byHost.names().forEach(key -> readEntry(byHost, key));
+            return;
+        }
+        file.forEach(
+                "sites",
+                "a list of sites, or hosts with their origins",
+                "a site",
+                SITE_KEYS,
+                site -> {
+                    site.require("hosts");
+                    List<String> hosts = site.strings("hosts", SitesReader::host);
+                    add(site, "hosts", readSite(site, hosts, site.line("hosts")));
+                });
+    }
+
+    private void readEntry(YamlMapping byHost, String key) {
+        List<String> hosts;
+        try {
+            hosts = List.of(host(key));
+        } catch (IllegalArgumentException e) {
+            byHost.addAtKey(key, "host " + ConfigErrors.quoted(key) + ": " + e.getMessage());
+            return;
+        }
+        YamlMapping settings = byHost.isMapping(key) ? byHost.mapping(key, HOST_KEYS) : null;
+        if (settings != null) {
+            add(byHost, key, readSite(settings, hosts, byHost.line(key)));
+            return;
+        }
+        List<OriginAddress> origins = byHost.list(key, RouteKey.MAX_ORIGINS, OriginAddress::parse);
+        if (!origins.isEmpty()) {
+            Rule rule = defaults(byHost.line(key)).with(RouteKey.ORIGIN, origins);
+            add(byHost, key, new Site(hosts, false, false, List.of(rule)));
+        }
+    }
+
+    /** Returns a site; null if it has errors. */
+    private @Nullable Site readSite(YamlMapping mapping, List<String> hosts, int line) {
+        if (!mapping.has("redirect") && !mapping.has("respond")) {
+            mapping.require("origin");
+        }
+        boolean servesHttp = mapping.string("http", Values.oneOf(Http.class)) == Http.SERVE;
+        CertificateSource.Files files = certificate(mapping, hosts);
+        Preset preset = mapping.string("preset", Preset::parse);
+        if (servesHttp && mapping.has("client-ca")) {
+            mapping.addAtKey(
+                    "client-ca",
+                    "client-ca needs https, where clients have certificates; remove http");
+        }
+        Path clientAuthority = mapping.file("client-ca", SitesReader::clientAuthority);
+        Rule own = sharingHosts(mapping, hosts, reader.read(mapping, defaults(line)));
+        List<Rule> routes =
+                reader.routes(mapping, route -> new Rule.Source(route.line(), "", false));
+        if (!mapping.isValid()) {
+            return null;
+        }
+        routes.addAll(
+                preset == null
+                        ? List.of(own)
+                        : preset.around(own, mapping.line("preset"), mapping.errors));
+        RuleReader.checkEffects(routes, mapping);
+
+        if (clientAuthority != null) {
+            hosts.forEach(host -> clientAuthorities.put(host, clientAuthority));
+        }
+        if (files != null) {
+            hosts.forEach(host -> certificates.put(host, files));
+        }
+        return new Site(hosts, servesHttp, clientAuthority != null, routes);
+    }
+
+    /** Returns the rule of a site that sets no keys. */
+    private static Rule defaults(int line) {
+        return new Rule(RuleReader.EVERYTHING, Conditions.NONE, new Rule.Source(line, "", true))
+                .with(RouteKey.COMPRESS, true);
+    }
+
+    /** Returns the rule of a site, with the host whose pages all hosts share if it says so. */
+    private static Rule sharingHosts(YamlMapping site, List<String> hosts, Rule rule) {
+        if (!site.string("share-hosts", Units::parseOnOrOff, false) || hosts.isEmpty()) {
+            return rule;
+        }
+        String host = hosts.getFirst();
+        if (host.startsWith(HostMap.ANY)) {
+            site.addAtValue(
+                    "share-hosts",
+                    "share-hosts requests pages from the origin with the first host, which must"
+                            + " not be a wildcard");
+        }
+        return rule.with(RouteKey.SHARE_HOSTS, host);
+    }
+
+    /**
+     * Reads the certificate of a site and checks that it is for all of its hosts. The key may be in
+     * the same file.
+     */
+    private static CertificateSource.@Nullable Files certificate(
+            YamlMapping site, List<String> hosts) {
+        Path keyFile = site.string("key", site::path);
+        site.requireFor("key", "cert");
+        if (site.has("key") && keyFile == null) {
+            return null;
+        }
+        Path file = site.string("cert", site::path);
+        if (file == null) {
+            return null;
+        }
+        var files = new CertificateSource.Files(file, keyFile == null ? file : keyFile);
+        if (site.errors.checksCertificates()) {
+            site.file("cert", _ -> check(site, hosts, files));
+        }
+        return files;
+    }
+
+    private static CertificateSource.Files check(
+            YamlMapping site, List<String> hosts, CertificateSource.Files files)
+            throws IOException {
+        ServerCertificate certificate = PemFiles.read(files.certificate(), files.key());
+        for (String host : hosts) {
+            String mismatch = CertificateLoader.mismatch(files, certificate, host);
+            if (!mismatch.isEmpty()) {
+                site.addAtValue("cert", mismatch);
+            }
+        }
+        return files;
+    }
+
+    private static Path clientAuthority(Path file) throws IOException {
+        PemFiles.readAuthorities(file);
+        return file;
+    }
+
+    private void add(YamlMapping mapping, String key, @Nullable Site site) {
+        if (site == null) {
+            return;
+        }
+        for (String host : site.hosts()) {
+            if (mapping.requireUnique(key, "host " + host, firstLines)) {
+                sites.put(host, site);
+            }
+        }
+    }
+
+    static String host(String text) {
+        Check.argument(!text.contains("/"), "must be a host name without scheme and path");
+        if (text.equals(HostMap.ANY)) {
+            return text;
+        }
+        boolean isWildcard = text.startsWith(WILDCARD);
+        String bare = OriginsFile.host(isWildcard ? text.substring(WILDCARD.length()) : text);
+        return isWildcard ? WILDCARD + bare : bare;
+    }
+}

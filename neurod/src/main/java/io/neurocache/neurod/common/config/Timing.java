@@ -1,0 +1,33 @@
+package io.neurocache.neurod.common.config;
+
+import io.neurocache.cluster.server.ClusterServerConfig;
+import io.neurocache.edge.model.config.Units;
+import io.neurocache.raft.server.RaftServerConfig;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The contents of {@code timing:} in nodes.yaml.
+ *
+ * @param electionTimeout zero to follow the measured round trip between voters
+ * @param lease the length of the leases that this node requests
+ */
+public record Timing(Duration electionTimeout, Duration lease) {
+    static final Timing DEFAULT = new Timing(Duration.ZERO, ClusterServerConfig.LEASE);
+
+    private static final String ELECTION_TIMEOUT = "election-timeout";
+    private static final String LEASE = "lease";
+
+    /** Returns the valid parts of a file's {@code timing:}, and adds the errors of the others. */
+    static Timing read(YamlMapping file) {
+        YamlMapping timing = file.mapping("timing", List.of(ELECTION_TIMEOUT, LEASE));
+        if (timing == null) {
+            return DEFAULT;
+        }
+        String least = Units.formatDuration(RaftServerConfig.MIN_ELECTION_TIMEOUT);
+        return new Timing(
+                timing.string(
+                        ELECTION_TIMEOUT, Units.durations(least, "1m"), DEFAULT.electionTimeout),
+                timing.string(LEASE, Units.durations("1s", "1m"), DEFAULT.lease));
+    }
+}

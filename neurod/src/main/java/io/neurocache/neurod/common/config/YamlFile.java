@@ -1,0 +1,150 @@
+package io.neurocache.neurod.common.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.neurocache.edge.model.config.Units;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.CollectionStartEvent;
+import org.yaml.snakeyaml.events.DocumentStartEvent;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.NodeEvent;
+import org.yaml.snakeyaml.events.ScalarEvent;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.reader.ReaderException;
+
+/**
+ * Parses a YAML file into a tree of nodes with their positions. Never creates Java objects from
+ * YAML. Anchors, aliases and tags are rejected before the tree is built, so that a small file
+ * cannot expand in memory.
+ */
+final class YamlFile {
+    static final int MAX_FILE_BYTES = 1 << 20;
+    private static final int MAX_DEPTH = 20;
+
+    private final Path file;
+    private final String name;
+    private final String expected;
+    private final ConfigErrors errors;
+    private @Nullable Event last;
+
+    /**
+     * Creates a parser. What is expected describes the content, for the error about an empty file.
+     */
+    YamlFile(Path file, String expected, ConfigErrors errors) {
+        this.file = file;
+        this.name = file.toString();
+        this.expected = expected;
+        this.errors = errors;
+    }
+
+    /** Reads the tree. Returns null if errors were added. */
+    @Nullable Node read() {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+            if (bytes.length > MAX_FILE_BYTES) {
+                errors.add(name, "file is larger than " + Units.formatSize(MAX_FILE_BYTES));
+                return null;
+            }
+            return parse(UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+        } catch (NoSuchFileException _) {
+            errors.add(name, "no such file");
+        } catch (AccessDeniedException _) {
+            errors.add(name, "permission denied");
+        } catch (CharacterCodingException _) {
+            errors.add(name, "file is not valid UTF-8");
+        } catch (IOException e) {
+            errors.add(name, "cannot read the file: " + e.getMessage());
+        }
+        return null;
+    }
+
+    /** Does the same for a text in place of the file. */
+    @Nullable Node parse(String text) {
+        LoaderOptions options = new LoaderOptions();
+        options.setNestingDepthLimit(MAX_DEPTH);
+        options.setCodePointLimit(MAX_FILE_BYTES);
+        options.setMaxAliasesForCollections(0);
+        Yaml yaml = new Yaml(options);
+        int before = errors.count();
+        try {
+            checkEvents(yaml.parse(new StringReader(text)));
+            if (errors.count() > before) {
+                return null;
+            }
+            Node root = yaml.compose(new StringReader(text));
+            if (root == null) {
+                errors.add(name, "file is empty; expected " + expected);
+            }
+            return root;
+        } catch (MarkedYAMLException e) {
+            String context = e.getContext() == null ? "" : e.getContext() + ": ";
+            String advice =
+                    context.contains("scanning an alias")
+                            ? "; quote a value that starts with *"
+                            : "";
+            errors.add(
+                    name, e.getProblemMark(), "invalid YAML: " + context + e.getProblem() + advice);
+        } catch (ReaderException e) {
+            addCharacterError(text, e);
+        } catch (YAMLException e) {
+            errors.add(name, String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            // For example, SnakeYAML does not check that digits follow "\\x".
+            Mark mark = last == null ? null : last.getEndMark();
+            errors.add(name, mark, "invalid YAML: cannot parse the next value");
+        }
+        return null;
+    }
+
+    private void checkEvents(Iterable<Event> events) {
+        int documents = 0;
+        for (Event event : events) {
+            last = event;
+            if (event instanceof DocumentStartEvent && ++documents == 2) {
+                addAt(event, "only one YAML document is allowed");
+            }
+            if (event instanceof AliasEvent) {
+                addAt(
+                        event,
+                        "YAML aliases (*name) are not supported; repeat the value, or quote it if"
+                                + " it starts with *");
+            } else if (event instanceof NodeEvent node && node.getAnchor() != null) {
+                addAt(event, "YAML anchors (&name) are not supported");
+            }
+            if ((event instanceof ScalarEvent scalar && scalar.getTag() != null)
+                    || (event instanceof CollectionStartEvent start && start.getTag() != null)) {
+                addAt(event, "YAML tags (!name) are not supported");
+            }
+        }
+    }
+
+    private void addAt(Event event, String message) {
+        errors.add(name, event.getStartMark(), message);
+    }
+
+    private void addCharacterError(String text, ReaderException e) {
+        // ReaderException has an offset in code points, but no line.
+        int end =
+                text.offsetByCodePoints(
+                        0, Math.min(e.getPosition(), text.codePointCount(0, text.length())));
+        int line = 1 + (int) text.chars().limit(end).filter(c -> c == '\n').count();
+        int column = end - text.lastIndexOf('\n', end - 1);
+        String source = name + ":" + line + ":" + column;
+        errors.add(source, String.format("character U+%04X is not allowed", e.getCodePoint()));
+    }
+}

@@ -1,5 +1,0 @@
-/** Reads the queries of operators' requests and sends the responses. Safe from any thread. */
-@NullMarked
-package io.neurocache.neurod.http;
-
-import org.jspecify.annotations.NullMarked;

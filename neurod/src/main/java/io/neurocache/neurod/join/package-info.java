@@ -1,8 +1,0 @@
-/**
- * The node's side of joining and leaving a cluster: invitations, and discovery by DNS. All work
- * blocks, and runs on virtual threads.
- */
-@NullMarked
-package io.neurocache.neurod.join;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** How measured numbers are written as JSON. */
-@NullMarked
-package io.neurocache.neurod.json;
-
-import org.jspecify.annotations.NullMarked;

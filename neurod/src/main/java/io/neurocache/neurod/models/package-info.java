@@ -1,5 +1,0 @@
-/** Chooses and runs the models that value objects for prefetching and eviction. */
-@NullMarked
-package io.neurocache.neurod.models;
-
-import org.jspecify.annotations.NullMarked;

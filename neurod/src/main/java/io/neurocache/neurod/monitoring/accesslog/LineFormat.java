@@ -1,0 +1,84 @@
+package io.neurocache.neurod.monitoring.accesslog;
+
+import io.netty.util.NetUtil;
+import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.exchange.RequestRecord;
+import io.neurocache.neurod.monitoring.accesslog.LineBuffer.Escaping;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Objects;
+
+/** Writes a response as a line of the access log. URLs are written without secrets. */
+enum LineFormat {
+    /** One JSON object; all fields are always present and in the same order. */
+    JSON {
+        @Override
+        void append(LineBuffer to, RequestRecord response, long millis) {
+            RequestHead request = response.request();
+            Route route = response.route();
+            to.add("{\"ts\":\"").addTime(millis, ISO).add(".").add(Math.floorMod(millis, 1000L), 3);
+            to.add("Z\",\"client_ip\":\"")
+                    .add(NetUtil.toAddressString(response.visitor().address()));
+            to.add("\",\"method\":\"").add(request.method(), Escaping.JSON);
+            to.add("\",\"host\":\"").add(request.authority(), Escaping.JSON);
+            to.add("\",\"uri\":\"").add(UrlText.of(request.target()), Escaping.JSON);
+            to.add("\",\"proto\":\"").add(protocol(response.protocol()));
+            to.add("\",\"status\":").add(response.status(), 1);
+            to.add(",\"bytes\":").add(response.bodyBytes(), 1);
+            long micros = response.nanos() / 1000;
+            to.add(",\"duration\":").add(micros / MICROS, 1).add(".").add(micros % MICROS, 6);
+            to.add(",\"complete\":").add(response.isComplete() ? "true" : "false");
+            to.add(",\"cache\":\"").add(response.outcome().text());
+            to.add("\",\"route\":\"").add(route == null ? "" : route.name(), Escaping.JSON);
+            to.add("\",\"origin\":\"").add(response.upstream(), Escaping.JSON);
+            to.add("\",\"referer\":\"").add(UrlText.of(field(request, "Referer")), Escaping.JSON);
+            to.add("\",\"user_agent\":\"").add(field(request, "User-Agent"), Escaping.JSON);
+            to.add("\",\"request_id\":\"").add(response.visitor().requestId()).add("\"}\n");
+        }
+    },
+    COMBINED {
+        @Override
+        void append(LineBuffer to, RequestRecord response, long millis) {
+            RequestHead request = response.request();
+            to.add(NetUtil.toAddressString(response.visitor().address()))
+                    .add(" - - [")
+                    .addTime(millis, CLF);
+            to.add("] \"").add(orDash(request.method()), Escaping.HEX);
+            to.add(" ").add(UrlText.of(orDash(request.target())), Escaping.HEX);
+            to.add(" ").add(protocol(response.protocol()));
+            to.add("\" ").add(response.status(), 1).add(" ").add(response.bodyBytes(), 1);
+            to.add(" \"").add(UrlText.of(orDash(field(request, "Referer"))), Escaping.HEX);
+            to.add("\" \"").add(orDash(field(request, "User-Agent")), Escaping.HEX);
+            to.add("\"\n");
+        }
+    };
+
+    private static final long MICROS = 1_000_000;
+    private static final DateTimeFormatter ISO =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss", Locale.ROOT);
+    private static final DateTimeFormatter CLF =
+            DateTimeFormatter.ofPattern("dd/MMM/uuuu:HH:mm:ss xx", Locale.ENGLISH);
+
+    /** Appends the line of a response that ended at this time since the epoch. */
+    abstract void append(LineBuffer to, RequestRecord response, long millis);
+
+    private static String protocol(HttpVersion version) {
+        return switch (version) {
+            case HTTP_1_0 -> "HTTP/1.0";
+            case HTTP_1_1 -> "HTTP/1.1";
+            case HTTP_2 -> "HTTP/2.0";
+            case HTTP_3 -> "HTTP/3.0";
+        };
+    }
+
+    private static String field(RequestHead request, String name) {
+        return Objects.requireNonNullElse(request.fields().first(name), "");
+    }
+
+    private static String orDash(String value) {
+        return value.isEmpty() ? "-" : value;
+    }
+}

@@ -1,0 +1,115 @@
+package io.neurocache.neurod.monitoring.events;
+
+import io.neurocache.edge.model.coherence.LongUrls;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.neurod.monitoring.events.archive.EventArchive;
+import io.neurocache.neurod.monitoring.events.archive.EventArchive.Kind;
+import io.neurocache.neurod.monitoring.events.journal.EventBody;
+import java.time.InstantSource;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Describes purges and changes of the cluster for the archive. */
+final class ArchiveWriter {
+    /** Of each target. Further ones share an entry, so that the archive outlasts a flood. */
+    static final int PURGES_PER_MINUTE = 5;
+
+    private static final int MAX_NAMES = 4;
+
+    /** The host of a URL without a scheme, with its port. */
+    private static final Pattern HOST = Pattern.compile("^//([^/]*?)(:\\d+)?(?=/|$)");
+
+    private final EventArchive archive;
+    private final int self;
+    private final InstantSource clock;
+    private final Map<Purge.Target, Integer> purges = new EnumMap<>(Purge.Target.class);
+    private long minute;
+    private String lastText = "";
+
+    ArchiveWriter(EventArchive archive, int self, InstantSource clock) {
+        this.clock = clock;
+        this.archive = archive;
+        this.self = self;
+    }
+
+    void raft(EventBody event) {
+        switch (event) {
+            case EventBody.Leader(int id, long term, _) when id == self ->
+                    archive.add(
+                            Kind.LEADER, "" + term, "n" + id + " became leader", "term " + term);
+            case EventBody.Member member ->
+                    archive.add(Kind.CLUSTER, "n" + member.id() + change(member), member.addr());
+            case EventBody.Annotation(String why) -> archive.add(Kind.CLUSTER, why, "");
+            default -> {
+                // Only for the journal.
+            }
+        }
+    }
+
+    private static String change(EventBody.Member member) {
+        return switch (member.op()) {
+            case "add" -> " joined";
+            case "promote" -> " became a voter";
+            case "demote" -> " became a learner";
+            case "move" -> " is in zone " + (member.zone().isEmpty() ? "default" : member.zone());
+            default -> " left the cluster";
+        };
+    }
+
+    /**
+     * Records a purge of the log on the leader. Every PUT and a visitor's POST cause one of keys,
+     * so only the node that was asked for such a purge records it.
+     */
+    void applied(Purge purge, long index, boolean isLeader) {
+        if (isLeader && !purge.isImmediate() && !LongUrls.areNamedBy(purge)) {
+            record(purge, index);
+        }
+    }
+
+    synchronized void record(Purge purge, long index) {
+        long now = clock.millis() / 60_000;
+        if (now != minute) {
+            minute = now;
+            purges.clear();
+            lastText = "";
+        }
+        String text = (purge.isSoft() ? "Marked stale: " : "Purged ") + names(purge);
+        // One request purges a prefix once for each spelling of its host.
+        if (purge.target() == Purge.Target.PREFIX && text.equals(lastText)) {
+            return;
+        }
+        lastText = text;
+        int count = purges.merge(purge.target(), 1, Integer::sum);
+        if (count <= PURGES_PER_MINUTE) {
+            archive.add(Kind.PURGE, "" + index, text, "");
+        } else if (count == PURGES_PER_MINUTE + 1) {
+            archive.add(
+                    Kind.PURGE,
+                    "more-" + minute,
+                    "More purges in this minute",
+                    "such as " + names(purge));
+        }
+    }
+
+    private static String names(Purge purge) {
+        List<String> all =
+                purge.names().stream()
+                        .map(name -> HOST.matcher(name).replaceFirst("$1"))
+                        .distinct()
+                        .toList();
+        int more = all.size() - MAX_NAMES;
+        String rest = more > 0 ? " and " + more + " more" : "";
+        Stream<String> shown = all.stream().limit(MAX_NAMES).map(ObjectEvents::shown);
+        String names = shown.collect(Collectors.joining(", ", "", rest));
+        return switch (purge.target()) {
+            case KEYS -> names;
+            case PREFIX -> names + "**";
+            case TAGS -> "tag " + names;
+            case ALL -> "everything";
+        };
+    }
+}

@@ -1,0 +1,113 @@
+package io.neurocache.neurod.monitoring.events;
+
+import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.insight.CacheObserver;
+import io.neurocache.edge.model.insight.EvictionListener;
+import io.neurocache.neurod.monitoring.events.journal.EventBody;
+import io.neurocache.neurod.prediction.PredictionListener;
+import io.neurocache.predict.warm.WarmedCache.Reason;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+
+/** Publishes events about single objects, limited to a number of each kind per second. */
+public final class ObjectEvents implements CacheObserver, EvictionListener, PredictionListener {
+    private static final int PER_SECOND = 50;
+    private static final int MAX_NAMES = 4;
+    private static final int MAX_KEY_CHARS = 256;
+
+    private static final double MICROS_PER_MILLI = 1_000;
+
+    final HitCounts hits = new HitCounts();
+
+    private final Consumer<EventBody> publisher;
+    private final ObjLongConsumer<Purge> archive;
+    private final String policy;
+    private final EventSampler fills = new EventSampler(PER_SECOND);
+    private final EventSampler evictions = new EventSampler(PER_SECOND);
+    private final EventSampler prefetches = new EventSampler(PER_SECOND);
+
+    private final EventSampler purges = new EventSampler(PER_SECOND);
+    private final ThreadLocal<Integer> evictionSample = ThreadLocal.withInitial(() -> 1);
+
+    ObjectEvents(String policy, Consumer<EventBody> publisher, ObjLongConsumer<Purge> archive) {
+        this.policy = policy;
+        this.publisher = publisher;
+        this.archive = archive;
+    }
+
+    @Override
+    public void purgedKeys(List<String> keys, long index) {
+        archive.accept(new Purge(Purge.Target.KEYS, keys, false), index);
+    }
+
+    @Override
+    public void stored(String key, int id, FillInfo how) {
+        int represented = fills.sample(System.nanoTime());
+        if (represented == 0) {
+            return;
+        }
+        String from =
+                switch (how.peer()) {
+                    case FillInfo.ORIGIN -> "origin";
+                    case FillInfo.CLIENT -> "put";
+                    default -> "peer";
+                };
+        double millis = how.tookMicros() / MICROS_PER_MILLI;
+        int peer = Math.max(0, how.peer());
+        publisher.accept(
+                new EventBody.Fill(shown(key), from, how.bytes(), millis, peer, represented));
+    }
+
+    @Override
+    public boolean isWanted() {
+        int represented = evictions.sample(System.nanoTime());
+        evictionSample.set(represented);
+        return represented > 0;
+    }
+
+    @Override
+    public void evicted(String key, long bytes) {
+        int represented = Math.max(1, evictionSample.get());
+        publisher.accept(new EventBody.Evict(shown(key), bytes, policy, represented));
+    }
+
+    @Override
+    public void served(String key, boolean isHit) {
+        if (isHit) {
+            hits.add(key);
+        }
+    }
+
+    @Override
+    public void prefetchStarted(String key, Reason reason, double worth) {
+        int represented = prefetches.sample(System.nanoTime());
+        if (represented > 0) {
+            String why = reason.name().toLowerCase(Locale.ROOT);
+            publisher.accept(new EventBody.PrefetchStarted(shown(key), worth, why, represented));
+        }
+    }
+
+    /**
+     * Called after a purge was applied here. A purge of keys that removed nothing is not published,
+     * because every PUT causes one on every node.
+     */
+    void purged(long index, Purge purge, int found) {
+        boolean isPublished = purge.target() != Purge.Target.KEYS || found > 0;
+        if (!isPublished || purges.sample(System.nanoTime()) == 0) {
+            return;
+        }
+        String scope = purge.target().name().toLowerCase(Locale.ROOT);
+        List<String> names =
+                purge.names().stream().limit(MAX_NAMES).map(ObjectEvents::shown).toList();
+        publisher.accept(new EventBody.Purged(scope, names, purge.isSoft(), found, index, 0));
+    }
+
+    /** Returns a cache key without secrets. A long one is cut and ends in an ellipsis. */
+    static String shown(String key) {
+        String text = UrlText.of(key);
+        return text.length() <= MAX_KEY_CHARS ? text : text.substring(0, MAX_KEY_CHARS - 1) + "…";
+    }
+}

@@ -1,0 +1,236 @@
+package io.neurocache.neurod.monitoring.events;
+
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.neurod.monitoring.events.archive.Report;
+import io.neurocache.neurod.monitoring.events.archive.ReportStore;
+import io.neurocache.neurod.monitoring.events.journal.Event;
+import io.neurocache.neurod.monitoring.events.journal.EventBody;
+import io.neurocache.neurod.monitoring.events.journal.EventBus;
+import io.neurocache.neurod.monitoring.events.journal.EventLog;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.Configuration;
+import io.neurocache.raft.wire.Default;
+import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.raft.wire.Fields;
+import io.neurocache.raft.wire.JsonRecords;
+import io.neurocache.raft.wire.PeerFrame;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replicates the events of the other nodes. Each node polls every other node for events after the
+ * last one it has. The poller knows its position, so broken connections neither lose nor duplicate
+ * events. It gets those about traffic only while it is watched, that is, while a client reads its
+ * stream. The messages also carry the reports of the archive, and serve as a heartbeat.
+ *
+ * <pre>
+ *   n1 --{"after":41,"version":"0.1.0"}--> n2     n1 has events up to 41
+ *   n1 <--{"behind":41,"reached":44,"lines":[...]}-- n2     the events up to 44
+ * </pre>
+ *
+ * <p>A reply repeats the position it was requested for. Late and duplicate replies do not match the
+ * current position and are ignored.
+ *
+ * <p>{@link #received} may be called from any thread; everything else belongs to the event bus
+ * thread.
+ */
+final class PeerEventSync {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerEventSync.class);
+
+    /** The time between two polls; half of it while this node is watched. */
+    private static final long POLL_NANOS = 500_000_000L;
+
+    /** A node is considered down if no message has arrived for this time. */
+    static final long DOWN_NANOS = 2_000_000_000L;
+
+    /** A request and a reply of each node may wait. Further ones are dropped and sent again. */
+    private static final int MAX_INBOX = 2 * Configuration.MAX_MEMBERS;
+
+    /** Requests only events from now on. */
+    private static final long FROM_NOW = -1;
+
+    private final int self;
+    private final String version;
+    private final Supplier<List<Reply.Member>> members;
+    private final ReportStore reports;
+    private final EventLog log;
+
+    /** Sends a message to another node. It may be lost. */
+    private final BiConsumer<Integer, ByteString> network;
+
+    private final BlockingQueue<PeerMessage> inbox = new ArrayBlockingQueue<>(MAX_INBOX);
+    private final Map<Integer, PeerState> peers = new HashMap<>();
+    private boolean hasNewWatcher;
+
+    private record PeerMessage(int from, ByteString body) {}
+
+    record Poll(long after, String version, @Default boolean watched, @Default long revision) {}
+
+    record Batch(long behind, long reached, List<String> lines, @Default List<Report> reports) {}
+
+    private static final class PeerState {
+        private String address = "";
+        private long reached = FROM_NOW;
+        private long requestedNanos;
+        private long receivedNanos;
+        private boolean isWatched;
+        private boolean isUp;
+        private boolean isDown;
+
+        private PeerState(long nowNanos) {
+            receivedNanos = nowNanos;
+            requestedNanos = nowNanos - POLL_NANOS;
+        }
+    }
+
+    PeerEventSync(
+            int self,
+            String version,
+            Supplier<List<Reply.Member>> members,
+            ReportStore reports,
+            EventLog log,
+            BiConsumer<Integer, ByteString> network) {
+        this.self = self;
+        this.version = version;
+        this.members = members;
+        this.reports = reports;
+        this.log = log;
+        this.network = network;
+    }
+
+    void received(int from, ByteString body) {
+        if (!inbox.offer(new PeerMessage(from, body))) {
+            LOG.debug("dropped a message from n{}, the inbox is full", from);
+        }
+    }
+
+    /**
+     * Processes messages, sends polls, and detects nodes that are down.
+     *
+     * @return whether another node is newly watched, and has missed changes of the state
+     */
+    boolean tick(long nowNanos, boolean isWatched) {
+        hasNewWatcher = false;
+        List<Reply.Member> known = members.get();
+        peers.keySet().retainAll(known.stream().map(Reply.Member::id).collect(Collectors.toSet()));
+        for (Reply.Member member : known) {
+            if (member.id() != self) {
+                peers.computeIfAbsent(member.id(), _ -> new PeerState(nowNanos)).address =
+                        member.raft();
+            }
+        }
+        List<PeerMessage> messages = new ArrayList<>();
+        inbox.drainTo(messages);
+        messages.forEach(each -> handle(each, nowNanos));
+        peers.forEach((id, each) -> {
+            detectDown(id, each, nowNanos);
+            if (nowNanos - each.requestedNanos >= (isWatched ? POLL_NANOS / 2 : POLL_NANOS)) {
+                each.requestedNanos = nowNanos;
+                network.accept(
+                        id, json(new Poll(each.reached, version, isWatched, reports.revision(id))));
+            }
+        });
+        return hasNewWatcher;
+    }
+
+    private void handle(PeerMessage message, long nowNanos) {
+        PeerState from = peers.get(message.from());
+        if (from == null) {
+            return;
+        }
+        try {
+            ByteString body = message.body();
+            boolean isPoll =
+                    Fields.of(body, Set.of("after"), ErrorCode.INVALID_REQUEST).has("after");
+            from.receivedNanos = nowNanos;
+            if (isPoll) {
+                Poll poll = JsonRecords.read(body, Poll.class);
+                hasNewWatcher |= poll.watched() && !(from.isWatched && from.isUp);
+                from.isWatched = poll.watched();
+                markUp(message.from(), from, poll.version());
+                reply(message.from(), poll);
+            } else {
+                handleReply(message.from(), from, JsonRecords.read(body, Batch.class));
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.warn("ignored a malformed message from n{}: {}", message.from(), e.getMessage());
+        }
+    }
+
+    private void markUp(int id, PeerState peer, String itsVersion) {
+        if (!peer.isUp) {
+            peer.isUp = true;
+            peer.isDown = false;
+            log.publish(new EventBody.NodeUp(id, peer.address, itsVersion));
+        }
+    }
+
+    private void handleReply(int id, PeerState from, Batch batch) throws IOException {
+        batch.reports().stream().filter(report -> report.node() == id).forEach(reports::put);
+        if (batch.behind() != from.reached) {
+            return;
+        }
+        for (String line : batch.lines()) {
+            accept(id, from, line);
+        }
+        from.reached = batch.reached();
+    }
+
+    private void accept(int id, PeerState from, String line) throws IOException {
+        Event event;
+        try {
+            event = Event.ofPeer(id, line);
+        } catch (IllegalArgumentException e) {
+            // During an upgrade. Requesting it again would block all later events.
+            LOG.debug(
+                    "skipped an event of n{} that this version cannot read: {}",
+                    id,
+                    e.getMessage());
+            return;
+        }
+        if (event.source() > from.reached) {
+            log.append(event);
+            from.reached = event.source();
+        }
+    }
+
+    private void detectDown(int id, PeerState each, long nowNanos) {
+        if (nowNanos - each.receivedNanos >= DOWN_NANOS && !each.isDown) {
+            each.isDown = true;
+            each.isUp = false;
+            String reason = "no message for " + DOWN_NANOS / 1_000_000_000L + " s";
+            log.publish(new EventBody.NodeDown(id, reason));
+        }
+    }
+
+    /**
+     * Leaves out an event that is too long for a frame, or later ones would never be replicated.
+     */
+    private void reply(int id, Poll poll) {
+        long after = poll.after() == FROM_NOW ? Long.MAX_VALUE : poll.after();
+        EventBus.EventBatch batch = log.ownEventsAfter(after, poll.watched());
+        List<Report> due = reports.ownAfter(poll.revision());
+        ByteString body = json(new Batch(poll.after(), batch.reached(), batch.lines(), due));
+        if (body.length() > PeerFrame.MAX_SIDE_CHANNEL_BYTES) {
+            LOG.warn(
+                    "skipped an event of {} bytes, too long for a frame to n{}", body.length(), id);
+            body = json(new Batch(poll.after(), batch.reached(), List.of(), due));
+        }
+        network.accept(id, body);
+    }
+
+    private static ByteString json(Record message) {
+        return ByteString.wrap(JsonRecords.bytes(message));
+    }
+}

@@ -1,0 +1,212 @@
+package io.neurocache.neurod.monitoring.events.archive;
+
+import io.neurocache.edge.model.config.Units;
+import io.neurocache.neurod.common.http.Query;
+import io.neurocache.neurod.common.http.RequestException;
+import io.neurocache.neurod.monitoring.events.journal.EventBody;
+import io.neurocache.neurod.monitoring.events.journal.EventBody.Archived;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+
+/**
+ * Records what this node sees, and returns what all nodes have seen.
+ *
+ * <p>{@link #problems} and {@link #tick} are each confined to one thread. The rest is safe from any
+ * thread.
+ */
+public final class EventArchive {
+    public static final int MAX_CHARS = 200;
+
+    /** How often a node confirms that a problem persists. */
+    static final long CONFIRM_MILLIS = 20_000;
+
+    /** Changes of older entries come from a node that catches up, and are not published. */
+    private static final long NEWS_MILLIS = 600_000;
+
+    private static final int DEFAULT_LIMIT = 100;
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}]");
+
+    public enum Kind {
+        INCIDENT,
+        PURGE,
+        DEPLOY,
+        CONFIG,
+        LEADER,
+        CLUSTER;
+
+        String text() {
+            return Units.label(this);
+        }
+    }
+
+    private final int self;
+    private final InstantSource clock;
+    private final ReportStore store;
+    private final AtomicLong serial = new AtomicLong();
+
+    /** This node's current problems, as last reported. */
+    private final Map<String, Archived> open = new HashMap<>();
+
+    /** The newest first. */
+    private volatile List<Archived> entries = List.of();
+
+    private long mergedChanges = -1;
+    private long mergedMillis;
+
+    /** Reads the archive in a directory, and ends the incidents that the last process left open. */
+    public EventArchive(Path directory, int self, InstantSource clock) throws IOException {
+        this(directory, self, clock, System::nanoTime);
+    }
+
+    EventArchive(Path directory, int self, InstantSource clock, LongSupplier nanoClock)
+            throws IOException {
+        this.self = self;
+        this.clock = clock;
+        var retention =
+                new RetentionClock(directory.resolve("retention"), nanoClock, clock.millis());
+        this.store = new ReportStore(directory, self, retention);
+        for (Report report : store.of(Kind.INCIDENT.text())) {
+            if (report.node() == self && report.entry().open()) {
+                store.report(report.entry().ended(report.entry().until()), clock.millis());
+            }
+        }
+        merge(clock.millis());
+    }
+
+    public ReportStore store() {
+        return store;
+    }
+
+    /** Records something that only this node reports. */
+    public void add(Kind kind, String text, String note) {
+        add(kind, "n" + self + "-" + clock.millis() + "-" + serial.incrementAndGet(), text, note);
+    }
+
+    /** Records something that has just happened, under the same id as on other nodes. */
+    public void add(Kind kind, String id, String text, String note) {
+        put(kind.text(), kind.text() + ":" + id, clock.millis(), text, note);
+    }
+
+    void put(String kind, String id, long millis, String text, String note) {
+        List<Integer> nodes = List.of(self);
+        var entry =
+                new Archived(
+                        id, kind, millis, millis, false, "", shown(text), shown(note), 0, 0, nodes);
+        store.report(entry, clock.millis());
+    }
+
+    /** Returns a short text that cannot control a terminal. */
+    private static String shown(String text) {
+        String plain = CONTROL.matcher(text).replaceAll(" ");
+        return plain.length() <= MAX_CHARS ? plain : plain.substring(0, MAX_CHARS - 1) + "…";
+    }
+
+    /** Records this node's current problems as incidents, and ends the others. */
+    public void problems(List<EventBody.Alert> problems) {
+        long now = clock.millis();
+        Map<String, Archived> over = new HashMap<>(open);
+        for (EventBody.Alert problem : problems) {
+            Archived last = over.remove(problem.id());
+            Archived next =
+                    new Archived(
+                            problem.id(),
+                            Kind.INCIDENT.text(),
+                            last == null ? problem.since() : last.since(),
+                            now,
+                            true,
+                            problem.severity(),
+                            shown(problem.message()),
+                            shown(problem.hint()),
+                            problem.count(),
+                            problem.id().equals("visitor-errors") ? problem.count() : 0,
+                            List.of(self));
+            if (last != null) {
+                next = Entries.union(last.withCounts(0, 0), next);
+            }
+            open.put(problem.id(), next);
+            if (last == null || now / CONFIRM_MILLIS != last.until() / CONFIRM_MILLIS) {
+                store.report(next, now);
+            }
+        }
+        over.forEach((id, last) -> store.report(last.ended(Math.max(now, last.until())), now));
+        open.keySet().removeAll(over.keySet());
+    }
+
+    /** Returns the recent entries that have changed, the oldest first. */
+    public List<Archived> tick() {
+        long now = clock.millis();
+
+        // Time alone ends the incidents of a node that is gone, and expires entries.
+        if (store.changes() == mergedChanges
+                && now / CONFIRM_MILLIS == mergedMillis / CONFIRM_MILLIS) {
+            return List.of();
+        }
+        Set<Archived> known = new HashSet<>(since(now - NEWS_MILLIS));
+        merge(now);
+        return since(now - NEWS_MILLIS).stream().filter(each -> !known.contains(each)).toList();
+    }
+
+    private void merge(long nowMillis) {
+        store.expire(nowMillis);
+        mergedChanges = store.changes();
+        mergedMillis = nowMillis;
+        List<Archived> all = new ArrayList<>();
+        for (Kind kind : Kind.values()) {
+            all.addAll(Entries.merge(store.of(kind.text()), nowMillis));
+        }
+        all.sort(Comparator.comparingLong(Archived::since));
+        entries = List.copyOf(all.reversed());
+    }
+
+    /** Returns the entries that have lasted until a time, the oldest first. */
+    List<Archived> since(long millis) {
+        return entries.reversed().stream().filter(each -> Entries.reaches(each, millis)).toList();
+    }
+
+    /** Returns when the oldest entry began; now if there is none. */
+    public long oldestMillis() {
+        List<Archived> all = entries;
+        return all.isEmpty() ? clock.millis() : all.getLast().since();
+    }
+
+    /**
+     * The response of {@code /admin/events}.
+     *
+     * @param events the newest first
+     * @param more whether the limit has left out older ones
+     */
+    public record Page(List<Archived> events, boolean more) {}
+
+    public Page find(Query query) throws RequestException {
+        long from = query.number("from", 0);
+        long to = query.number("to", Long.MAX_VALUE);
+        int limit = query.count("limit", DEFAULT_LIMIT, ReportStore.MAX_PER_KIND);
+        String text = query.text("q").toLowerCase(Locale.ROOT);
+        List<String> known = List.of(Kind.values()).stream().map(Kind::text).toList();
+        List<String> kinds =
+                query.text("kinds").isEmpty() ? known : List.of(query.text("kinds").split(",", -1));
+        if (!known.containsAll(kinds)) {
+            throw new RequestException("kinds must be of " + String.join(", ", known) + ".");
+        }
+        List<Archived> found =
+                entries.stream()
+                        .filter(each -> each.since() <= to && Entries.reaches(each, from))
+                        .filter(each -> kinds.contains(each.kind()))
+                        .filter(each -> each.text().toLowerCase(Locale.ROOT).contains(text))
+                        .limit(limit + 1L)
+                        .toList();
+        return new Page(found.subList(0, Math.min(limit, found.size())), found.size() > limit);
+    }
+}

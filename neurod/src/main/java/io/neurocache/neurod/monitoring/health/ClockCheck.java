@@ -1,0 +1,78 @@
+package io.neurocache.neurod.monitoring.health;
+
+import io.neurocache.neurod.monitoring.health.Finding.Kind;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+
+/** Compares the wall clocks of the nodes, and names those that disagree with the majority. */
+final class ClockCheck {
+    /** Smaller differences do no harm, and are hard to tell from the delay of a probe. */
+    private static final long TOLERANCE_MILLIS = 10_000;
+
+    private static final String HINT =
+            "Check the time synchronization with timedatectl. Certificates, signed URLs and the"
+                    + " times in logs depend on it.";
+
+    private ClockCheck() {}
+
+    /**
+     * Adds a finding for each wrong clock.
+     *
+     * @param clocks the wall clock of each node, including this one, in milliseconds since any
+     *     common moment
+     */
+    static void run(List<Finding> findings, int self, SortedMap<Integer, Long> clocks) {
+        OptionalLong majority =
+                clocks.values().stream()
+                        .mapToLong(Long::longValue)
+                        .filter(time ->
+                                2
+                                                * clocks.values().stream()
+                                                        .filter(other -> agree(time, other))
+                                                        .count()
+                                        > clocks.size())
+                        .findFirst();
+        long reference = majority.orElse(Objects.requireNonNull(clocks.get(self)));
+        clocks.forEach((node, time) -> {
+            if (agree(time, reference)) {
+                return;
+            }
+            String difference = roughly(Math.abs(time - reference));
+            if (majority.isPresent()) {
+                String message =
+                        "The clock of n%d is %s %s the other nodes."
+                                .formatted(
+                                        node, difference, time > reference ? "ahead of" : "behind");
+                findings.add(Kind.CLOCK.about("n" + node, message, HINT));
+            } else {
+                String pair = "n%d and n%d".formatted(Math.min(self, node), Math.max(self, node));
+                findings.add(
+                        Kind.CLOCK.about(
+                                pair,
+                                "The clocks of %s differ by %s.".formatted(pair, difference),
+                                HINT));
+            }
+        });
+    }
+
+    private static boolean agree(long oneMillis, long otherMillis) {
+        return Math.abs(oneMillis - otherMillis) <= TOLERANCE_MILLIS;
+    }
+
+    /** Rounds a difference, so that the message does not change with every probe. */
+    private static String roughly(long millis) {
+        long minutes = Math.round(millis / 60_000.0);
+        if (millis < 100_000) {
+            return "about " + 10 * Math.round(millis / 10_000.0) + " seconds";
+        }
+        if (minutes < 100) {
+            return "about " + minutes + " minutes";
+        }
+        long hours = Math.round(minutes / 60.0);
+        return hours < 48
+                ? "about " + hours + " hours"
+                : "about " + Math.round(hours / 24.0) + " days";
+    }
+}

@@ -1,0 +1,202 @@
+package io.neurocache.neurod.monitoring.health;
+
+import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.neurod.monitoring.health.Finding.Kind;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Checks the leader, the lease and the other members. */
+final class ClusterCheck {
+
+    private static final Finding ONLY_MEMBER =
+            Kind.ONLY_MEMBER.of(
+                    "This node is the only member of its cluster, but nodes.yaml lists others."
+                            + " Purges and keys do not reach them.",
+                    "Keep the data of one node. Start the others with empty data directories and"
+                        + " \"role: joins\", and add them: neuroctl cluster add --help. To run this"
+                        + " node alone, remove the others from nodes.yaml and restart it.");
+
+    private final Cluster cluster;
+    private final boolean expectsPeers;
+    private final ReplicaLag replicaLag = new ReplicaLag();
+
+    ClusterCheck(Cluster cluster, boolean expectsPeers) {
+        this.cluster = cluster;
+        this.expectsPeers = expectsPeers;
+    }
+
+    /**
+     * Adds what is wrong at the moment.
+     *
+     * @param rejections why this node has rejected some members, or was rejected by them
+     */
+    void run(
+            List<Finding> findings,
+            NodeStatus status,
+            List<PeerWatch.View> others,
+            Map<Integer, String> rejections,
+            long nowNanos) {
+
+        if (status.role().equals(NodeStatus.LEFT_BEHIND)) {
+            findings.add(RecoveryFindings.LEFT_BEHIND);
+            return;
+        }
+        checkOnlyMember(findings, status);
+        checkSelf(findings, status);
+        checkOthers(findings, status, others, rejections, nowNanos);
+    }
+
+    private void checkSelf(List<Finding> findings, NodeStatus status) {
+        if (status.role().equals(NodeStatus.REPAIRING)) {
+            findings.add(
+                    Kind.REPAIRING.of(
+                            !status.hasLeader()
+                                    ? "The Raft data is damaged or a copy. Completing it needs a"
+                                            + " leader."
+                                    : "The Raft data is damaged or a copy. The leader is completing"
+                                            + " it.",
+                            "Start all voters, and check the disk. If there is still no leader,"
+                                    + " restore a snapshot: neuroctl snapshot restore --help"));
+        }
+        if (status.role().equals(NodeStatus.LOST_DISK)) {
+            findings.add(
+                    Kind.LOST_DISK.of(
+                            "This node lost its data, so the others reject it.",
+                            "Run neuroctl cluster remove %1$d, then neuroctl cluster add %1$d HOST:PORT"
+                                            .formatted(status.node())
+                                    + ". If a majority lost its data, stop those nodes and run"
+                                    + " neuroctl cluster recover on a node that still has it."));
+        } else if (status.role().equals(NodeStatus.REMOVED)) {
+            findings.add(
+                    Kind.REMOVED.of(
+                            "This node was removed from the cluster.",
+                            "Stop it. If it was only away for too long, it joins again by"
+                                    + " itself."));
+        } else if (!status.hasLeader() && status.last() == 0) {
+            findings.add(
+                    Kind.NO_LEADER.of(
+                            "This node has no data of a cluster yet, so it serves no sites.",
+                            "If the cluster is new, start all voters in nodes.yaml. Otherwise add"
+                                    + " this node: neuroctl cluster add --help"));
+        } else if (!status.hasLeader()) {
+            findings.add(
+                    Kind.NO_LEADER.of(
+                            "No leader yet. Pages are served; purges fail.",
+                            "Start enough nodes for a majority. If they are gone for good, make"
+                                    + " sure that they are stopped, and run neuroctl cluster"
+                                    + " recover."));
+        } else if (cluster.lostForNanos() > 0) {
+            findings.add(
+                    Kind.LEASE_LOST.of(
+                            "This node has lost its lease. It serves no uploads, and cached pages"
+                                    + " only for stale-when-partitioned.",
+                            status.leader() == status.node()
+                                    ? "Check whether its disk is full or slow, and read its log."
+                                    : "Check the connection to n"
+                                            + status.leader()
+                                            + ", the leader."));
+        }
+    }
+
+    private void checkOthers(
+            List<Finding> findings,
+            NodeStatus status,
+            List<PeerWatch.View> others,
+            Map<Integer, String> rejections,
+            long nowNanos) {
+        Set<Integer> lagging = new TreeSet<>(replicaLag.lagging(status, nowNanos));
+        boolean isRejected =
+                Set.of(NodeStatus.LOST_DISK, NodeStatus.REMOVED).contains(status.role());
+        for (PeerWatch.View other : isRejected ? List.<PeerWatch.View>of() : others) {
+            String rejection = rejections.get(other.member());
+            if (other.isRaftSilent() || !other.stall().isEmpty()) {
+                lagging.remove(other.member());
+            }
+            if (other.isRaftSilent() && rejection != null) {
+                findings.add(rejected(other.member(), rejection));
+            } else {
+                diagnose(other, status).ifPresent(findings::add);
+            }
+        }
+        for (int id : lagging) {
+            findings.add(
+                    Kind.REPLICA_LAGGING.about(
+                            "n" + id,
+                            "n" + id + " is behind in the log.",
+                            "See the log of that node, and whether its disk is slow."));
+        }
+    }
+
+    private static Optional<Finding> diagnose(PeerWatch.View other, NodeStatus status) {
+        String name = "n" + other.member();
+        String self = "n" + status.node();
+        String noFetches =
+                "%s cannot fetch from %s, so the origins get more requests.".formatted(self, name);
+        return Optional.ofNullable(
+                switch (other.state()) {
+                    case WELL, UNKNOWN -> null;
+                    case DOWN -> down(other.member(), status.hasLeader());
+                    case LINK_BROKEN ->
+                            Kind.NODE_UNREACHABLE.about(
+                                    name,
+                                    "%s cannot reach %s, although other nodes can."
+                                            .formatted(self, name),
+                                    "Check the network between the two, in both directions.");
+                    case RAFT_SILENT ->
+                            other.stall().isEmpty()
+                                    ? Kind.NODE_UNREACHABLE.about(
+                                            name,
+                                            "%s still serves visitors, but %s cannot reach its Raft port."
+                                                    .formatted(name, self),
+                                            "Check that firewalls let TCP through to the Raft ports"
+                                                    + " of both nodes, and read their logs.")
+                                    : Kind.NODE_UNREACHABLE.about(
+                                            name,
+                                            "%s still serves visitors, but %s."
+                                                    .formatted(name, other.stall()),
+                                            "Repair that node, or switch its host off. Purges stay"
+                                                    + " pending in the meantime.");
+                    case QUIC_SILENT ->
+                            Kind.PEER_UNREACHABLE.about(
+                                    name,
+                                    noFetches,
+                                    "%s responds over TCP but not over QUIC. A firewall probably drops UDP to or from that port; the log has the exact error."
+                                            .formatted(other.address()));
+                    case EDGE_SILENT ->
+                            Kind.PEER_UNREACHABLE.about(
+                                    name,
+                                    noFetches,
+                                    "Check that %s is the right address for its edge, and that firewalls let TCP and UDP through to it."
+                                            .formatted(other.address()));
+                });
+    }
+
+    private static Finding down(int id, boolean hasLeader) {
+        String hint = "Start neurod there, or check the network: neither of its ports responds.";
+        String lastResort =
+                " Only if its host is switched off, run neuroctl cluster fence %1$d to confirm pending purges, and neuroctl cluster remove %1$d if it will not return."
+                        .formatted(id);
+        return Kind.NODE_DOWN.about(
+                "n" + id, "n" + id + " is down.", hasLeader ? hint + lastResort : hint);
+    }
+
+    private static Finding rejected(int id, String reason) {
+        return Kind.NODE_REJECTED.about(
+                "n" + id,
+                "n" + id + " cannot take part: " + reason + ".",
+                "A restart does not help. See neuroctl status, and the log of that node.");
+    }
+
+    /** Detects a cluster that was split, for example by restoring a snapshot on each node. */
+    private void checkOnlyMember(List<Finding> findings, NodeStatus status) {
+        boolean isOnlyMember =
+                expectsPeers && status.role().equals("leader") && status.peers().isEmpty();
+        if (isOnlyMember) {
+            findings.add(ONLY_MEMBER);
+        }
+    }
+}

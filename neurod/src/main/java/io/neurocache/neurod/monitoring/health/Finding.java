@@ -1,0 +1,98 @@
+package io.neurocache.neurod.monitoring.health;
+
+import io.neurocache.edge.model.config.Units;
+import io.neurocache.neurod.monitoring.health.Problem.Severity;
+
+/**
+ * What a check finds wrong at the moment.
+ *
+ * @param events how often it occurred since the last check, such as the number of errors; 0 for a
+ *     state
+ */
+record Finding(
+        Kind kind, Severity severity, String subject, long events, String message, String hint) {
+    /** The kinds of problems: their usual severity, and for how many seconds each is tolerated. */
+    enum Kind {
+        VISITOR_ERRORS(Severity.ERROR, 1),
+        ORIGIN_FAILING(Severity.ERROR, 1),
+        ORIGIN_CLOCK(Severity.WARNING, 5),
+        NO_LEADER(Severity.ERROR, 3),
+        NODE_DOWN(Severity.ERROR, 2),
+        NODE_REJECTED(Severity.ERROR, 2),
+        NODE_UNREACHABLE(Severity.ERROR, 5),
+        /**
+         * A node that has restarted may be unreachable until a back-off of 15 seconds has ended.
+         */
+        PEER_UNREACHABLE(Severity.WARNING, 26),
+        CLOCK(Severity.WARNING, 6),
+        FENCED(Severity.ERROR, 3),
+        THREAD_STALLED(Severity.ERROR, 0),
+        DISK_STALLED(Severity.ERROR, 0),
+        DISK_SLOW(Severity.WARNING, 30),
+        SHIELD_MISSING(Severity.WARNING, 30),
+        ROUTES_DIFFER(Severity.WARNING, 30),
+        LIBRARY_MISSING(Severity.WARNING, 0),
+        MODELS_FAILED(Severity.WARNING, 0),
+        SAVE_FAILED(Severity.WARNING, 5),
+        CERTIFICATE_ORDER_FAILED(Severity.WARNING, 0),
+        REPLICA_LAGGING(Severity.ERROR, 1),
+        LEASE_LOST(Severity.WARNING, 5),
+        LOST_DISK(Severity.ERROR, 1),
+        REMOVED(Severity.ERROR, 1),
+        REPAIRING(Severity.WARNING, 1),
+        ONLY_MEMBER(Severity.ERROR, 0),
+        LEFT_BEHIND(Severity.ERROR, 0),
+        OLD_MEMBER(Severity.ERROR, 0),
+        SPLIT_CLUSTER(Severity.ERROR, 0),
+        DISK_FULL(Severity.ERROR, 1),
+        DISK_READ_ONLY(Severity.ERROR, 1),
+        DISK_FAILED(Severity.ERROR, 0),
+        UPLOADS_AT_RISK(Severity.WARNING, 15),
+        UPLOADS_LOST(Severity.WARNING, 0),
+        CERTIFICATE_EXPIRING(Severity.WARNING, 1),
+        CERTIFICATE_UNUSABLE(Severity.WARNING, 0),
+        RELOAD_FAILED(Severity.WARNING, 0),
+        RESTART_NEEDED(Severity.WARNING, 0),
+        BACKUP_FAILED(Severity.WARNING, 0),
+        ACCESS_LOG_DROPPING(Severity.WARNING, 1);
+
+        final long toleratedMillis;
+        private final Severity severity;
+
+        Kind(Severity severity, int seconds) {
+            this.severity = severity;
+            toleratedMillis = seconds * 1_000L;
+        }
+
+        /** Returns a finding about the state of this node. */
+        Finding of(String message, String hint) {
+            return about("", message, hint);
+        }
+
+        /** Returns a finding about the state of another node or a file. */
+        Finding about(String subject, String message, String hint) {
+            return new Finding(this, severity, subject, 0, message, hint);
+        }
+
+        String text() {
+            return Units.label(this);
+        }
+    }
+
+    /** Returns the same finding for something that has happened some times. */
+    Finding times(long count) {
+        return new Finding(kind, severity, subject, count, message, hint);
+    }
+
+    Finding as(Severity other) {
+        return new Finding(kind, other, subject, events, message, hint);
+    }
+
+    String id() {
+        return id(kind, subject);
+    }
+
+    static String id(Kind kind, String subject) {
+        return subject.isEmpty() ? kind.text() : kind.text() + ":" + subject;
+    }
+}

@@ -1,0 +1,191 @@
+package io.neurocache.neurod.monitoring.health;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.neurocache.base.x509.Certificates;
+import io.neurocache.base.x509.RejectingTrustManager;
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.PeerAddress;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.model.tls.KeyFingerprint;
+import io.neurocache.raft.auth.SharedSecret;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends probes as HTTP requests. A response counts as the member's answer only if the server has
+ * proved to own one of the keys that the member has announced. Safe from any thread.
+ */
+public final class HttpProbes implements Probe.Sender {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpProbes.class);
+
+    /** No site can have this host (RFC 6761), so a probe is never passed on to an origin. */
+    private static final String HOST = "neurocache.invalid";
+
+    private static final int TCP_TIMEOUT_MILLIS = 3_000;
+    private static final int MAX_RESPONSE_BYTES = 16 << 10;
+
+    private final EdgeCore edge;
+    private final Supplier<SharedSecret> secret;
+    private final Predicate<KeyFingerprint> isKeyOfMember;
+
+    /**
+     * Creates a sender.
+     *
+     * @param secret returns the cluster's current secret, which signs the probes
+     * @param isKeyOfMember tests whether any current member has announced a key
+     */
+    public HttpProbes(
+            EdgeCore edge, Supplier<SharedSecret> secret, Predicate<KeyFingerprint> isKeyOfMember) {
+        this.edge = edge;
+        this.secret = secret;
+        this.isKeyOfMember = isKeyOfMember;
+    }
+
+    @Override
+    public void send(
+            Probe.Transport transport,
+            PeerAddress address,
+            Probe probe,
+            Consumer<Probe.Result> callback) {
+        switch (transport) {
+            case TCP ->
+                    Thread.ofVirtual()
+                            .name("probe")
+                            .start(() -> callback.accept(overTcp(address, probe)));
+            case QUIC ->
+                    edge.askPeer(
+                            address,
+                            new RequestHead(
+                                    "GET", "https", HOST, probe.target(secret.get()), Fields.EMPTY),
+                            new QuicResponse(callback));
+        }
+    }
+
+    /**
+     * Uses a plain socket, because the JDK's HTTP clients do not let a caller choose the host
+     * field.
+     */
+    private Probe.Result overTcp(PeerAddress address, Probe probe) {
+        PinnedKeys keys = new PinnedKeys(address.accepted());
+        try (Socket socket = new Socket()) {
+            SSLSocketFactory tls = Certificates.clientContext(keys).getSocketFactory();
+            // Closing the socket also ends an exchange in which bytes only trickle in.
+            CompletableFuture.delayedExecutor(
+                            TCP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(() -> abort(socket));
+            socket.connect(new InetSocketAddress(address.host(), address.port()));
+            Socket secure = tls.createSocket(socket, address.host(), address.port(), true);
+            String request =
+                    "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n"
+                            .formatted(probe.target(secret.get()), HOST);
+            secure.getOutputStream().write(request.getBytes(UTF_8));
+            String response =
+                    new String(secure.getInputStream().readNBytes(MAX_RESPONSE_BYTES), UTF_8);
+            return parse(
+                    response.startsWith("HTTP/1.1 200"),
+                    response.substring(Math.max(0, response.indexOf("\r\n\r\n"))));
+        } catch (IOException | IllegalArgumentException e) {
+            // A node may have a new key that it could not announce, so only the key of another
+            // member proves that it is gone.
+            KeyFingerprint key = keys.presented;
+            boolean mayBeTheNode =
+                    key != null && (address.accepted().contains(key) || !isKeyOfMember.test(key));
+            return mayBeTheNode
+                    ? new Probe.Unrecognized()
+                    : new Probe.Silence(OriginFailure.reason(e));
+        }
+    }
+
+    private static void abort(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            LOG.debug("cannot close the socket of a probe", e);
+        }
+    }
+
+    private static Probe.Result parse(boolean isOk, String body) {
+        try {
+            return isOk ? AdminJson.read(body, Probe.Answer.class) : new Probe.Unrecognized();
+        } catch (IOException e) {
+            LOG.debug("cannot read the response to a probe", e);
+            return new Probe.Unrecognized();
+        }
+    }
+
+    private static final class PinnedKeys extends RejectingTrustManager {
+        private final Set<KeyFingerprint> accepted;
+        private @Nullable KeyFingerprint presented;
+
+        PinnedKeys(Set<KeyFingerprint> accepted) {
+            this.accepted = accepted;
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
+            presented = KeyFingerprint.of(chain[0]);
+            if (!accepted.contains(presented)) {
+                throw new CertificateException("another node has this address");
+            }
+        }
+    }
+
+    private static final class QuicResponse implements OriginListener {
+        private final Consumer<Probe.Result> callback;
+        private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+        private int status;
+
+        QuicResponse(Consumer<Probe.Result> callback) {
+            this.callback = callback;
+        }
+
+        @Override
+        public void head(ResponseHead head, long bodyLength) {
+            status = head.status();
+        }
+
+        @Override
+        public void data(ByteBuf data) {
+            if (body.size() < MAX_RESPONSE_BYTES) {
+                body.writeBytes(ByteBufUtil.getBytes(data));
+            }
+            data.release();
+        }
+
+        @Override
+        public void end(Fields trailers) {
+            callback.accept(parse(status == 200, body.toString(UTF_8)));
+        }
+
+        @Override
+        public void failed(OriginFailure failure) {
+            callback.accept(
+                    failure.kind() == OriginFailure.Kind.OVERLOADED
+                            ? new Probe.NotSent()
+                            : new Probe.Silence(failure.detail()));
+        }
+    }
+}

@@ -1,0 +1,394 @@
+package io.neurocache.neurod.monitoring.metrics;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.neurocache.base.AtomicFiles;
+import io.neurocache.base.Histogram;
+import io.neurocache.edge.client.OriginStats;
+import io.neurocache.neurod.common.http.Query;
+import io.neurocache.neurod.common.http.RequestException;
+import io.neurocache.raft.wire.JsonRecords;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The traffic of the last seven days: of this node and the others, with their origins. Kept in a
+ * file across restarts. Takes at most 5 MB, and 2 MB for each other node.
+ */
+public final class MetricsHistory {
+    /** The columns of a node. All but the last two are named as in /metrics.json. */
+    static final List<String> COLUMNS =
+            List.of(
+                    "outcomes.hit",
+                    "outcomes.peer",
+                    "outcomes.stale",
+                    "outcomes.origin",
+                    "outcomes.error",
+                    "status.2xx",
+                    "status.3xx",
+                    "status.4xx",
+                    "status.5xx",
+                    "predict.prefetches",
+                    "cache_kib",
+                    "fetched_kib");
+
+    /** The first columns count each request once; those served from a cache come first. */
+    private static final int OUTCOMES = 5;
+
+    private static final int FROM_CACHE = 3;
+    private static final int RECENT_SECONDS = 300;
+
+    /** The columns of an origin. The last ones count responses by the time to their head. */
+    static final List<String> ORIGIN_COLUMNS =
+            List.of("requests", "errors", "4ms", "16ms", "66ms", "262ms", "1s", "more");
+
+    /** Other nodes report only the first columns of an origin. */
+    private static final int REPORTED_ORIGIN_COLUMNS = 2;
+
+    static final int MAX_ORIGINS = 8;
+
+    /** The counts of another node are spread over the time since its last report, up to this. */
+    private static final int MAX_REPORT_SECONDS = 25;
+
+    private static final int MAX_OTHER_NODES = 8;
+    private static final int VERSION = 2;
+    private static final int MAX_STEP_SECONDS = 86_400;
+
+    private static final long DEFAULT_MILLIS = 900_000;
+    private static final long KIB = 1024;
+    private static final int MAX_FILE_BYTES = 16 << 20;
+    private static final Logger LOG = LoggerFactory.getLogger(MetricsHistory.class);
+
+    private final Path file;
+    private final int self;
+    private final SortedMap<Integer, HistoryRows> nodes = new TreeMap<>();
+
+    /** The numbers of each node since its start, as of the last sample. */
+    private final Map<Integer, Totals> totals = new TreeMap<>();
+
+    private final Map<Integer, ObjectNode> lastStats = new TreeMap<>();
+
+    private volatile String failure = "";
+
+    /** The origin that each group of columns belongs to; empty if it is free. */
+    private final List<String> origins = new ArrayList<>(Collections.nCopies(MAX_ORIGINS, ""));
+
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Totals(long second, long[] ofNode, Map<String, long[]> byOrigin) {}
+
+    /** Reads the history of an earlier process, unless the file is missing or damaged. */
+    public MetricsHistory(Path file, int self) {
+        this.file = file;
+        this.self = self;
+
+        if (Files.exists(file)) {
+            load();
+        }
+    }
+
+    /** Returns the numbers of an origin in the order of {@link #ORIGIN_COLUMNS}. */
+    static long[] columns(OriginStats origin) {
+        long[] times = origin.latencies().cumulative();
+        long[] numbers = new long[ORIGIN_COLUMNS.size()];
+        numbers[0] = origin.calls();
+        numbers[1] = origin.errors();
+        long before = 0;
+        for (int i = 2; i < numbers.length; i++) {
+            int limit = i == numbers.length - 1 ? Histogram.LIMITS : 2 * i;
+            numbers[i] = times[limit] - before;
+            before = times[limit];
+        }
+        return numbers;
+    }
+
+    /**
+     * Adds a second. To be called by one thread.
+     *
+     * @param now this node's numbers since its start
+     * @param byOrigin those of its origins
+     * @param statsOfOthers the last /metrics.json of the other nodes
+     */
+    void sample(
+            long[] now,
+            Map<String, long[]> byOrigin,
+            Map<Integer, ObjectNode> statsOfOthers,
+            long nowMillis) {
+        long second = nowMillis / 1_000;
+        add(self, second, now, byOrigin);
+        statsOfOthers.forEach((other, stats) -> {
+            // The same numbers again mean that no report has arrived.
+            if (!stats.equals(lastStats.put(other, stats))) {
+                Map<String, long[]> calls = new TreeMap<>();
+                for (JsonNode row : stats.path("origins")) {
+                    long[] numbers = {row.path("requests").asLong(), row.path("errors").asLong()};
+                    calls.put(row.path("origin").asText(), numbers);
+                }
+                add(other, second, columns(stats), calls);
+            }
+        });
+    }
+
+    /** Returns the numbers in a node's /metrics.json in the order of {@link #COLUMNS}. */
+    static long[] columns(ObjectNode stats) {
+        JsonNode cache = stats.path("cache");
+        long[] now = new long[COLUMNS.size()];
+        for (int i = 0; i < now.length - 2; i++) {
+            now[i] = stats.at("/" + COLUMNS.get(i).replace('.', '/')).asLong();
+        }
+        long fetched =
+                cache.path("bytes_from_origin").asLong() + cache.path("bytes_from_peers").asLong();
+        now[now.length - 2] = cache.path("bytes_from_cache").asLong() / KIB;
+        now[now.length - 1] = fetched / KIB;
+        return now;
+    }
+
+    /**
+     * Adds what a node has counted since the last call for it.
+     *
+     * @param second the time in seconds since 1970
+     * @param now its numbers since its start, in the order of {@link #COLUMNS}
+     * @param byOrigin the same for its origins
+     */
+    synchronized void add(int node, long second, long[] now, Map<String, long[]> byOrigin) {
+        if (node != self
+                && !nodes.containsKey(node)
+                && nodes.size() > MAX_OTHER_NODES
+                && !dropSilent(second)) {
+            return;
+        }
+        if (node == self) {
+            byOrigin.keySet().forEach(origin -> place(origin, byOrigin));
+        }
+        HistoryRows rows = rows(node);
+        Totals last = totals.put(node, new Totals(second, now.clone(), byOrigin));
+        if (last == null) {
+            return;
+        }
+        long[] grown = new long[firstColumn(node, MAX_ORIGINS)];
+        subtract(now, last.ofNode, grown, 0);
+        for (int i = 0; i < MAX_ORIGINS; i++) {
+            long[] numbers = byOrigin.get(origins.get(i));
+            if (numbers != null) {
+                long[] before = last.byOrigin.getOrDefault(origins.get(i), numbers);
+                subtract(numbers, before, grown, firstColumn(node, i));
+            }
+        }
+        int parts = node == self ? 1 : Math.clamp(second - last.second, 1, MAX_REPORT_SECONDS);
+        for (int part = 1; part <= parts; part++) {
+            long[] counts = new long[grown.length];
+            for (int i = 0; i < grown.length; i++) {
+                counts[i] = grown[i] * part / parts - grown[i] * (part - 1) / parts;
+            }
+            rows.add(second - parts + part, counts);
+        }
+    }
+
+    /** Drops a node that has not reported for an hour, if there is one. */
+    private boolean dropSilent(long second) {
+        for (int other : nodes.keySet()) {
+            Totals last = totals.get(other);
+            if (other != self
+                    && (last == null
+                            ? rows(other).between(60, 60, second - 3_600, second).isEmpty()
+                            : last.second < second - 3_600)) {
+                return nodes.remove(other) != null;
+            }
+        }
+        return false;
+    }
+
+    private static void subtract(long[] now, long[] before, long[] result, int offset) {
+        for (int i = 0; i < now.length; i++) {
+            // Lower numbers mean that the node has restarted.
+            result[offset + i] = now[i] < before[i] ? now[i] : now[i] - before[i];
+        }
+    }
+
+    private HistoryRows rows(int node) {
+        return nodes.computeIfAbsent(node, _ -> new HistoryRows(firstColumn(node, MAX_ORIGINS)));
+    }
+
+    private int firstColumn(int node, int origin) {
+        return COLUMNS.size()
+                + origin * (node == self ? ORIGIN_COLUMNS.size() : REPORTED_ORIGIN_COLUMNS);
+    }
+
+    /** Gives an origin its columns, if there are any left. */
+    private void place(String origin, Map<String, long[]> active) {
+        int free = origins.indexOf("");
+        for (int i = 0; free < 0 && i < MAX_ORIGINS; i++) {
+            free = active.containsKey(origins.get(i)) ? -1 : i;
+        }
+        if (free >= 0 && !origins.contains(origin)) {
+            for (int node : nodes.keySet()) {
+                rows(node).clear(firstColumn(node, free), firstColumn(node, free + 1));
+            }
+            origins.set(free, origin);
+        }
+    }
+
+    /** What this node has served in the last minutes. The ratio is NaN without requests. */
+    record Recent(double requestsPerSecond, double hitRatio) {}
+
+    synchronized Recent recent(long nowMillis) {
+        long now = nowMillis / 1_000;
+        long requests = 0;
+        long fromCache = 0;
+        long first = now;
+        for (int[] row : rows(self).between(10, 10, now - RECENT_SECONDS, now)) {
+            first = Math.min(first, row[0]);
+            for (int column = 1; column <= OUTCOMES; column++) {
+                requests += row[column];
+                fromCache += column <= FROM_CACHE ? row[column] : 0;
+            }
+        }
+        return new Recent((double) requests / (now - first + 1), (double) fromCache / requests);
+    }
+
+    /**
+     * Returns the period that a request names as JSON: {@code from} and {@code to} in milliseconds
+     * since 1970, by default the last 15 minutes, and the least {@code step} in seconds.
+     */
+    public byte[] json(Query query, long nowMillis) throws RequestException {
+        long to = query.number("to", nowMillis) / 1_000;
+        long from = query.number("from", Math.max(0, to * 1_000 - DEFAULT_MILLIS)) / 1_000;
+        int kept = HistoryRows.stepFor(from, nowMillis / 1_000);
+        int step = Math.ceilDiv(query.count("step", 1, MAX_STEP_SECONDS), kept) * kept;
+        long end = Math.min(to, nowMillis / 1_000);
+        List<NodePoints> all = new ArrayList<>();
+        synchronized (this) {
+            nodes.forEach((id, rows) -> all.add(points(id, rows.between(kept, step, from, end))));
+        }
+        return JsonRecords.bytes(new Period(nowMillis, step, COLUMNS, ORIGIN_COLUMNS, all));
+    }
+
+    record Period(
+            long now,
+            int step,
+            List<String> columns,
+            @JsonProperty("origin_columns") List<String> originColumns,
+            List<NodePoints> nodes) {}
+
+    record NodePoints(int node, List<int[]> points, List<OriginPoints> origins) {}
+
+    record OriginPoints(String origin, List<int[]> points) {}
+
+    private NodePoints points(int node, List<int[]> rows) {
+        List<OriginPoints> byOrigin = new ArrayList<>();
+        for (int i = 0; i < MAX_ORIGINS; i++) {
+            String origin = origins.get(i);
+            if (!origin.isEmpty()) {
+                int first = firstColumn(node, i);
+                int width = firstColumn(node, i + 1) - first;
+                byOrigin.add(new OriginPoints(origin, points(rows, first, width)));
+            }
+        }
+        return new NodePoints(node, points(rows, 0, COLUMNS.size()), byOrigin);
+    }
+
+    /** Returns a point for each row: its time in seconds, then some of its columns. */
+    private static List<int[]> points(List<int[]> rows, int from, int columns) {
+        List<int[]> points = new ArrayList<>(rows.size());
+        for (int[] row : rows) {
+            int[] point = Arrays.copyOfRange(row, from, from + columns + 1);
+            point[0] = row[0];
+            points.add(point);
+        }
+        return points;
+    }
+
+    /** Writes the history to its file. A failure is logged; the next call tries again. */
+    public void save() {
+        try {
+            AtomicFiles.writePublic(file, encoded());
+            failure = "";
+        } catch (IOException e) {
+            failure = e.toString();
+            LOG.warn("cannot save the metrics history: {}", e.toString());
+        }
+    }
+
+    /** Returns why the last {@link #save} failed, or "" if it succeeded. */
+    public String failure() {
+        return failure;
+    }
+
+    private synchronized byte[] encoded() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        // Without a buffer, each of a million bytes would be a call into zlib.
+        try (var out =
+                new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(bytes)))) {
+            out.writeInt(VERSION);
+            for (String origin : origins) {
+                out.writeUTF(origin);
+            }
+            out.writeInt(self);
+            out.writeInt(nodes.size());
+            for (Map.Entry<Integer, HistoryRows> node : nodes.entrySet()) {
+                out.writeInt(node.getKey());
+                node.getValue().write(out);
+            }
+        }
+        return bytes.toByteArray();
+    }
+
+    private void load() {
+        try (InputStream packed = Files.newInputStream(file)) {
+            if (Files.size(file) > MAX_FILE_BYTES) {
+                throw new IOException("it is too large");
+            }
+            read(new GZIPInputStream(packed));
+        } catch (IOException e) {
+            LOG.warn("starting without the metrics history, {} is damaged: {}", file, e.toString());
+            Collections.fill(origins, "");
+            nodes.clear();
+        }
+    }
+
+    private void read(InputStream unpacked) throws IOException {
+        try (var in = new DataInputStream(new BufferedInputStream(unpacked))) {
+            int version = in.readInt();
+            if (version != VERSION) {
+                throw new IOException("unknown version " + version);
+            }
+            for (int i = 0; i < MAX_ORIGINS; i++) {
+                origins.set(i, in.readUTF());
+            }
+            if (in.readInt() != self) {
+                // The node has joined another cluster.
+                Collections.fill(origins, "");
+                return;
+            }
+            int count = in.readInt();
+            if (count < 0 || count > MAX_OTHER_NODES + 1) {
+                throw new IOException("too many nodes: " + count);
+            }
+            for (int i = 0; i < count; i++) {
+                rows(in.readInt()).read(in);
+            }
+            // Reading the end also checks the sum.
+            if (in.read() >= 0) {
+                throw new IOException("unexpected content at the end");
+            }
+        }
+    }
+}

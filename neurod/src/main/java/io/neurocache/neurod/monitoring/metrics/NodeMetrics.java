@@ -1,0 +1,164 @@
+package io.neurocache.neurod.monitoring.metrics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.neurocache.cluster.server.ClusterServer;
+import io.neurocache.edge.Edge;
+import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.neurod.cluster.acme.CertificateManager;
+import io.neurocache.neurod.monitoring.events.NodeEvents;
+import io.neurocache.neurod.monitoring.health.ClusterHealth;
+import io.neurocache.neurod.monitoring.health.HealthMonitor;
+import io.neurocache.neurod.monitoring.traffic.TrafficSampler;
+import io.neurocache.neurod.prediction.PredictionService;
+import io.neurocache.neurod.prediction.eviction.EvictionManager;
+import io.neurocache.neurod.prediction.models.Models;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.JsonRecords;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the {@link Metrics} as /metrics.json and /metrics, and keeps their history. */
+public final class NodeMetrics implements AutoCloseable {
+    /** Reading all metrics is most of the work of an idle node. */
+    private static final int IDLE_SECONDS = 5;
+
+    private final Parts parts;
+    private final HealthMonitor health;
+    private final MetricsHistory history;
+    final LastMinute lastMinute = new LastMinute();
+    final long startNanos = System.nanoTime();
+
+    // Confined to the event bus thread.
+    private @Nullable Reading last;
+    private int lastAgeSeconds;
+
+    private record Reading(List<Object> activity, Sample sample, ObjectNode stats) {}
+
+    public record Parts(
+            Edge edge,
+            ClusterServer raft,
+            Cluster cluster,
+            PredictionService prediction,
+            Models models,
+            EvictionManager eviction,
+            CertificateManager certificates,
+            NodeEvents events,
+            TrafficSampler traffic,
+            LongSupplier droppedLogLines) {}
+
+    /** Creates the collector. The node's uptime starts here. */
+    public NodeMetrics(Parts parts, ClusterHealth cluster, Path data) {
+        this.parts = parts;
+
+        this.health =
+                new HealthMonitor(
+                        parts.edge, parts.raft, parts.events, cluster, data, parts.droppedLogLines);
+        this.history =
+                new MetricsHistory(data.resolve("metrics-history"), parts.raft.status().node());
+    }
+
+    public Parts parts() {
+        return parts;
+    }
+
+    public HealthMonitor health() {
+        return health;
+    }
+
+    public MetricsHistory history() {
+        return history;
+    }
+
+    /**
+     * Adds to the history and returns the object of /metrics.json. To be called every second, on
+     * the event bus thread. Without readers, requests or new problems, the object may be a few
+     * seconds old.
+     */
+    public ObjectNode sample() {
+        long now = System.nanoTime();
+
+        parts.traffic.advance(now);
+        List<Object> activity =
+                List.of(
+                        parts.edge.traffic().total().requests(Outcome.OF_VISITORS),
+                        health.problems());
+        if (last == null
+                || !last.activity.equals(activity)
+                || parts.events.bus().readers() > 0
+                || ++lastAgeSeconds >= IDLE_SECONDS) {
+            last = read(activity, now);
+            lastAgeSeconds = 0;
+        }
+        Sample sample = last.sample;
+        ObjectNode stats = last.stats;
+        history.sample(
+                MetricsHistory.columns(stats),
+                sample.byOrigin(origin -> MetricsHistory.columns(parts.edge.originStats(origin))),
+                parts.events.projection().statsOfOthers(),
+                System.currentTimeMillis());
+        return stats;
+    }
+
+    private Reading read(List<Object> activity, long nowNanos) {
+        Sample sample = new Sample(this);
+        lastMinute.advance(nowNanos, sample.timers);
+        try {
+            return new Reading(
+                    activity,
+                    sample,
+                    JsonRecords.read(ByteString.wrap(json(sample)), ObjectNode.class));
+        } catch (IOException e) {
+            throw new UncheckedIOException("the metrics are not JSON", e);
+        }
+    }
+
+    public byte[] json() {
+        return json(new Sample(this));
+    }
+
+    private static byte[] json(Sample sample) {
+        Map<String, @Nullable Object> all = new LinkedHashMap<>();
+        Map<String, Map<String, @Nullable Object>> sections = new LinkedHashMap<>();
+        for (Metric metric : Metrics.ALL) {
+            if (metric.name().isEmpty()) {
+                all.put(metric.section(), read(metric, sample));
+            } else if (metric.isInJson()) {
+                var section =
+                        sections.computeIfAbsent(metric.section(), _ -> new LinkedHashMap<>());
+                section.put(metric.name(), read(metric, sample));
+                all.put(metric.section(), section);
+            }
+        }
+        return JsonRecords.bytes(all);
+    }
+
+    public byte[] prometheus() {
+        Sample sample = new Sample(this);
+        StringBuilder text = new StringBuilder(16_384);
+        for (Metric metric : Metrics.ALL) {
+            if (!metric.family().isEmpty()) {
+                metric.expose(read(metric, sample), text);
+            }
+        }
+        return text.toString().getBytes(UTF_8);
+    }
+
+    private static @Nullable Object read(Metric metric, Sample sample) {
+        Object value = metric.read().apply(sample);
+        return value instanceof Double number && !Double.isFinite(number) ? null : value;
+    }
+
+    @Override
+    public void close() {
+        history.save();
+    }
+}

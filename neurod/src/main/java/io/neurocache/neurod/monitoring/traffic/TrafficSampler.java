@@ -1,0 +1,225 @@
+package io.neurocache.neurod.monitoring.traffic;
+
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.RequestRecord;
+import io.neurocache.edge.model.exchange.ResponseListener;
+import io.neurocache.neurod.monitoring.traffic.SampledRequest.Kind;
+import io.neurocache.neurod.monitoring.traffic.Traffic.Part;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the requests of this node's visitors for a day, and keeps a random sample of them.
+ *
+ * <p>Unlike a counter for each path and client, a sample has the same size however many there are,
+ * and still shows which client requests which path. Each minute starts with empty reservoirs. Past
+ * minutes are merged into longer periods, each with up to {@value #PERIOD_REQUESTS} requests.
+ *
+ * <p>Safe from any thread. Event loops never wait for a reader. A request that is not sampled costs
+ * two striped counters and a random number.
+ */
+public final class TrafficSampler implements ResponseListener {
+    static final int PERIOD_REQUESTS = 1_024;
+    static final int RESERVOIR_REQUESTS = 512;
+    private static final int MAX_FILLS = 256;
+    private static final Kind[] KINDS = Kind.values();
+
+    private final long startNanos;
+    private volatile Minute current = new Minute(0);
+
+    /** Event loops may still add to it. Guarded by this, like the next two. */
+    private Minute previous = new Minute(0);
+
+    /** By their first minute. */
+    private NavigableMap<Long, List<Part>> periods = new TreeMap<>();
+
+    private long seconds;
+
+    /**
+     * How far back to read. The last period that fits in ends it, so it may be a little shorter.
+     */
+    public enum Window {
+        MINUTES("5m", 5, 1),
+        HOUR("1h", 60, 10),
+        DAY("24h", 24 * 60, 120);
+
+        public final String text;
+        private final int minutes;
+        private final int periodMinutes;
+
+        Window(String text, int minutes, int periodMinutes) {
+            this.text = text;
+            this.minutes = minutes;
+            this.periodMinutes = periodMinutes;
+        }
+    }
+
+    /** The reservoirs of each site, by kind. */
+    private record Minute(long number, Map<String, Reservoir[]> sites) {
+        Minute(long number) {
+            this(number, new ConcurrentHashMap<>());
+        }
+
+        Reservoir[] of(String site) {
+            Reservoir[] known = sites.get(site);
+            return known != null ? known : sites.computeIfAbsent(site, _ -> newReservoirs());
+        }
+
+        /** Busy sites tend to come first. The others get less, so that a thousand sites fit. */
+        private Reservoir[] newReservoirs() {
+            int size = Math.ceilDiv(RESERVOIR_REQUESTS, sites.size() + 1);
+            return Arrays.stream(KINDS)
+                    .map(kind -> new Reservoir(kind, size))
+                    .toArray(Reservoir[]::new);
+        }
+
+        List<Part> parts() {
+            return sites.entrySet().stream()
+                    .flatMap(site ->
+                            Arrays.stream(site.getValue()).map(each -> each.read(site.getKey())))
+                    .filter(part -> part.requests() > 0)
+                    .toList();
+        }
+    }
+
+    /** A uniform sample of a stream of requests (Vitter's algorithm R). */
+    private static final class Reservoir {
+        private final Kind kind;
+        private final LongAdder requests = new LongAdder();
+        private final LongAdder bytes = new LongAdder();
+        private final AtomicReferenceArray<@Nullable SampledRequest> slots;
+
+        /** The requests up to the last sampled one: close enough to all, and rarely written. */
+        private final AtomicLong seen = new AtomicLong();
+
+        Reservoir(Kind kind, int size) {
+            this.kind = kind;
+            this.slots = new AtomicReferenceArray<>(size);
+        }
+
+        void add(String site, RequestRecord request) {
+            requests.increment();
+            bytes.add(request.bodyBytes());
+            long before = seen.get();
+            boolean isFull = before >= slots.length();
+            long slot =
+                    isFull
+                            ? ThreadLocalRandom.current().nextLong(before + 1)
+                            : seen.getAndIncrement();
+            if (slot < slots.length()) {
+                slots.set((int) slot, SampledRequest.of(site, request));
+                if (isFull) {
+                    seen.accumulateAndGet(requests.sum(), Math::max);
+                }
+            }
+        }
+
+        Part read(String site) {
+            List<SampledRequest> sample =
+                    IntStream.range(0, slots.length())
+                            .mapToObj(slots::get)
+                            .filter(Objects::nonNull)
+                            .toList();
+            long count = requests.sum();
+            double weight = (double) count / sample.size();
+            return new Part(
+                    site,
+                    kind,
+                    count,
+                    bytes.sum(),
+                    sample.stream().map(each -> each.withWeight(weight)).toList());
+        }
+    }
+
+    public TrafficSampler(long nowNanos) {
+        this.startNanos = nowNanos;
+    }
+
+    @Override
+    @SuppressWarnings("EnumOrdinal") // The arrays are never stored.
+    public void responseEnded(RequestRecord response) {
+        Route route = response.route();
+        Outcome source = response.source();
+        if (route != null && source.isOfVisitor()) {
+            current.of(route.site())[Kind.of(source, response.status()).ordinal()].add(
+                    route.site(), response);
+        }
+    }
+
+    /** Starts the next minute if it is due. To be called every second. */
+    public synchronized void advance(long nowNanos) {
+        seconds = TimeUnit.NANOSECONDS.toSeconds(nowNanos - startNanos);
+        long now = seconds / 60;
+        if (now == current.number) {
+            return;
+        }
+        periods.put(previous.number, Traffic.merge(previous.parts(), PERIOD_REQUESTS));
+        previous = current;
+        current = new Minute(now);
+        NavigableMap<Long, List<Part>> longer = new TreeMap<>();
+        periods.forEach((start, parts) -> {
+            for (Window window : Window.values()) {
+                if (now - start < window.minutes) {
+                    longer.merge(
+                            start - start % window.periodMinutes, parts, TrafficSampler::merge);
+                    break;
+                }
+            }
+        });
+        periods = longer;
+    }
+
+    private static List<Part> merge(List<Part> some, List<Part> others) {
+        List<Part> all = new ArrayList<>(some);
+        all.addAll(others);
+        return Traffic.merge(all, PERIOD_REQUESTS);
+    }
+
+    /** Returns the traffic of a {@linkplain Route#site site}, or of all for an empty name. */
+    public Traffic read(String site, Window window, int maxRequests) {
+        NavigableMap<Long, List<Part>> all;
+        long now;
+        synchronized (this) {
+            now = seconds;
+            all = new TreeMap<>(periods);
+            // Both are minute 0 at first, and then the previous one is empty.
+            all.put(previous.number, previous.parts());
+            all.put(current.number, current.parts());
+        }
+        var recent = all.tailMap(now / 60 - window.minutes, false);
+        List<Part> parts = Traffic.merge(of(site, recent), maxRequests);
+        return new Traffic(now - recent.firstKey() * 60, parts, fills(of(site, all)));
+    }
+
+    /** Returns the last fill of some URLs, so that a scraper's misses count only once. */
+    private static List<SampledRequest> fills(List<Part> parts) {
+        Map<String, SampledRequest> byUrl = new HashMap<>();
+        parts.stream()
+                .flatMap(part -> part.sample().stream())
+                .filter(each -> each.kind() == Kind.ORIGIN && each.source() == Outcome.MISS)
+                .forEach(each -> byUrl.put(each.url(), each.withWeight(1)));
+        return Traffic.shrink(List.copyOf(byUrl.values()), MAX_FILLS);
+    }
+
+    private static List<Part> of(String site, Map<Long, List<Part>> periods) {
+        return periods.values().stream()
+                .flatMap(List::stream)
+                .filter(part -> site.isEmpty() || part.site().equals(site))
+                .toList();
+    }
+}

@@ -1,0 +1,182 @@
+package io.neurocache.neurod.prediction.models;
+
+import io.neurocache.base.Sha256;
+import io.neurocache.cluster.protocol.Content;
+import io.neurocache.cluster.protocol.ModelNames;
+import io.neurocache.predict.forecast.Agent;
+import io.neurocache.predict.forecast.History;
+import io.neurocache.predict.forecast.RateAgent;
+import io.neurocache.predict.gpt.OnnxAgent;
+import io.neurocache.predict.model.ModelException;
+import io.neurocache.predict.model.ModelFile;
+import io.neurocache.raft.ByteString;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The agent of this node: the shipped models, or those that an operator has activated for the
+ * cluster ({@link ModelNames#ACTIVE_KEY}).
+ *
+ * <p>Models, and with them ONNX Runtime, are loaded by the first call that needs them. A file that
+ * cannot be used leaves the previous models in place. If there are none, or if they fail, the rule
+ * {@code rate} takes over. Each failure is logged once, and is not retried until other models are
+ * chosen.
+ *
+ * <p>The methods of {@link Agent} run on the prediction thread, and {@link #close} waits for them.
+ * The others are safe from any thread and never wait for a model.
+ */
+public final class Models implements Agent, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Models.class);
+    private static final int NAME_DIGITS = 12;
+    private static final Choice SHIPPED = new Choice("shipped", null);
+    private static final Loaded RATE = new Loaded("rate", new RateAgent(), () -> {});
+
+    private final Loader loader;
+    private final LongAdder forecasts = new LongAdder();
+
+    // Written by activate.
+    private volatile Content activated = new Content.Absent();
+    private volatile Choice chosen = SHIPPED;
+    private volatile String rejection = "";
+
+    // Written under this object's lock.
+    private volatile @Nullable Choice tried;
+    private volatile Loaded loaded = RATE;
+    private volatile String failure = "";
+    private boolean isClosed;
+
+    record Choice(String name, @Nullable ModelFile file) {}
+
+    record Loaded(String name, Agent agent, Runnable release) {}
+
+    @FunctionalInterface
+    interface Loader {
+        Loaded load(Choice choice) throws ModelException;
+    }
+
+    /** Creates an agent that runs models on ONNX Runtime. Loads nothing yet. */
+    public Models() {
+        this(Models::loadOnnx);
+    }
+
+    Models(Loader loader) {
+        this.loader = loader;
+    }
+
+    private static Loaded loadOnnx(Choice choice) throws ModelException {
+        ModelFile file = choice.file();
+        OnnxAgent agent = file == null ? OnnxAgent.shipped() : OnnxAgent.load(file);
+        return new Loaded(choice.name(), agent, agent::close);
+    }
+
+    /** Chooses the models of the cluster's file. For one thread at a time. */
+    public void activate(Content file) {
+        if (file.equals(activated)) {
+            return;
+        }
+        activated = file;
+        try {
+            chosen =
+                    file instanceof Content.Value(ByteString bytes)
+                            ? parse(bytes.array())
+                            : SHIPPED;
+            rejection = "";
+        } catch (ModelException e) {
+            rejection = "cannot use the activated models: " + e.getMessage();
+            LOG.warn("{}; continuing with {}", rejection, name());
+        }
+    }
+
+    private static Choice parse(byte[] file) throws ModelException {
+        return new Choice(Sha256.hex(file).substring(0, NAME_DIGITS), ModelFile.parse(file));
+    }
+
+    @Override
+    public float[] refreshWorth(List<Expiry> batch, double now) {
+        return run(batch.size(), agent -> agent.refreshWorth(batch, now));
+    }
+
+    @Override
+    public float[] keepWorth(List<History> batch, double now, double horizon) {
+        return run(batch.size(), agent -> agent.keepWorth(batch, now, horizon));
+    }
+
+    @Override
+    public double chance(History history, double now, double seconds) {
+        return run(1, agent -> agent.chance(history, now, seconds));
+    }
+
+    private synchronized <T> T run(int objects, Function<Agent, T> call) {
+        Choice choice = chosen;
+        if (objects > 0 && !isClosed && !choice.equals(tried)) {
+            load(choice);
+            tried = choice;
+        }
+        if (!loaded.equals(RATE)) {
+            try {
+                T result = call.apply(loaded.agent());
+                forecasts.add(objects);
+                return result;
+            } catch (RuntimeException e) {
+                failure = "the " + loaded.name() + " models failed: " + e.getMessage();
+                LOG.warn("{}; continuing with {}", failure, RATE.name(), e);
+                replace(RATE);
+            }
+        }
+        return call.apply(RATE.agent());
+    }
+
+    private void load(Choice choice) {
+        // The shipped models were the previous ones, even if nothing has needed them yet.
+        boolean hasNoPrevious = tried == null && !choice.equals(SHIPPED);
+        failure = "";
+        for (Choice each : hasNoPrevious ? List.of(choice, SHIPPED) : List.of(choice)) {
+            try {
+                replace(loader.load(each));
+                break;
+            } catch (ModelException | RuntimeException | LinkageError e) {
+                failure = "cannot load the " + each.name() + " models: " + e.getMessage();
+            }
+        }
+        if (failure.isEmpty()) {
+            LOG.info("loaded the {} models", loaded.name());
+        } else {
+            LOG.warn("{}; continuing with {}", failure, loaded.name());
+        }
+    }
+
+    private void replace(Loaded next) {
+        Loaded previous = loaded;
+        loaded = next;
+        previous.release().run();
+    }
+
+    /**
+     * Returns what decides next: {@code shipped}, {@code rate}, or the start of a file's SHA-256.
+     */
+    public String name() {
+        Choice choice = chosen;
+        return choice.equals(tried) ? loaded.name() : choice.name();
+    }
+
+    /** Returns why the wanted models are not used, or "". */
+    public String problem() {
+        String rejected = rejection;
+        return rejected.isEmpty() && chosen.equals(tried) ? failure : rejected;
+    }
+
+    /** Returns how many objects the models have valued, without those left to {@code rate}. */
+    public long forecasts() {
+        return forecasts.sum();
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        replace(RATE);
+    }
+}

@@ -1,0 +1,5 @@
+/** Chooses and runs the models that value objects for prefetching and eviction. */
+@NullMarked
+package io.neurocache.neurod.prediction.models;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,223 @@
+package io.neurocache.neurod.cluster.acme;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.cluster.protocol.Content;
+import io.neurocache.cluster.protocol.KvRequest;
+import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.Request;
+import io.neurocache.edge.model.config.Listener.Scheme;
+import io.neurocache.neurod.cluster.FakeClusterAccess;
+import io.neurocache.neurod.common.config.Acme;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.auth.SharedSecret;
+import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.testing.Patience;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class CertificateManagerTest {
+    private static final String HOST = "www.example.com";
+    private static final String OLD = "an-old-secret-of-thirty-two-or-more";
+    private static final String NEW = "another-secret-of-thirty-two-or-more";
+
+    /** Refuses connections: nothing listens on port 1. */
+    private static final Acme ACME =
+            new Acme(
+                    "ops@example.com",
+                    URI.create("http://127.0.0.1:1/dir"),
+                    null,
+                    Set.of(HOST),
+                    List.of(Scheme.HTTP, Scheme.HTTPS),
+                    null,
+                    Duration.ZERO,
+                    null);
+
+    @TempDir Path directory;
+
+    private final StoreOfOne cluster = new StoreOfOne();
+    private final SealedStore store = new SealedStore(cluster);
+
+    /** A cluster that applies writes at once. */
+    private static final class StoreOfOne extends FakeClusterAccess {
+        private final Map<ByteString, Content> values = new ConcurrentHashMap<>();
+        private final AtomicInteger reads = new AtomicInteger();
+        private volatile String role = "follower";
+
+        @Override
+        public void sendToLeader(LongFunction<Request> request, Consumer<Reply> callback) {
+            callback.accept(apply(request.apply(1)));
+        }
+
+        private Reply apply(Request request) {
+            switch (request) {
+                case KvRequest.Put put -> values.put(put.key(), new Content.Value(put.value()));
+                case KvRequest.Del del -> values.remove(del.key());
+                case KvRequest.Cas cas -> {
+                    Content actual = values.getOrDefault(cas.key(), new Content.Absent());
+                    if (!actual.equals(cas.expect())) {
+                        return new Reply.CasFailed(actual, "");
+                    }
+                    values.put(cas.key(), new Content.Value(cas.value()));
+                }
+                default -> {
+                    return new Reply.Failed(ErrorCode.INVALID_REQUEST, "");
+                }
+            }
+            return new Reply.Written(1);
+        }
+
+        @Override
+        public void readValue(ByteString key, Consumer<Optional<Content>> callback) {
+            reads.incrementAndGet();
+            callback.accept(Optional.of(values.getOrDefault(key, new Content.Absent())));
+        }
+
+        @Override
+        public NodeStatus status() {
+            return new NodeStatus(1, "v", 1, role, 1, 1, 0, 0, 0, 0, 0, 0, 0, List.of(), 1, 1);
+        }
+    }
+
+    private CertificateManager start(String... secrets) {
+        CertificateManager manager = new CertificateManager(cluster, directory, Clock.systemUTC());
+        manager.configure(ACME, SharedSecret.of(List.of(secrets)));
+        return manager;
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long end = System.nanoTime() + Patience.WAIT.toNanos();
+        while (!condition.getAsBoolean()) {
+            assertTrue(System.nanoTime() - end < 0, "timeout");
+            LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
+        }
+    }
+
+    @Test
+    void everyNodeTakesTheCertificateOfTheCluster() throws Exception {
+        store.setSecret(SharedSecret.of(List.of(OLD)));
+        store.write("certificate/" + HOST, "a certificate");
+        store.write("challenge/" + HOST, "token.key");
+        try (CertificateManager manager = start(OLD)) {
+            assertTrue(manager.copy(ACME, SharedSecret.of(List.of(OLD))));
+            assertEquals("a certificate", Files.readString(Acme.file(directory, HOST)));
+            assertFalse(manager.copy(ACME, SharedSecret.of(List.of(OLD))));
+            assertEquals("token.key", manager.find(HOST));
+            assertEquals("", manager.find("other.example.com"));
+        }
+    }
+
+    @Test
+    void aFailureIsRecordedAndKeepsTheOldCertificate() throws Exception {
+        store.setSecret(SharedSecret.of(List.of(OLD)));
+        Path file = Acme.file(directory, HOST);
+        Files.createDirectories(file.resolveSibling("."));
+        Files.writeString(file, "the old one");
+        cluster.role = "leader";
+        try (CertificateManager manager = start(OLD)) {
+            await(() -> manager.failed() == 1);
+            RenewalPlan plan = RenewalPlan.parse(store.read("plan/" + HOST).text());
+            assertEquals(1, plan.failures());
+            assertTrue(plan.next().isAfter(Instant.now().plusSeconds(30)), plan::toString);
+            assertEquals("the old one", Files.readString(file));
+            assertEquals(0, manager.issued());
+        }
+    }
+
+    @Test
+    void textsOutliveTheSecretThatSealedThem() throws Exception {
+        store.setSecret(SharedSecret.of(List.of(OLD)));
+        store.write("plan/" + HOST, "text");
+        store.setSecret(SharedSecret.of(List.of(NEW, OLD)));
+        assertEquals("text", store.readAndRenew("plan/" + HOST).text());
+        store.setSecret(SharedSecret.of(List.of(NEW)));
+        assertEquals("text", store.read("plan/" + HOST).text());
+        store.setSecret(SharedSecret.of(List.of(OLD)));
+        assertTrue(store.read("plan/" + HOST).isUnreadable());
+    }
+
+    @Test
+    void theLeaderSealsTheAccountAgainWithoutAnOrder() throws Exception {
+        cluster.role = "leader";
+        try (CertificateManager manager = start(OLD)) {
+            await(() -> manager.failed() == 1);
+        }
+        store.setSecret(SharedSecret.of(List.of(NEW)));
+        assertTrue(store.read("account").isUnreadable());
+
+        try (CertificateManager manager = start(NEW, OLD)) {
+            await(() -> !assertDoesNotThrow(() -> store.read("account")).isUnreadable());
+            assertEquals(0, manager.failed());
+        }
+    }
+
+    @Test
+    void requestsForChallengesNeverReachRaft() throws Exception {
+        store.setSecret(SharedSecret.of(List.of(OLD)));
+        try (CertificateManager manager = start(OLD)) {
+            store.write("challenge/" + HOST, "token.key");
+            manager.refreshChallenges();
+            int reads = cluster.reads.get();
+
+            for (int request = 0; request < 1000; request++) {
+                assertEquals("token.key", manager.find(HOST));
+            }
+            assertEquals(reads, cluster.reads.get());
+
+            store.delete("challenge/" + HOST);
+            manager.refreshChallenges();
+            assertEquals("", manager.find(HOST));
+        }
+    }
+
+    @Test
+    void aFileThatCannotBeWrittenStopsNoOtherAndADamagedOneIsReplaced() throws Exception {
+        SharedSecret secret = SharedSecret.of(List.of(OLD));
+        Set<String> hosts = Set.of("a.example.com", "b.example.com", "c.example.com");
+        var acme =
+                new Acme(
+                        ACME.email(),
+                        ACME.directory(),
+                        null,
+                        hosts,
+                        List.of(Scheme.HTTP),
+                        null,
+                        Duration.ZERO,
+                        null);
+        store.setSecret(secret);
+        for (String host : hosts) {
+            store.write("certificate/" + host, "for " + host);
+        }
+        Files.createDirectories(Acme.file(directory, "a.example.com").resolve("obstacle"));
+        Path damaged = Acme.file(directory, "b.example.com");
+        try (var manager = new CertificateManager(cluster, directory, Clock.systemUTC())) {
+            assertTrue(manager.copy(acme, secret));
+            assertEquals(
+                    "for c.example.com", Files.readString(Acme.file(directory, "c.example.com")));
+
+            Files.write(damaged, new byte[] {-1});
+            assertTrue(manager.copy(acme, secret));
+            assertEquals("for b.example.com", Files.readString(damaged));
+        }
+    }
+}

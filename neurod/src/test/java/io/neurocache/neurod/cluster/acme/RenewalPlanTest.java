@@ -1,0 +1,71 @@
+package io.neurocache.neurod.cluster.acme;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+final class RenewalPlanTest {
+    private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
+    private static final String AUTHORITY = "https://ca.example.com/dir";
+
+    private final Random random = new Random(1);
+
+    @Test
+    void aNewHostIsDueAtOnce() {
+        assertTrue(RenewalPlan.parse("").isDue(NOW, AUTHORITY));
+    }
+
+    @Test
+    void failuresAreRepeatedLessAndLessOften() {
+        RenewalPlan plan = RenewalPlan.NONE;
+        for (int minutes : new int[] {1, 5, 15, 60, 360, 360}) {
+            plan = plan.startOrder(NOW, AUTHORITY, random);
+            long seconds = Duration.between(NOW, plan.next()).toSeconds();
+            assertTrue(seconds >= 60L * minutes && seconds <= 66L * minutes, plan::toString);
+            assertFalse(plan.isDue(NOW.plusSeconds(59), AUTHORITY));
+        }
+        assertEquals(6, plan.failures());
+    }
+
+    @Test
+    void anotherAuthorityIsAskedAtOnceAndOnItsOwnAccount() {
+        RenewalPlan plan = new RenewalPlan(NOW.plusSeconds(9), 4, AUTHORITY);
+        String other = "https://other.example.com/dir";
+
+        assertTrue(plan.isDue(NOW, other));
+        assertEquals(1, plan.startOrder(NOW, other, random).failures());
+    }
+
+    @Test
+    void isStoredAsText() {
+        RenewalPlan plan = new RenewalPlan(NOW, 3, AUTHORITY);
+
+        assertEquals(plan, RenewalPlan.parse(plan.text()));
+    }
+
+    @Test
+    void followsTheWindowOfTheAuthority() {
+        RenewalPlan plan = new RenewalPlan(NOW, 0, AUTHORITY);
+        Instant later = NOW.plus(Duration.ofDays(2));
+
+        assertEquals(plan, plan.within(NOW.minusSeconds(1), NOW.plusSeconds(1), random));
+        RenewalPlan moved = plan.within(later, later.plusSeconds(60), random);
+        assertFalse(moved.next().isBefore(later));
+        assertTrue(moved.next().isBefore(later.plusSeconds(60)));
+        assertEquals(moved, moved.within(later, later.plusSeconds(60), random));
+        assertEquals(later, plan.within(later, later, random).next());
+    }
+
+    @Test
+    void waitsAsLongAsTheAuthorityWants() {
+        RenewalPlan plan = new RenewalPlan(NOW, 1, AUTHORITY);
+
+        assertEquals(plan, plan.notBefore(NOW.minusSeconds(1)));
+        assertEquals(NOW.plusSeconds(1), plan.notBefore(NOW.plusSeconds(1)).next());
+    }
+}

@@ -1,0 +1,82 @@
+package io.neurocache.neurod.common.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.neurod.MarkdownFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Reads every {@code yaml} example of the documentation as the daemon would. */
+class DocumentedFilesTest {
+    @TempDir Path directory;
+
+    private record Example(Path document, int number, List<String> lines) {
+        boolean isOfOrigins() {
+            return lines.stream().anyMatch(line -> line.matches("(sites|origins):.*"));
+        }
+    }
+
+    private static List<Example> examples() throws IOException {
+        List<Example> examples = new ArrayList<>();
+        for (Path document : MarkdownFiles.all()) {
+            for (List<String> lines : MarkdownFiles.blocks(document, "yaml")) {
+                examples.add(new Example(document, examples.size(), lines));
+            }
+        }
+        return examples;
+    }
+
+    @TestFactory
+    Stream<DynamicTest> everyExampleIsAccepted() throws IOException {
+        return examples().stream()
+                .map(example ->
+                        DynamicTest.dynamicTest(
+                                MarkdownFiles.PROJECT.relativize(example.document())
+                                        + ": "
+                                        + example.lines().getFirst(),
+                                () -> read(example)));
+    }
+
+    private void read(Example example) throws Exception {
+        Path file =
+                Files.write(
+                        directory.resolve("example-" + example.number() + ".yaml"),
+                        example.lines());
+        if (example.isOfOrigins()) {
+            Files.writeString(directory.resolve("500.html"), "An example names this file.");
+            OriginsFile.read(file);
+        } else {
+            NodesFileTest.read(file);
+        }
+        String schema = example.isOfOrigins() ? "origins" : "nodes";
+        assertEquals(List.of(), FileSchemaTest.schemaErrors(schema, Files.readString(file)));
+    }
+
+    @Test
+    void theReferenceHasEveryKeyOfARoute() throws IOException {
+        List<String> lines =
+                Files.readAllLines(
+                        MarkdownFiles.PROJECT.resolve("docs/reference/configuration.md"));
+        for (RouteKey<?> key : RouteKey.all()) {
+            String start = "| `" + key.name() + "` | ";
+            assertTrue(lines.stream().anyMatch(line -> line.startsWith(start)), start);
+        }
+    }
+
+    @Test
+    void bothFilesHaveExamples() throws IOException {
+        List<Example> examples = examples();
+        assertTrue(examples.stream().anyMatch(Example::isOfOrigins));
+        assertTrue(examples.stream().anyMatch(example -> !example.isOfOrigins()));
+    }
+}

@@ -1,0 +1,124 @@
+package io.neurocache.neurod.common.config;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An origins.yaml on a {@link VirtualEdge}. Each origin that it names is replaced by one that sends
+ * the request back, after that name. Confined to the test's thread.
+ */
+final class EchoSite implements AutoCloseable {
+    private static final Pattern ORIGIN =
+            Pattern.compile("(?<=origin: \"?)(https?|unix):[^\\s\",]+");
+
+    private final Map<String, FakeOrigin> origins = new HashMap<>();
+    private final String host;
+    private final VirtualEdge edge;
+    private volatile int status = 200;
+    private volatile List<String> fields = List.of();
+
+    /** A response as the client got it. */
+    record Response(String text) {
+        int status() {
+            return Integer.parseInt(text.split(" ", 3)[1]);
+        }
+
+        /** Returns the first value of a field; null if there is none. */
+        @Nullable String field(String name) {
+            return fieldOf(text.split("\r\n\r\n", 2)[0], name);
+        }
+
+        String body() {
+            return text.split("\r\n\r\n", 2)[1];
+        }
+
+        /** Returns a field of the request that the origin got; null if it had none. */
+        @Nullable String received(String name) {
+            return fieldOf(body(), name);
+        }
+
+        boolean isHit() {
+            return String.valueOf(field("Cache-Status")).contains("; hit");
+        }
+
+        private static @Nullable String fieldOf(String head, String name) {
+            return new Conversation.Request("", head.lines().toList(), new byte[0], List.of())
+                    .field(name);
+        }
+    }
+
+    EchoSite(Path folder, String host, String yaml) throws IOException, ConfigException {
+        this.host = host;
+        String text =
+                ORIGIN.matcher(yaml)
+                        .replaceAll(name ->
+                                origins.computeIfAbsent(name.group(), this::echo)
+                                        .address()
+                                        .toString());
+        Path file = Files.writeString(folder.resolve("origins.yaml"), text);
+        edge = VirtualEdge.start(folder, OriginsFile.read(file).routes());
+    }
+
+    private FakeOrigin echo(String name) {
+        return FakeOrigin.inMemory(
+                FakeOrigin.each((request, with) -> {
+                    String body =
+                            name
+                                    + " "
+                                    + request.target()
+                                    + "\n"
+                                    + String.join("\n", request.fields());
+                    StringBuilder head = new StringBuilder("HTTP/1.1 " + status + " Status\r\n");
+                    fields.forEach(field -> head.append(field).append("\r\n"));
+                    with.send(head + "Content-Length: " + body.length() + "\r\n\r\n" + body);
+                }));
+    }
+
+    /** Sets what all origins respond with from now on. */
+    void responds(int newStatus, String... newFields) {
+        status = newStatus;
+        fields = List.of(newFields);
+    }
+
+    Response get(String target, String... requestFields) throws IOException {
+        return send("GET", target, requestFields);
+    }
+
+    Response send(String method, String target, String... requestFields) throws IOException {
+        return new Response(edge.ask(method, host, target, requestFields));
+    }
+
+    /** Requests a target until it is served from the cache, which takes two requests. */
+    void store(String target, String... requestFields) throws IOException {
+        get(target, requestFields);
+        Response second = get(target, requestFields);
+        assertTrue(second.isHit(), second::text);
+    }
+
+    void pass(Duration duration) {
+        edge.pass(duration);
+    }
+
+    void stopOrigins() {
+        origins.values().forEach(FakeOrigin::close);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (edge) {
+            stopOrigins();
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.neurocache.neurod.common.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.config.Listener;
+import io.neurocache.edge.model.config.Listener.Scheme;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ListenersReaderTest {
+    @TempDir Path directory;
+
+    private Path write(String text) throws IOException {
+        return Files.writeString(directory.resolve("origins.yaml"), text);
+    }
+
+    private List<String> errors(String text) throws Exception {
+        Path file = write(text);
+        return assertThrows(ConfigException.class, () -> OriginsFile.read(file)).errors().stream()
+                .map(error -> error.replace(directory + "/", ""))
+                .toList();
+    }
+
+    @Test
+    void readsListenersAndTheirDefaults() throws Exception {
+        String site = "sites: { a.example: 'http://b' }\n";
+        assertEquals(Listener.DEFAULTS, OriginsFile.read(write(site)).listeners());
+        assertEquals(List.of(), OriginsFile.read(write(site + "listen: []")).listeners());
+        String listen =
+                """
+                listen:
+                  - http: 8080
+                  - { https: ":8443", public-port: 443 }
+                  - { https: "[::1]:9443", proxy-protocol: 10.0.0.0/8 }
+                """;
+        assertEquals(
+                List.of(
+                        new Listener(
+                                new HostPort("0.0.0.0", 8080), Scheme.HTTP, 0, List.of(), false),
+                        new Listener(
+                                new HostPort("0.0.0.0", 8443), Scheme.HTTPS, 443, List.of(), true),
+                        new Listener(
+                                new HostPort("::1", 9443),
+                                Scheme.HTTPS,
+                                0,
+                                List.of(AddressRange.parse("10.0.0.0/8")),
+                                false)),
+                OriginsFile.read(write(site + listen)).listeners());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "80|listen must be a list such as [{ http: 80 }, { https: 443 }], not the number",
+                "[80]|a listener must be a mapping, not the number",
+                "[{ http: 80, https: 443 }]|a listener needs either http or https",
+                "[{ http: 80, http3: on }]|http3 needs https without proxy-protocol",
+                "[{ https: 443, http3: on, proxy-protocol: 10.0.0.1 }]|http3 needs https without",
+                "[{ https: 70000 }]|https \"70000\": port \"70000\" is not a number from 0 to"
+                        + " 65535",
+                "[{ https: 443, public-port: 0 }]|must be a port from 1 to 65535",
+                "[{ https: 443, proxy-protocol: lb }]|must be an address or a range",
+            })
+    void rejectsAnInvalidListener(String listen, String reason) throws Exception {
+        List<String> errors = errors("sites: { a.example: 'http://b' }\nlisten: " + listen);
+
+        assertThat(errors.getFirst()).as(errors::toString).startsWith("origins.yaml:2:");
+        assertThat(errors.getFirst()).as(errors::toString).contains(reason);
+        assertEquals(
+                List.of(
+                        "origins.yaml:1:1: listen is for sites; without any, use the flag"
+                                + " --edge-listen"),
+                errors("listen: []\norigins: []"));
+    }
+}

@@ -1,0 +1,593 @@
+package io.neurocache.neurod.common.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.testing.Call;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which responses guests and members share, and what that costs the origin. */
+class PrivatePagesTest {
+    private static final String SHARED = "Cache-Control: s-maxage=60";
+    private static final String NOBODY = "null";
+
+    @TempDir Path folder;
+
+    private volatile Conversation.Answer application = (_, with) -> with.send(ok(SHARED, "page"));
+    private final FakeOrigin origin =
+            FakeOrigin.inMemory(FakeOrigin.each((request, with) -> application.to(request, with)));
+
+    @SuppressWarnings("NullAway.Init") // Each test starts it with its own settings.
+    private VirtualEdge rig;
+
+    @AfterEach
+    void stop() throws IOException {
+        try (origin) {
+            rig.close();
+        }
+    }
+
+    private Routes site(String keys) throws Exception {
+        String text =
+                "sites: [{ hosts: '*', origin: '%s', prefetch: on, %s }]"
+                        .formatted(origin.address(), keys);
+        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+    }
+
+    private void start(String keys) throws Exception {
+        rig = VirtualEdge.start(folder, site(keys));
+    }
+
+    private static String response(int status, String headers, String body) {
+        return FakeOrigin.lines(
+                "HTTP/1.1 " + status + " X", headers, "Content-Length: " + body.length(), "", body);
+    }
+
+    private static String ok(String headers, String body) {
+        return response(200, headers, body);
+    }
+
+    /** Has the application respond with the value of a request header. */
+    private void echo(String name, String headers) {
+        application = (request, with) -> with.send(ok(headers, "" + request.field(name)));
+    }
+
+    private String get(String... headers) throws IOException {
+        return rig.get("/p", headers).body();
+    }
+
+    private boolean isHit(String... headers) throws IOException {
+        return status(rig.get("/p", headers)).contains("hit");
+    }
+
+    private static String status(HttpResponse<?> response) {
+        return response.headers().firstValue("Cache-Status").orElseThrow();
+    }
+
+    /** Returns the Cookie header of each request that the origin has got. */
+    private List<String> cookiesAtOrigin() {
+        return origin.requests().stream().map(each -> "" + each.field("Cookie")).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Cookie, Cache-Control: s-maxage=31536000, ''",
+        "Cookie, Cache-Control: max-age=60, ''",
+        "Cookie, 'Expires: Fri, 01 Jan 2100 00:00:00 GMT', ''",
+        "Cookie, CDN-Cache-Control: max-age=60, ''",
+        "Cookie, Content-Type: text/html, ttl: 1h",
+        "Cookie, Content-Type: text/html, 'ttl: { 200: 1h }'",
+        "Cookie, Cache-Control: max-age=1, min-ttl: 1h",
+        "Cookie, Content-Type: text/html, 'ttl: 1h, sharing: as-stated'",
+        "Cookie, 'Cache-Control: public, max-age=0', ttl: 1h",
+        "Authorization, Cache-Control: s-maxage=60, ''",
+        "Authorization, 'Cache-Control: max-age=60, must-revalidate', ''",
+        "X-Session-Token, Cache-Control: s-maxage=60, ''",
+        "X-Badge, Content-Type: text/html, ttl: 1h",
+        "X-Badge, Cache-Control: s-maxage=60, sharing: strict",
+        "X-Badge, Cache-Control: s-maxage=60, preset: nextjs"
+    })
+    void eachVisitorGetsThePageThatWasMadeForThem(String credential, String headers, String keys)
+            throws Exception {
+        echo(credential, headers);
+        start(keys);
+        for (int round = 0; round < 2; round++) {
+            assertEquals("id=alice", get(credential, "id=alice"));
+            assertEquals(NOBODY, get());
+            assertEquals("id=bobby", get(credential, "id=bobby"));
+        }
+        assertTrue(isHit());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'Cache-Control: public, max-age=60', ''", SHARED + ", sharing: as-stated"})
+    void theOriginOrTheOperatorCanShareTheResponseToAMember(String headers, String keys)
+            throws Exception {
+        echo("Cookie", headers);
+        start(keys);
+        get("Cookie", "id=alice");
+        assertEquals("id=alice", get());
+        assertEquals("id=alice", get("Cookie", "other=bob"));
+        assertEquals(1, origin.requests().size());
+    }
+
+    @Test
+    void whatWasStoredOnTrustIsNotServedOnceTheTrustIsWithdrawn() throws Exception {
+        echo("Cookie", SHARED);
+        start("sharing: as-stated");
+        get("Cookie", "id=alice");
+        rig.edge().activate(site(""));
+        assertEquals(NOBODY, get());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Cookie, Vary: Cookie, ''",
+        "Cookie, Age: 0, key-cookies: id",
+        "X-Token, Age: 0, key-headers: X-Token"
+    })
+    void aCredentialThatSelectsTheResponseGetsItsOwnCopy(String name, String header, String keys)
+            throws Exception {
+        echo(name, SHARED + "\r\n" + header);
+        start(keys);
+        for (int round = 0; round < 2; round++) {
+            assertEquals("id=alice", get(name, "id=alice"));
+            assertEquals("id=bob", get(name, "id=bob"));
+        }
+        assertEquals(2, origin.requests().size());
+    }
+
+    @Test
+    void varyOnlyExcusesTheCredentialThatItNames() throws Exception {
+        echo("X-Token", SHARED + "\r\nVary: Cookie");
+        start("");
+        assertEquals("alice", get("Cookie", "lang=de", "X-Token", "alice"));
+        assertEquals(NOBODY, get("Cookie", "lang=de"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"Accept-Language; Cookie", "Accept Cookie", "\"Cookie\"", "Accept, a:b"})
+    void aMalformedVaryCountsAsAStar(String vary) throws Exception {
+        echo("Accept", "Cache-Control: public, max-age=60\r\nVary: " + vary);
+        start("");
+        get("Accept", "a/b");
+        assertEquals("c/d", get("Accept", "c/d"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "ttl: 1h"})
+    void visitorsWhoAllHaveACookieCostOneMoreRequestWhichComesSecond(String keys) throws Exception {
+        start(keys);
+        assertFalse(isHit("Cookie", "id=0"));
+        for (int visitor = 1; visitor < 10; visitor++) {
+            assertTrue(isHit("Cookie", "id=" + visitor));
+        }
+        assertEquals(List.of("id=0", NOBODY), cookiesAtOrigin());
+    }
+
+    @Test
+    void aRequestWithAPasswordDoesNotSuspendTheComparison() throws Exception {
+        application = (_, with) -> with.send(ok("Cache-Control: max-age=60", "page"));
+        start("");
+        get("Authorization", "Basic YTpi");
+        get("Cookie", "id=1");
+        get("Cookie", "id=2");
+        assertTrue(isHit("Cookie", "id=3"));
+    }
+
+    @Test
+    void theComparisonOutlastsARestart() throws Exception {
+        start("");
+        get("Cookie", "id=1");
+        rig.close();
+        start("");
+        assertTrue(isHit("Cookie", "id=2"));
+    }
+
+    @Test
+    void aCrowdOfMembersWaitsForOneComparison() throws Exception {
+        application =
+                (_, with) -> {
+                    with.pause(Duration.ofSeconds(2));
+                    with.send(ok(SHARED, "page"));
+                };
+        start("");
+        List<Call> calls = new ArrayList<>();
+        for (int visitor = 0; visitor < 20; visitor++) {
+            calls.add(rig.begin("GET", "/p", "", "Cookie", "id=" + visitor));
+        }
+        for (Call call : calls) {
+            assertEquals("page", call.get().body());
+        }
+        assertEquals(List.of("id=0", NOBODY), cookiesAtOrigin());
+    }
+
+    @Test
+    void guestsShareOneFetchOfAPageThatIsPersonalForMembers() throws Exception {
+        application =
+                (request, with) -> {
+                    with.pause(Duration.ofMillis(100));
+                    with.send(ok(SHARED, "" + request.field("Cookie")));
+                };
+        start("");
+        get();
+        get("Cookie", "id=1");
+        rig.pass(Duration.ofSeconds(61));
+        List<Call> calls = List.of(rig.begin("/p"), rig.begin("/p"), rig.begin("/p"));
+        for (Call call : calls) {
+            assertEquals(NOBODY, call.get().body());
+        }
+        assertEquals(List.of(NOBODY, "id=1", NOBODY), cookiesAtOrigin());
+    }
+
+    @Test
+    void membersDoNotWaitLongForAnOriginThatIgnoresGuests() throws Exception {
+        CountDownLatch never = new CountDownLatch(1);
+        application =
+                (request, with) -> {
+                    if (request.field("Cookie") == null) {
+                        with.await(never);
+                    }
+                    with.send(ok(SHARED, "page"));
+                };
+        start("");
+        get("Cookie", "id=1");
+        Call leaving = rig.begin("GET", "/p", "", "Cookie", "id=2");
+        Call waiting = rig.begin("GET", "/p", "", "Cookie", "id=3");
+        leaving.disconnect();
+        assertFalse(waiting.isDone());
+        rig.pass(Duration.ofSeconds(1));
+        assertTrue(waiting.isDone());
+        assertEquals(List.of("id=1", NOBODY, "id=3"), cookiesAtOrigin());
+        never.countDown();
+    }
+
+    @Test
+    void aPageThatGuestsDoNotGetIsNotRequestedTwiceForEachMember() throws Exception {
+        application =
+                (request, with) ->
+                        with.send(
+                                request.field("Cookie") == null
+                                        ? response(307, "Location: /login", "")
+                                        : ok("Cache-Control: s-maxage=3600", "page"));
+        start("");
+        for (int visit = 0; visit < 3; visit++) {
+            get("Cookie", "id=1");
+        }
+        assertEquals(List.of("id=1", NOBODY, "id=1", "id=1"), cookiesAtOrigin());
+
+        application = (_, with) -> with.send(ok(SHARED, "page"));
+        rig.pass(Duration.ofMinutes(2));
+        get("Cookie", "id=1");
+        assertTrue(isHit("Cookie", "id=2"));
+    }
+
+    @Test
+    void anErrorDuringTheComparisonCostsTheHitsOfOneSecond() throws Exception {
+        application =
+                (request, with) ->
+                        with.send(
+                                request.field("Cookie") == null
+                                        ? response(503, "Server: app", "")
+                                        : ok(SHARED, "page"));
+        start("");
+        get("Cookie", "id=1");
+        application = (_, with) -> with.send(ok(SHARED, "page"));
+        rig.pass(Duration.ofSeconds(1));
+        get("Cookie", "id=2");
+        assertTrue(isHit("Cookie", "id=3"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "301, s-maxage=60",
+        "302, 'public, max-age=60'",
+        "307, s-maxage=60",
+        "401, s-maxage=60",
+        "403, 'public, max-age=60, stale-if-error=60'",
+        "404, 'max-age=60, stale-while-revalidate=60'"
+    })
+    void aMemberNeverGetsTheRefusalOfAGuest(int status, String cacheControl) throws Exception {
+        String refusal = response(status, "ETag: \"1\"\r\nCache-Control: " + cacheControl, "no");
+        application =
+                (request, with) -> {
+                    if (request.field("If-None-Match") != null) {
+                        with.send("HTTP/1.1 304 Not Modified\r\n\r\n");
+                    } else if ("id=alice".equals(request.field("Cookie"))) {
+                        with.send(ok(SHARED, "page"));
+                    } else {
+                        with.send(refusal);
+                    }
+                };
+        start("");
+        assertEquals("no", get());
+        assertEquals("no", get("Cookie", "id=expired"));
+        assertEquals("page", get("Cookie", "id=alice"));
+        assertTrue(isHit());
+
+        application = (_, with) -> with.reset();
+        assertEquals(502, rig.get("/p", "Cookie", "id=alice").statusCode());
+    }
+
+    @Test
+    void aPublicPermanentRedirectIsForEveryone() throws Exception {
+        application =
+                (_, with) -> with.send(response(308, "Cache-Control: public, max-age=60", ""));
+        start("");
+        get();
+        assertTrue(isHit("Cookie", "id=1"));
+    }
+
+    /** The application shows a login form with status 200 to everyone but Alice. */
+    private void rewriteToLogin() {
+        application =
+                (request, with) -> {
+                    boolean isAlice = ("" + request.field("Cookie")).contains("id=alice");
+                    with.send(ok(SHARED + "\r\nETag: \"1\"", isAlice ? "page" : "form"));
+                };
+    }
+
+    @Test
+    void aCookieThatChangesNothingDoesNotSpeakForOtherCookies() throws Exception {
+        rewriteToLogin();
+        start("");
+        get("Cookie", "theme=dark");
+        assertTrue(isHit("Cookie", "theme=light"));
+        assertEquals("page", get("Cookie", "theme=dark; id=alice"));
+    }
+
+    @Test
+    void aCookieThatHasChangedThePageIsNotAdmittedLater() throws Exception {
+        rewriteToLogin();
+        start("");
+        get("Cookie", "id=alice");
+        assertEquals("form", get("Cookie", "id=expired"));
+        assertEquals("page", get("Cookie", "id=alice"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"max-age=0", "no-cache"})
+    void aReloadWithdrawsTheAdmissionThatAnExpiredSessionHasEarned(String reload) throws Exception {
+        rewriteToLogin();
+        start("");
+        get("Cookie", "id=expired");
+        assertEquals("page", get("Cookie", "id=alice", "Cache-Control", reload));
+        get("Cookie", "id=expired");
+        assertEquals("page", get("Cookie", "id=alice"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "200, Cache-Control: private",
+        "200, Cache-Control: no-store",
+        "200, Server: app",
+        "302, Location: /home"
+    })
+    void aReloadAlsoWithdrawsItIfTheMembersPageCannotBeStored(int status, String header)
+            throws Exception {
+        application =
+                (request, with) ->
+                        with.send(
+                                "id=alice".equals(request.field("Cookie"))
+                                        ? response(status, header, "page")
+                                        : ok(SHARED, "form"));
+        start("");
+        get("Cookie", "id=expired");
+        assertEquals("page", get("Cookie", "id=alice", "Cache-Control", "max-age=0"));
+        get("Cookie", "id=expired");
+        assertEquals("page", get("Cookie", "id=alice"));
+    }
+
+    @Test
+    void aRangeIsNoReload() throws Exception {
+        start("");
+        get("Cookie", "id=1");
+        assertTrue(isHit("Cookie", "id=2", "Range", "bytes=1-2", "Cache-Control", "no-cache"));
+    }
+
+    @Test
+    void theTokenOfAGuestsSessionIsNotShared() throws Exception {
+        application =
+                (request, with) -> {
+                    String own = request.field("Cookie");
+                    String headers =
+                            own == null
+                                    ? "Set-Cookie: id=0\r\nX-CSRF-Token: id=0"
+                                    : "X-CSRF-Token: " + own;
+                    with.send(ok(SHARED + "\r\n" + headers, "page"));
+                };
+        start("");
+        get("Cookie", "id=1");
+        assertEquals(
+                List.of("id=2"),
+                rig.get("/p", "Cookie", "id=2").headers().allValues("X-CSRF-Token"));
+    }
+
+    @Test
+    void aPageThatMiddlewareHasReplacedIsOnlyForGuests() throws Exception {
+        application =
+                (request, with) ->
+                        with.send(
+                                "id=alice".equals(request.field("Cookie"))
+                                        ? ok(SHARED, "page")
+                                        : ok(SHARED + "\r\nx-middleware-rewrite: /login", "form"));
+        start("");
+        get();
+        get("Cookie", "id=expired");
+        assertEquals("page", get("Cookie", "id=alice"));
+        assertTrue(isHit());
+    }
+
+    @Test
+    void aVisitorWhoGetsAnotherPageCostsTheOthersNoHits() throws Exception {
+        rewriteToLogin();
+        start("");
+        get("Cookie", "theme=dark");
+        assertEquals("page", get("Cookie", "theme=dark; id=alice"));
+        assertTrue(isHit("Cookie", "theme=light"));
+    }
+
+    /**
+     * The application gives each visitor without a cookie a new one, and may show it in the page.
+     */
+    private void setCookieForNewcomers(boolean isShown) {
+        application =
+                (request, with) -> {
+                    String own = request.field("Cookie");
+                    String cookie = own == null ? "id=" + origin.requests().size() : own;
+                    String headers = own == null ? SHARED + "\r\nSet-Cookie: " + cookie : SHARED;
+                    with.send(ok(headers, isShown ? cookie : "page"));
+                };
+    }
+
+    @Test
+    void membersShareAPageWhoseOriginGivesEachGuestACookie() throws Exception {
+        setCookieForNewcomers(false);
+        start("");
+        for (int lifetime = 0; lifetime < 2; lifetime++) {
+            assertTrue(rig.get("/p").headers().firstValue("Set-Cookie").isPresent());
+            get("Cookie", "id=a");
+            HttpResponse<String> shared = rig.get("/p", "Cookie", "id=b");
+            assertThat(status(shared)).contains("hit");
+            assertEquals(List.of(), shared.headers().allValues("Set-Cookie"));
+            assertTrue(rig.get("/p").headers().firstValue("Set-Cookie").isPresent());
+            rig.pass(Duration.ofSeconds(61));
+        }
+    }
+
+    @Test
+    void nobodyGetsAPageThatShowsTheCookieOfAGuest() throws Exception {
+        setCookieForNewcomers(true);
+        start("");
+        assertEquals("id=a", get("Cookie", "id=a"));
+        assertEquals("id=b", get("Cookie", "id=b"));
+        assertEquals("id=4", get());
+        application = (_, with) -> with.reset();
+        assertEquals(502, rig.get("/p").statusCode());
+        assertEquals(502, rig.get("/p", "Cookie", "other=1").statusCode());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Range, bytes=0-, 206, 0123456789",
+        "Range, bytes=2-4, 206, 234",
+        "Range, bytes=-1, 206, 9",
+        "Range, 'bytes=0-1,5-6', 206, 0123456",
+        "If-None-Match, '\"old\"', 200, 0123456789",
+        "If-None-Match, '\"1\"', 304, ''"
+    })
+    void aLinkThatWorksOnceServesAMembersRangeOrPrecondition(
+            String name, String value, int status, String body) throws Exception {
+        application =
+                (_, with) ->
+                        with.send(
+                                origin.requests().size() == 1
+                                        ? ok(SHARED + "\r\nETag: \"1\"", "0123456789")
+                                        : response(410, "Server: app", "gone"));
+        start("");
+        HttpResponse<String> response = rig.get("/p", "Cookie", "id=1", name, value);
+        assertEquals(status, response.statusCode());
+        assertEquals(body, response.body());
+        assertEquals(List.of("id=1", NOBODY), cookiesAtOrigin());
+    }
+
+    @Test
+    void theRevalidationsOfAPersonalPageCostOneRequestEach() throws Exception {
+        rewriteToLogin();
+        start("");
+        get("Cookie", "id=alice");
+        for (int visit = 0; visit < 3; visit++) {
+            get("Cookie", "id=alice", "If-None-Match", "\"0\"");
+        }
+        assertEquals(5, origin.requests().size());
+    }
+
+    @Test
+    void a304ForAMemberRenewsNothingForGuests() throws Exception {
+        String headers = SHARED + "\r\nETag: \"1\"";
+        application = (_, with) -> with.send(ok(headers, "page"));
+        start("");
+        get("Cookie", "id=1");
+        application =
+                (request, with) ->
+                        with.send(
+                                request.field("Cookie") == null
+                                        ? response(403, "Server: app", "no")
+                                        : "HTTP/1.1 304 Not Modified\r\n" + headers + "\r\n\r\n");
+        rig.pass(Duration.ofSeconds(61));
+        assertEquals("page", get("Cookie", "id=1"));
+        assertEquals("no", get());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", stale-while-revalidate=60"})
+    void anUnchangedPageCostsTwoValidationsForEachLifetime(String more) throws Exception {
+        String headers = SHARED + more + "\r\nETag: \"1\"";
+        application =
+                (request, with) ->
+                        with.send(
+                                request.field("If-None-Match") == null
+                                        ? ok(headers, "page")
+                                        : "HTTP/1.1 304 Not Modified\r\nX-User: %s\r\n\r\n"
+                                                .formatted(request.field("Cookie")));
+        start("");
+        get("Cookie", "id=1");
+        rig.pass(Duration.ofSeconds(61));
+        assertEquals("page", get("Cookie", "id=2"));
+        HttpResponse<String> next = rig.get("/p", "Cookie", "id=3");
+        assertThat(status(next)).contains("hit; ttl=60");
+        assertEquals(List.of(NOBODY), next.headers().allValues("X-User"));
+        assertEquals(List.of("id=1", NOBODY, "id=2", NOBODY), cookiesAtOrigin());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "preset: nextjs",
+                "routes: [{ cookie: '*', cache: off }]",
+                "routes: [{ header: 'Cookie=*', cache: off }]"
+            })
+    void harmlessCookiesReachNeitherConditionsNorVaryNorTheOrigin(String keys) throws Exception {
+        echo("Cookie", SHARED + "\r\nVary: Cookie");
+        start(keys);
+        assertEquals(NOBODY, get("Cookie", "_ga=1; CookieConsent=all"));
+        assertTrue(isHit("Cookie", "_ga=2"));
+        assertTrue(isHit());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pass-cookies: CookieConsent",
+                "key-cookies: CookieConsent",
+                "routes: [{ cookie: CookieConsent, cache: off }]"
+            })
+    void aHarmlessCookieThatASettingNamesReachesTheOriginAndIsNotShared(String keys)
+            throws Exception {
+        echo("Cookie", SHARED);
+        start(keys);
+        assertEquals("CookieConsent=all", get("Cookie", "CookieConsent=all"));
+        assertEquals(NOBODY, get());
+    }
+}

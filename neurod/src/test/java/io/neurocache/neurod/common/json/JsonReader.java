@@ -1,0 +1,122 @@
+package io.neurocache.neurod.common.json;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses small JSON objects. Numbers become {@link Long} or {@link Double}; null fields are
+ * omitted. Stateless; safe from any thread.
+ */
+public final class JsonReader {
+    private static final JsonFactory FACTORY =
+            JsonFactory.builder()
+                    .streamReadConstraints(
+                            StreamReadConstraints.builder().maxNestingDepth(16).build())
+                    .build();
+
+    private JsonReader() {}
+
+    /**
+     * Parses an object.
+     *
+     * @throws IOException if the text is not a single JSON object
+     */
+    public static Map<String, Object> object(String text) throws IOException {
+        try (JsonParser parser = FACTORY.createParser(text)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw new IOException("not a JSON object");
+            }
+            Map<String, Object> read = members(parser);
+            if (parser.nextToken() != null) {
+                throw new IOException("unexpected content after the JSON object");
+            }
+            return read;
+        }
+    }
+
+    private static Map<String, Object> members(JsonParser parser) throws IOException {
+        Map<String, Object> members = new LinkedHashMap<>();
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            parser.nextToken();
+            Object value = value(parser);
+            if (value != null) {
+                members.put(name, value);
+            }
+        }
+        return members;
+    }
+
+    private static @Nullable Object value(JsonParser parser) throws IOException {
+        return switch (parser.currentToken()) {
+            case START_OBJECT -> members(parser);
+            case START_ARRAY -> {
+                List<Object> values = new ArrayList<>();
+                while (parser.nextToken() != JsonToken.END_ARRAY) {
+                    Object each = value(parser);
+                    if (each != null) {
+                        values.add(each);
+                    }
+                }
+                yield values;
+            }
+            case VALUE_NUMBER_INT -> parser.getLongValue();
+            case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
+            case VALUE_TRUE -> true;
+            case VALUE_FALSE -> false;
+            case VALUE_NULL -> null;
+            default -> parser.getText();
+        };
+    }
+
+    /** Returns an integer field, or the default if it is missing. */
+    public static long number(Map<String, Object> object, String name, long defaultValue) {
+        return object.get(name) instanceof Long number ? number : defaultValue;
+    }
+
+    /** Returns a string field, or "" if it is missing. */
+    public static String text(Map<String, Object> object, String name) {
+        return object.get(name) instanceof String text ? text : "";
+    }
+
+    /** Returns an object field, or an empty object if it is missing. */
+    public static Map<String, Object> child(Map<String, Object> object, String name) {
+        Map<String, Object> child = new LinkedHashMap<>();
+        if (object.get(name) instanceof Map<?, ?> map) {
+            map.forEach((key, member) -> child.put(String.valueOf(key), member));
+        }
+        return child;
+    }
+
+    /** Returns the integers of an array; empty if there is no such array. */
+    public static int[] numbers(Map<String, Object> object, String name) {
+        return object.get(name) instanceof List<?> values
+                ? values.stream()
+                        .filter(Long.class::isInstance)
+                        .mapToInt(value -> Math.toIntExact((Long) value))
+                        .toArray()
+                : new int[0];
+    }
+
+    /** Returns the objects of an array. */
+    public static List<Map<String, Object>> objects(Map<String, Object> object, String name) {
+        List<Map<String, Object>> found = new ArrayList<>();
+        if (object.get(name) instanceof List<?> values) {
+            for (Object value : values) {
+                if (value instanceof Map<?, ?> map) {
+                    Map<String, Object> each = new LinkedHashMap<>();
+                    map.forEach((key, member) -> each.put(String.valueOf(key), member));
+                    found.add(each);
+                }
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,82 @@
+package io.neurocache.neurod.monitoring.events;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.coherence.Purge.Target;
+import io.neurocache.neurod.monitoring.events.archive.EventArchive;
+import io.neurocache.neurod.monitoring.events.journal.EventBody;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ArchiveWriterTest {
+    @TempDir Path folder;
+    private long now = 60_000_000;
+    private EventArchive archive;
+    private ArchiveWriter writer;
+
+    @BeforeEach
+    void open() throws IOException {
+        archive = new EventArchive(folder, 1, () -> Instant.ofEpochMilli(now++));
+        writer = new ArchiveWriter(archive, 1, () -> Instant.ofEpochMilli(now));
+    }
+
+    private void purge(Target target, boolean isLeader, String... names) {
+        writer.applied(new Purge(target, List.of(names), false), now, isLeader);
+    }
+
+    private List<String> texts() {
+        return archive.tick().stream().map(EventBody.Archived::text).toList();
+    }
+
+    @Test
+    void theLeaderRecordsPurgesAndAnyNodeTheKeysThatItWasAskedFor() {
+        purge(Target.PREFIX, false, "a/follower");
+        purge(Target.KEYS, true, "a/put");
+        purge(Target.TAGS, true, "neurocache-url-" + "0".repeat(32));
+        purge(Target.PREFIX, true, "//a/img/");
+        purge(Target.PREFIX, true, "//a:8080/img/");
+        purge(Target.PREFIX, true, "a/img/");
+        List<String> keys = List.of("a/1", "a/2", "a/3", "a/4", "a/5", "a/6");
+        writer.record(new Purge(Target.KEYS, keys, false), now);
+        purge(Target.ALL, true);
+        assertEquals(
+                List.of(
+                        "Purged a/img/**",
+                        "Purged a/1, a/2, a/3, a/4 and 2 more",
+                        "Purged everything"),
+                texts());
+    }
+
+    @Test
+    void aFloodTakesFewEntriesAndHidesNoPurgeOfAnotherTarget() {
+        for (int i = 0; i < 1_000; i++) {
+            purge(Target.TAGS, true, "t" + i);
+        }
+        purge(Target.ALL, true);
+        now += 60_000;
+        purge(Target.TAGS, true, "later");
+        List<String> texts = texts();
+        assertEquals(
+                List.of(
+                        "Purged tag t4",
+                        "More purges in this minute",
+                        "Purged everything",
+                        "Purged tag later"),
+                texts.subList(ArchiveWriter.PURGES_PER_MINUTE - 1, texts.size()));
+    }
+
+    @Test
+    void onlyTheNewLeaderRecordsItsElection() {
+        writer.raft(new EventBody.Leader(2, 6, 0));
+        writer.raft(new EventBody.Leader(1, 7, 0));
+        writer.raft(new EventBody.Member("add", 4, "h:7000", ""));
+        writer.raft(new EventBody.Commit(1, 1, 7, "leader"));
+        assertEquals(List.of("n1 became leader", "n4 joined"), texts());
+    }
+}

@@ -1,0 +1,175 @@
+package io.neurocache.neurod.prediction.eviction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.model.config.BusyHours;
+import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.edge.model.insight.EvictionPolicy;
+import io.neurocache.neurod.common.config.Eviction;
+import io.neurocache.predict.eviction.Objective;
+import io.neurocache.predict.eviction.PolicyKind;
+import io.neurocache.predict.eviction.ValueTables;
+import io.neurocache.predict.model.ValueTablesFile;
+import io.neurocache.testing.TestSize;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.BitSet;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how the learned state survives restarts, and what the objectives change. */
+class EvictionManagerTest {
+    private static final long SLAB_BYTES = 10_000;
+
+    @TempDir Path folder = Path.of("");
+
+    private EvictionManager manager(Eviction eviction) {
+        return new EvictionManager(eviction, Objective.HITS, SLAB_BYTES, folder.resolve("values"));
+    }
+
+    private static void load(EvictionPolicy policy, int requests) {
+        for (int i = 0; i < requests; i++) {
+            policy.admit(hash(i % 50), 100, 1, OriginCost.NONE);
+        }
+    }
+
+    private static long hash(int key) {
+        return key * 0x9E3779B97F4A7C15L;
+    }
+
+    private ValueTables saved() throws IOException {
+        return ValueTablesFile.read(folder.resolve("values"));
+    }
+
+    @Test
+    void continuesWithTheSavedStateAfterARestart() throws IOException {
+        EvictionManager first = manager(Eviction.PPO);
+        load(first.open(new MapWords()), 3_000);
+        first.save();
+        ValueTables learned = saved();
+        assertEquals(3_000, learned.requests());
+        EvictionManager second = manager(Eviction.PPO);
+        EvictionPolicy policy = second.open(new MapWords());
+        second.save();
+        assertArrayEquals(learned.numbers(), saved().numbers());
+        load(policy, 10);
+        second.save();
+        assertEquals(3_010, saved().requests());
+    }
+
+    @Test
+    void startsUntrainedIfTheFileIsCorrupt() throws IOException {
+        Files.writeString(folder.resolve("values"), "NEUROMDL, or what is left of it by now");
+        EvictionManager manager = manager(Eviction.PPO);
+        load(manager.open(new MapWords()), 100);
+        manager.save();
+        assertEquals(100, saved().requests());
+    }
+
+    /**
+     * Of 200 objects that are equally popular, 100 fit. Half of them take long to fetch, and those
+     * of the others are from a dear origin.
+     */
+    @Test
+    void keepsWhatTheObjectiveSaves() {
+        assertThat(slowObjectsKept(Objective.TIME)).isGreaterThan(90);
+        int withoutCosts = slowObjectsKept(Objective.HITS);
+        assertTrue(withoutCosts > 30 && withoutCosts < 70, withoutCosts + " slow objects");
+        assertThat(slowObjectsKept(Objective.MONEY)).isLessThan(10);
+    }
+
+    /** The odd objects are from an origin that is busy from three to five. */
+    @Test
+    void keepsObjectsForTheBusyHoursOfTheirOrigin() {
+        for (String near : new String[] {"01:00", "02:59", "03:00", "04:59"}) {
+            assertTrue(busyObjectsKept(near) > 90, near);
+        }
+        for (String other : new String[] {"00:59", "05:00", "15:00"}) {
+            int kept = busyObjectsKept(other);
+            assertTrue(kept > 30 && kept < 70, kept + " at " + other);
+        }
+    }
+
+    private static int busyObjectsKept(String time) {
+        Clock clock = Clock.fixed(Instant.parse("2026-01-01T" + time + ":00Z"), ZoneOffset.UTC);
+        PolicyEviction policy =
+                new PolicyEviction(
+                        new MapWords(),
+                        Objective.HITS,
+                        SLAB_BYTES,
+                        1,
+                        PolicyKind.LEARNED::create,
+                        clock);
+        OriginCost busy = new OriginCost(0, 0, BusyHours.parse("03:00-05:00"));
+        return oddObjectsKept(policy, busy, OriginCost.NONE);
+    }
+
+    private int slowObjectsKept(Objective objective) {
+        EvictionPolicy policy =
+                new EvictionManager(Eviction.PPO, objective, SLAB_BYTES, folder.resolve("none"))
+                        .open(new MapWords());
+        return oddObjectsKept(policy, new OriginCost(.01, 0, null), new OriginCost(.09, 0, null));
+    }
+
+    private static int oddObjectsKept(EvictionPolicy policy, OriginCost odd, OriginCost even) {
+        BitSet cached = new BitSet();
+        SplittableRandom random = new SplittableRandom(3);
+        for (int i = 0; i < TestSize.of(12_000, 40_000); i++) {
+            int key = 1 + random.nextInt(200);
+            boolean isOdd = key % 2 == 1;
+            long fetchNanos = isOdd ? 200_000_000 : 2_000_000;
+            OriginCost cost = isOdd ? odd : even;
+            if (cached.get(key)) {
+                policy.hit(key);
+            } else if (policy.admit(hash(key), 100, fetchNanos, cost)) {
+                while (cached.cardinality() >= 100) {
+                    int victim = policy.victim();
+                    cached.clear(victim);
+                    policy.removed(victim);
+                }
+                cached.set(key);
+                policy.added(key, hash(key), 100);
+            }
+        }
+        return (int) cached.stream().filter(key -> key % 2 == 1).count();
+    }
+
+    @Test
+    void onlyTheLearnedPolicyHasAnAdvisor() {
+        for (Eviction eviction : Eviction.values()) {
+            EvictionManager manager = manager(eviction);
+            manager.open(new MapWords());
+            assertEquals(eviction == Eviction.PPO, manager.advisor().isPresent());
+        }
+    }
+
+    @Test
+    void savesNothingForAFixedPolicy() {
+        for (Eviction eviction : new Eviction[] {Eviction.LRU, Eviction.S3FIFO}) {
+            EvictionManager manager = manager(eviction);
+            manager.save();
+            manager.open(new MapWords());
+            manager.save();
+        }
+        assertFalse(Files.exists(folder.resolve("values")));
+    }
+
+    @Test
+    void keepsWorkingIfTheStateCannotBeSaved() {
+        EvictionManager manager =
+                new EvictionManager(
+                        Eviction.PPO, Objective.HITS, SLAB_BYTES, folder.resolve("none/values"));
+        EvictionPolicy policy = manager.open(new MapWords());
+        manager.save();
+        load(policy, 100);
+    }
+}

@@ -1,0 +1,55 @@
+package io.neurocache.neurod.prediction.eviction;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.neurocache.edge.model.insight.EvictionPolicy;
+import io.neurocache.edge.model.insight.ObjectWords;
+import io.neurocache.neurod.common.config.Eviction;
+import io.neurocache.predict.eviction.Objective;
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The words of objects on a failed disk read as 0, and their removal is never reported. */
+class LostObjectsTest implements ObjectWords {
+    private final Map<Integer, Long> words = new HashMap<>();
+
+    @Override
+    public long word(int id, int n) {
+        return words.getOrDefault(2 * id + n, 0L);
+    }
+
+    @Override
+    public void word(int id, int n, long value) {
+        words.put(2 * id + n, value);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LRU, 1", "S3FIFO, 1", "GDSF, 1", "PPO, 1", "LRU, 3", "PPO, 3"})
+    void aPolicyNamesAllOtherObjects(Eviction eviction, int shards) {
+        EvictionPolicy policy =
+                new PolicyEviction(
+                        this,
+                        Objective.HITS,
+                        8 << 20,
+                        shards,
+                        eviction.kind()::create,
+                        Clock.systemUTC());
+        for (int id = 1; id <= 100; id++) {
+            policy.added(id, id, 1000);
+        }
+        words.keySet().removeIf(word -> word / 2 % 2 == 0);
+
+        Set<Integer> evicted = new HashSet<>();
+        for (int id = policy.victim(); id != EvictionPolicy.NONE; id = policy.victim()) {
+            assertEquals(1, id % 2);
+            evicted.add(id);
+            policy.removed(id);
+        }
+        assertEquals(50, evicted.size());
+    }
+}

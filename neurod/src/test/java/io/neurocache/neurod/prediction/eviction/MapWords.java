@@ -1,0 +1,20 @@
+package io.neurocache.neurod.prediction.eviction;
+
+import io.neurocache.edge.model.insight.ObjectWords;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Stores the words of objects on the heap. */
+final class MapWords implements ObjectWords {
+    private final Map<Integer, long[]> words = new HashMap<>();
+
+    @Override
+    public long word(int id, int n) {
+        return words.computeIfAbsent(id, _ -> new long[PER_OBJECT])[n];
+    }
+
+    @Override
+    public void word(int id, int n, long value) {
+        words.computeIfAbsent(id, _ -> new long[PER_OBJECT])[n] = value;
+    }
+}

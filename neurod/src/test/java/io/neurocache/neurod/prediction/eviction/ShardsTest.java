@@ -1,0 +1,153 @@
+package io.neurocache.neurod.prediction.eviction;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.base.Hashes;
+import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.edge.model.insight.EvictionPolicy;
+import io.neurocache.predict.eviction.Objective;
+import io.neurocache.predict.eviction.Policy;
+import io.neurocache.predict.eviction.PolicyKind;
+import java.lang.reflect.Proxy;
+import java.time.Clock;
+import java.util.BitSet;
+import java.util.SplittableRandom;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ShardsTest {
+    private static final int KEYS = 100_000;
+    private static final int REQUESTS = 100_000;
+    private static final int OBJECT_BYTES = 1_000;
+
+    @ParameterizedTest
+    @CsvSource({"2, 100, 1", "7, 100, 1", "8, 100, 2", "32, 1, 1", "32, 3, 3", "256, 100, 16"})
+    void manyCoresAndGibibytesGetShards(int cores, long gibibytes, int shards) {
+        assertEquals(shards, PolicyEviction.shardsFor(cores, gibibytes << 30));
+    }
+
+    /** With one lock for all, this would never end. */
+    @Test
+    @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aFillWaitsOnlyForItsOwnShardAndAHitForNone() throws InterruptedException {
+        Semaphore entered = new Semaphore(0);
+        Semaphore leave = new Semaphore(0);
+        AtomicInteger created = new AtomicInteger();
+        EvictionPolicy policy =
+                new PolicyEviction(
+                        new MapWords(),
+                        Objective.HITS,
+                        1 << 20,
+                        2,
+                        config -> {
+                            Policy lru = PolicyKind.LRU.create(config);
+                            return created.getAndIncrement() == 0
+                                    ? stuck(lru, entered, leave)
+                                    : lru;
+                        },
+                        Clock.systemUTC());
+        // The hashes 0 and 1 are in different shards.
+        policy.added(1, 0, OBJECT_BYTES);
+        Thread stuck = Thread.ofPlatform().daemon().start(() -> admit(policy, 0));
+        entered.acquire();
+
+        IntStream.range(0, 1_000).forEach(_ -> policy.hit(1));
+        assertTrue(admit(policy, 1));
+        policy.added(2, 1, 1 << 20);
+        assertEquals(2, policy.surplus(1, OBJECT_BYTES));
+        policy.removed(2);
+
+        leave.release();
+        stuck.join();
+    }
+
+    private static Policy stuck(Policy policy, Semaphore entered, Semaphore leave) {
+        return (Policy)
+                Proxy.newProxyInstance(
+                        Policy.class.getClassLoader(),
+                        new Class<?>[] {Policy.class},
+                        (_, method, arguments) -> {
+                            if (method.getName().equals("admit")) {
+                                entered.release();
+                                leave.acquire();
+                            }
+                            return method.invoke(policy, arguments);
+                        });
+    }
+
+    private static boolean admit(EvictionPolicy policy, long hash) {
+        return policy.admit(hash, OBJECT_BYTES, 1, OriginCost.NONE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LRU", "S3FIFO", "GDSF", "LEARNED"})
+    @Tag("long")
+    void shardsCostNoHits(PolicyKind kind) {
+        double one = hitRatio(kind, 1);
+        double four = hitRatio(kind, 4);
+        assertTrue(four > one - .002, four + " with four shards, " + one + " with one");
+    }
+
+    /** The largest object is a quarter of the slab, and for S3-FIFO a tenth. */
+    @ParameterizedTest
+    @CsvSource({"LRU, 4", "S3FIFO, 11", "GDSF, 4", "LEARNED, 4"})
+    void anObjectLargerThanAShardIsKeptWhileTheSlabHasRoom(PolicyKind kind, int part) {
+        long slabBytes = 16L << 30;
+        long bytes = slabBytes / part;
+        EvictionPolicy policy =
+                new PolicyEviction(
+                        new MapWords(),
+                        Objective.HITS,
+                        slabBytes,
+                        16,
+                        kind::create,
+                        Clock.systemUTC());
+        for (int id = 1; id <= 200; id++) {
+            long hash = Hashes.mix(id);
+            long size = id == 100 ? bytes : OBJECT_BYTES;
+            assertTrue(policy.admit(hash, size, 1, OriginCost.NONE), "object " + id);
+            assertEquals(EvictionPolicy.NONE, policy.surplus(hash, size), "object " + id);
+            policy.added(id, hash, size);
+        }
+    }
+
+    /** Popularity follows Zipf's law. An object's id is its key. */
+    private static double hitRatio(PolicyKind kind, int shards) {
+        EvictionPolicy policy =
+                new PolicyEviction(
+                        new MapWords(),
+                        Objective.HITS,
+                        5_000L * OBJECT_BYTES,
+                        shards,
+                        kind::create,
+                        Clock.systemUTC());
+        SplittableRandom random = new SplittableRandom(1);
+        BitSet cached = new BitSet();
+        int hits = 0;
+        for (int request = 0; request < REQUESTS; request++) {
+            int id = (int) Math.pow(KEYS, random.nextDouble());
+            long hash = Hashes.mix(id);
+            if (cached.get(id)) {
+                policy.hit(id);
+                hits++;
+            } else if (admit(policy, hash)) {
+                for (int victim;
+                        (victim = policy.surplus(hash, OBJECT_BYTES)) != EvictionPolicy.NONE; ) {
+                    cached.clear(victim);
+                    policy.removed(victim);
+                }
+                cached.set(id);
+                policy.added(id, hash, OBJECT_BYTES);
+            }
+        }
+        return (double) hits / REQUESTS;
+    }
+}
