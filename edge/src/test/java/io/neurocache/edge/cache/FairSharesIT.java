@@ -48,6 +48,9 @@ class FairSharesIT {
     private static final int ICON_BYTES = 8_000;
     private static final String FRESH = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\n";
 
+    /** The payload of a WINDOW_UPDATE frame. */
+    private static final byte[] ONE_GIB = {64, 0, 0, 0};
+
     @TempDir Path folder;
 
     private final CountDownLatch finish = new CountDownLatch(1);
@@ -291,7 +294,7 @@ class FairSharesIT {
         byte[] window = ByteBuffer.allocate(6).putShort((short) 4).putInt(bytes).array();
         return Http2Frames.connect(rig.edge().address())
                 .send(Http2Frames.SETTINGS, 0, 0, window)
-                .send(Http2Frames.WINDOW_UPDATE, 0, 0, new byte[] {64, 0, 0, 0});
+                .send(Http2Frames.WINDOW_UPDATE, 0, 0, ONE_GIB);
     }
 
     private Http2Frames get(Http2Frames client, int stream, String target, String... more)
@@ -318,9 +321,12 @@ class FairSharesIT {
     void aStreamThatIsResetKeepsNothingWhileTheResetCannotBeSent() throws Exception {
         rig.get("/film?1");
         rig.get("/film?2");
-        try (Http2Frames client = connectWithWindow(1 << 30)) {
-            get(client, 1, "/film?1");
-            get(client, 3, "/film?1");
+        awaitInUse(InUse.NOTHING::equals);
+        try (Http2Frames client = connectWithWindow(0)) {
+            // Streams 1 and 3 fill the socket. Stream 5 gets no window, because a frame that has
+            // already entered the socket's queue cannot be withdrawn, and would keep its object.
+            get(client, 1, "/film?1").send(Http2Frames.WINDOW_UPDATE, 0, 1, ONE_GIB);
+            get(client, 3, "/film?1").send(Http2Frames.WINDOW_UPDATE, 0, 3, ONE_GIB);
             awaitInUse(inUse -> inUse.pinnedBytes() == FILM_BYTES);
             get(client, 5, "/film?2");
             awaitInUse(inUse -> inUse.pinnedBytes() == 2L * FILM_BYTES);
