@@ -68,7 +68,7 @@ final class ServerContext {
         this.handler = handler;
         long period = timeouts.sweepPeriod().toNanos();
         for (EventExecutor loop : loops.keySet()) {
-            DeadlineSweeper deadlineSweeper = new DeadlineSweeper();
+            DeadlineSweeper deadlineSweeper = new DeadlineSweeper(period, System::nanoTime);
             sweepers.put(loop, deadlineSweeper);
             ticks.add(
                     loop.scheduleWithFixedDelay(

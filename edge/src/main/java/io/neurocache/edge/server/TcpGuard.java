@@ -187,7 +187,10 @@ final class TcpGuard extends ChannelDuplexHandler {
     }
 
     private void sweep(long nowNanos) {
-        protocolDeadlines.accept(nowNanos);
+        // A client whose input waits for its turn is not late: the server is.
+        if (!turns.hasWaitingInput()) {
+            protocolDeadlines.accept(nowNanos);
+        }
         checkProgress(nowNanos);
         afterRead();
     }

@@ -53,6 +53,11 @@ final class TcpTurns extends ChannelDuplexHandler implements Runnable {
         this.guard = guard;
     }
 
+    /** Returns whether the client has sent input that still waits for a turn. */
+    boolean hasWaitingInput() {
+        return !input.isEmpty() || stoppedDecoder != null;
+    }
+
     /** Returns the memory of the input that is waiting. */
     long heldBytes() {
         return inputBytes;

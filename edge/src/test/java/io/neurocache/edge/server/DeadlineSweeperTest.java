@@ -5,12 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class DeadlineSweeperTest {
     @Test
     void aCheckThatThrowsIsRemovedAndTheOthersContinue() {
-        DeadlineSweeper sweeper = new DeadlineSweeper();
+        DeadlineSweeper sweeper = new DeadlineSweeper(1, () -> 0);
         List<String> checked = new ArrayList<>();
         sweeper.add(DeadlineCheck.of(_ -> checked.add("good")));
         sweeper.add(
@@ -23,5 +24,20 @@ class DeadlineSweeperTest {
         sweeper.run();
 
         assertEquals(List.of("bad", "good", "good"), checked);
+    }
+
+    @Test
+    void skipsOneSweepAfterTheLoopWasHeldUpButNeverTwoInARow() {
+        var clock = new AtomicLong();
+        var sweeper = new DeadlineSweeper(10, clock::get);
+        List<Long> sweeps = new ArrayList<>();
+        sweeper.add(DeadlineCheck.of(sweeps::add));
+
+        for (long now : List.of(10L, 500L, 510L, 600L, 700L)) {
+            clock.set(now);
+            sweeper.run();
+        }
+
+        assertEquals(List.of(10L, 510L, 700L), sweeps);
     }
 }

@@ -89,9 +89,23 @@ final class TurnsIT {
                 return;
             }
             case "/costly" -> work();
+            case "/overdue" -> {
+                work();
+                sweepAfterHeaderTimeout(((BaseExchange) exchange).client.server(), exchange);
+            }
             default -> beforeBystander.complete(finished.get());
         }
         exchange.send(200, Fields.builder(), new byte[0]);
+    }
+
+    /**
+     * Checks the deadlines when half of the requests are done, and the others wait in the queue.
+     */
+    private void sweepAfterHeaderTimeout(ServerContext context, Exchange exchange) {
+        if (finished.get() == PIECES / 2) {
+            context.sweeper(exchange.eventLoop())
+                    .sweep(System.nanoTime() + context.timeouts.header().toNanos());
+        }
     }
 
     /** Works as long as it may, like a relay whose origin is always ahead. */
@@ -190,6 +204,12 @@ final class TurnsIT {
     @Test
     void theConnectionsOfAnAddressShareOneTurn() throws Exception {
         assertBystanderGoesBeforeConnections(REQUEST.getBytes(US_ASCII));
+    }
+
+    @Test
+    void aRequestThatWaitsForItsTurnDoesNotTimeOut() throws Exception {
+        assertBystanderGoesBeforeConnections(
+                REQUEST.replace("costly", "overdue").getBytes(US_ASCII));
     }
 
     @Test
