@@ -12,5 +12,6 @@ module io.neurocache.base {
     requires static transitive org.jspecify;
 
     exports io.neurocache.base;
+    exports io.neurocache.base.staleness;
     exports io.neurocache.base.x509;
 }

@@ -1,0 +1,125 @@
+package io.neurocache.base.staleness;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Decides which of a route's expired responses may be served while they are revalidated.
+ *
+ * <p>An object earns staleness: it may be served stale for a quarter of the time for which it has
+ * been seen unchanged.
+ *
+ * <p>Each revalidation reveals whether the stale responses before it were <em>outdated</em>,
+ * meaning that the origin had already replaced their content. The <em>tolerance</em> is the share
+ * of stale responses that may be outdated. If a {@linkplain ContentKind kind of content} exceeds
+ * the tolerance, the rule stops allowing stale responses of that kind. It keeps learning from
+ * ordinary refetches, and resumes when they show that it would have kept the tolerance again.
+ *
+ * <p>The caller remains responsible for purges and for directives that forbid stale responses. This
+ * class is thread-safe.
+ */
+public final class StaleRule {
+    /** The tolerance that applies unless the operator specifies another. */
+    public static final double DEFAULT_TOLERANCE = 0.1;
+
+    /** The longest time after its expiry for which any response is served. */
+    public static final long MAX_STALE_MILLIS = Duration.ofDays(1).toMillis();
+
+    private static final byte FORMAT = 1;
+    private static final int BYTES = 1 + ContentKind.values().length * KindStatistics.BYTES;
+
+    private final Map<ContentKind, KindStatistics> kinds = new EnumMap<>(ContentKind.class);
+
+    /**
+     * The running totals for one kind of content.
+     *
+     * @param refetches the number of completed refetches of expired copies
+     * @param changed the number of refetches that found new content
+     * @param servedStale the number of stale responses that a refetch has since checked
+     * @param outdated the number of those stale responses whose content had been replaced
+     * @param avoidableWaits the number of refetches that no stale response preceded, although the
+     *     rule would have allowed one
+     * @param avoidableOutdated the number of avoidable waits that ended with new content
+     */
+    public record Counts(
+            long refetches,
+            long changed,
+            long servedStale,
+            long outdated,
+            long avoidableWaits,
+            long avoidableOutdated) {}
+
+    /** Creates a rule for a route about which nothing is known yet. */
+    public StaleRule() {
+        for (ContentKind kind : ContentKind.values()) {
+            kinds.put(kind, new KindStatistics());
+        }
+    }
+
+    /**
+     * Returns whether a copy may be served while it is revalidated. This method has no side
+     * effects.
+     *
+     * @param tolerance the share of stale responses that may be outdated, from 0 to 1
+     */
+    public synchronized boolean allows(ExpiredCopy copy, double tolerance) {
+        return of(copy.kind()).allows(copy, tolerance);
+    }
+
+    /**
+     * Records the result of refetching an expired copy. Call this method even if the copy was not
+     * served stale, because a stopped rule has no other way to resume.
+     *
+     * @param old the copy as it was when the refetch began
+     * @param changed whether the origin's content differed from the copy
+     * @param staleResponses the number of times that the copy was served stale, which may be 0
+     * @param tolerance the share of stale responses that may be outdated, from 0 to 1
+     */
+    public synchronized void refetched(
+            ExpiredCopy old, boolean changed, long staleResponses, double tolerance) {
+        of(old.kind()).refetched(old, changed, staleResponses, tolerance);
+    }
+
+    /** Returns whether a kind of content has exceeded the tolerance and has not yet resumed. */
+    public synchronized boolean isStopped(ContentKind kind) {
+        return of(kind).isStopped();
+    }
+
+    /** Returns a snapshot of the totals for a kind of content. */
+    public synchronized Counts counts(ContentKind kind) {
+        return of(kind).counts();
+    }
+
+    /** Encodes everything that the rule has learned, so that it can survive a restart. */
+    public synchronized byte[] toBytes() {
+        ByteBuffer out = ByteBuffer.allocate(BYTES).put(FORMAT);
+        kinds.values().forEach(statistics -> statistics.writeTo(out));
+        return out.array();
+    }
+
+    /**
+     * Decodes the output of {@link #toBytes}. Returns an empty result if the bytes have a different
+     * format or contain impossible values.
+     */
+    public static Optional<StaleRule> fromBytes(byte[] bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        if (bytes.length != BYTES || in.get() != FORMAT) {
+            return Optional.empty();
+        }
+        StaleRule rule = new StaleRule();
+        for (KindStatistics statistics : rule.kinds.values()) {
+            if (!statistics.readFrom(in)) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(rule);
+    }
+
+    private KindStatistics of(ContentKind kind) {
+        return Objects.requireNonNull(kinds.get(kind));
+    }
+}
