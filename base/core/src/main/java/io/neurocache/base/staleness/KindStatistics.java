@@ -33,13 +33,18 @@ final class KindStatistics {
         return tolerance > 0 && earned > 0 && copy.staleMillis() <= earned;
     }
 
-    void refetched(ExpiredCopy old, boolean changed, long staleResponses, double tolerance) {
+    void refetched(
+            ExpiredCopy old,
+            boolean changed,
+            long staleResponses,
+            boolean hasWaited,
+            double tolerance) {
         int change = changed ? 1 : 0;
         refetches++;
         changes += change;
         servedStale += staleResponses;
         outdated += change * staleResponses;
-        if (staleResponses == 0 && allows(old, tolerance)) {
+        if (hasWaited && allows(old, tolerance)) {
             avoidableWaits++;
             avoidableOutdated += change;
         }

@@ -41,8 +41,8 @@ public final class StaleRule {
      * @param changed the number of refetches that found new content
      * @param servedStale the number of stale responses that a refetch has since checked
      * @param outdated the number of those stale responses whose content had been replaced
-     * @param avoidableWaits the number of refetches that no stale response preceded, although the
-     *     rule would have allowed one
+     * @param avoidableWaits the number of refetches that a client waited for, although the rule
+     *     would have allowed a stale response
      * @param avoidableOutdated the number of avoidable waits that ended with new content
      */
     public record Counts(
@@ -77,11 +77,16 @@ public final class StaleRule {
      * @param old the copy as it was when the refetch began
      * @param changed whether the origin's content differed from the copy
      * @param staleResponses the number of times that the copy was served stale, which may be 0
+     * @param hasWaited whether a client waited for the refetch
      * @param tolerance the share of stale responses that may be outdated, from 0 to 1
      */
     public synchronized void refetched(
-            ExpiredCopy old, boolean changed, long staleResponses, double tolerance) {
-        of(old.kind()).refetched(old, changed, staleResponses, tolerance);
+            ExpiredCopy old,
+            boolean changed,
+            long staleResponses,
+            boolean hasWaited,
+            double tolerance) {
+        of(old.kind()).refetched(old, changed, staleResponses, hasWaited, tolerance);
     }
 
     /** Returns whether a kind of content has exceeded the tolerance and has not yet resumed. */
